@@ -18,7 +18,7 @@ export async function launch(system: SystemData, context: LaunchContext): Promis
   const missing = due.filter((part) => offers[part] === true && !launched.system[part]);
   if (missing.length > 0) await launched.system.stop();
   assert(missing.length === 0, `${name} has what it offers: ${missing.join(', ')}`);
-  // Data may outlive the run. A value of an earlier run would look like one that nobody wrote.
+  // Data may outlive the run. Without a suffix, a value from an earlier run would look as if no client had written it.
   const namespace = isLaunched ? '' : `_${Math.floor(context.clock.wallTime()).toString(36)}`;
   return { ...launched, addresses: { ...launched.addresses, namespace } };
 }

@@ -12,14 +12,14 @@ export interface MadeContext {
 export interface MadeKind extends Descriptor {
   readonly describes: 'system';
   readonly schema: z.ZodObject;
-  /** The system that this one stands for, as a scenario would write it. */
+  /** Returns the underlying system, as a scenario would write it. */
   made(system: SystemData, context: MadeContext): object;
 }
 
 export interface SystemDefinition<Kind extends string, Shape extends z.ZodRawShape> {
-  /** A kind of your own has a '-' in its name: 'shop-cluster'. */
+  /** Name of the kind. A user-defined kind must contain a '-': 'shop-cluster'. */
   readonly kind: Kind;
-  /** One line for lists. */
+  /** One-line description, shown in lists. */
   readonly summary: string;
   /** Zod schemas, or the helpers exported with `defineSystem`, such as integer(1, 9). */
   readonly options: Shape;

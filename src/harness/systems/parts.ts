@@ -1,5 +1,5 @@
-// What can be done to a system. A fault asks for a part, and does not know who provides it. Members
-// are named by their ids.
+// The parts of a system: interfaces for the actions that it supports. A fault asks for a part, and does not know which kind of
+// system provides it. Members are named by their IDs.
 
 import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from './disk/vocabulary.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './links/rule.ts';
@@ -29,7 +29,7 @@ export type Part = keyof Parts;
 /** The parts of a system that is known to have some. */
 export type With<Some extends Part> = Parts & { readonly [P in Some]: NonNullable<Parts[P]> };
 
-/** What each part takes. Users read it if a kind of system neither offers it nor says why. */
+/** The requirement of each part. Messages show it if a kind of system neither offers the part nor gives its own reason. */
 export const PARTS: Readonly<Record<Part, string>> = {
   processes: 'members that can be killed and started',
   pausing: 'members that can be paused',
@@ -56,11 +56,11 @@ export interface ProcessControl {
   restart(member: string): Promise<void>;
   /** Resolves with how the member's process ended, when it does. */
   ended(member: string): Promise<string>;
-  /** Sentences on the latest end that a fault caused, beyond its signal or exit code. */
+  /** Returns observations of the latest exit that a fault caused, beyond its signal or exit code. */
   seenOfEnd?(member: string): readonly string[];
   /**
-   * Completes the name of a restarted member, in a system where it may come back without its data.
-   * Default: 'came back on its data'.
+   * Describes a member's restart, in a system where it may lose its data. The text follows the member's name. Default: 'came back
+   * on its data'.
    */
   seenOfReturn?(member: string): string;
 }
@@ -83,7 +83,7 @@ export interface DataControl {
   waitForRejoin?(member: string, timeoutMs: number): Promise<void>;
 }
 
-/** The traffic between members, and from the load. Every method rejects if its carrier is gone. */
+/** Controls the traffic between members, and from the load. Every method rejects if the links or the switch are gone. */
 export interface NetworkControl {
   /** Adds rules to those of other faults. Resolves when they take effect. */
   apply(rules: readonly DirectedRule[]): Promise<AppliedRules>;
@@ -98,20 +98,20 @@ export interface NetworkControl {
 
 /** The sockets of the members' processes, and of the load. */
 export interface Sockets {
-  /** Looks for sockets that join the ends of these directions and avoid `network`. */
+  /** Watches for sockets that connect the ends of these directions and bypass `network`. */
   watch(blocked: readonly Direction[]): SocketWatch;
 }
 
 export interface SocketWatch {
-  /** Resolves after at least one look. Never rejects. */
+  /** Resolves after at least one sample. Never rejects. */
   stop(): Promise<SocketFindings>;
 }
 
 export interface SocketFindings {
   readonly looks: number;
-  /** Each names a connection. */
+  /** One description for each connection that bypassed the fault. */
   readonly bypasses: readonly string[];
-  /** What could not be looked at, and why. */
+  /** The sockets that could not be inspected, and why. */
   readonly unseen: readonly string[];
 }
 
@@ -127,12 +127,12 @@ export interface Membership {
 
 export interface Departure {
   readonly step: string | undefined;
-  /** How its process ended. */
+  /** How the member's process ended. */
   readonly how: string;
 }
 
 export interface Roles {
-  /** Whether the system must replace a leader that is out. */
+  /** Whether the system must elect a new leader when it loses one. */
   readonly elects: boolean;
   /** The running leader of the highest term. @param service default: the only one with leaders */
   leader(service?: string): string | undefined;
@@ -143,8 +143,7 @@ export interface Roles {
 export interface Injector<Injection, State> {
   /**
    * Resolves with the member's state before and after, when the injection is in effect.
-   * @throws LaunchError if the member is down, refuses or is silent. If it is silent, the injection
-   * may be in effect.
+   * @throws LaunchError if the member is down, refuses or does not respond. In the last case, the injection may be in effect.
    */
   inject(member: string, injection: Injection): Promise<{ readonly before: State; readonly after: State }>;
 }
@@ -174,7 +173,7 @@ export interface DiskState {
 /** A simulated disk under each member's data folder. They exist only if a fault needs them. */
 export interface SimulatedDisks {
   readonly model: DiskModel;
-  /** Members that have one. Empty if no fault of the scenario needs a disk. */
+  /** Members that have a simulated disk. Empty if no fault of the scenario needs one. */
   readonly members: readonly string[];
   /**
    * Stops the disks of all victims, awaits `beforeKill`, kills them, and undoes what they had not
@@ -196,7 +195,7 @@ export interface PowerCut {
 
 export interface PowerLoss extends DiskLoss {
   readonly member: string;
-  /** How its process ended. Undefined if it did not run. */
+  /** How the member's process ended. Undefined if it was not running. */
   readonly how: string | undefined;
   /** Bytes that were ever written to this disk. */
   readonly writtenBytes: number;

@@ -37,7 +37,7 @@ export const systemKinds = new Kinds<SystemKind | MadeKind>('system', [
   etcdKind,
 ] as readonly unknown[] as readonly SystemKind[]);
 
-/** A system that builds on another kind still needs `resolved`. */
+/** Validates a system. If its kind builds on another kind, pass the result to `resolved`. */
 export const systemSchema = systemKinds
   .schema('kind', ({ schema }) => schema, 'a system such as reference({ nodes: 3 })')
   .transform((system) => system as unknown as SystemData);

@@ -7,11 +7,11 @@ import type { Part, Parts } from './parts.ts';
 
 /** One instance of a service, as it is known before the system runs. */
 export interface Member {
-  /** Such as 'n1' or 'api-2'. A single member has the name of its service. */
+  /** Name of the member, such as 'n1' or 'api-2'. A single member has the name of its service. */
   readonly id: string;
   readonly service: string;
   readonly hasRoles: boolean;
-  /** Set if only its name or that of its service selects it, and no word such as 'all'. */
+  /** Set if only the member's name or its service's name selects it, and no selector such as 'all'. */
   readonly isBystander?: true;
 }
 
@@ -28,20 +28,20 @@ export interface RunningMember {
   readonly furtherEndpoints?: Readonly<Record<string, string>>;
 }
 
-/** For a member that has one port for everything. */
+/** Returns a member that uses one port for both gRPC and HTTP. */
 export function memberAt(id: string, endpoint: string, directEndpoint = endpoint): RunningMember {
   return { id, endpoint, httpEndpoint: endpoint, directEndpoint, directHttpEndpoint: directEndpoint };
 }
 
 export type Role = 'leader' | 'follower' | 'candidate' | 'pre-candidate';
 
-/** What is known of a member that ended by itself, or did not start. */
+/** Details of a member that exited by itself, or did not start. */
 interface Downfall {
-  /** The end of its output. */
+  /** The last lines of the member's output. */
   readonly outputTail?: string;
-  /** Set if it never became ready: it `ended` first, or was killed because it was `late`. */
+  /** Set if the member never became ready: it `ended` first, or was killed because it was `late`. */
   readonly failedStart?: 'ended' | 'late';
-  /** Set if it may have done its work, as a job does. Its end is a finding only after a fault. */
+  /** Set if the member may have finished its work, as a job does. Its exit is a finding only after a fault. */
   readonly mayBeDone?: true;
   /** Set for a process of the harness, such as the links, which is no part of the system. */
   readonly isOurs?: true;
@@ -51,7 +51,7 @@ export type Happening =
   | { readonly type: 'started' }
   /** `expected` is true if the harness stopped or killed the member. */
   | ({ readonly type: 'exited'; readonly expected: boolean; readonly how: string } & Downfall)
-  /** The simulated disk itself failed, so nothing that follows is the system's doing. */
+  /** The simulated disk itself failed, so the system is not blamed for what follows. */
   | { readonly type: 'disk-failed'; readonly reason: string }
   | { readonly type: 'role'; readonly role: Role; readonly term: number; readonly leader?: string }
   /** The harness deleted the member's data. */
@@ -90,9 +90,9 @@ export interface RunningSystem extends Parts {
   readonly unavailable?: Readonly<Partial<Record<Part, string>>> | undefined;
   /** The members whose processes, containers or logs the run can see. */
   readonly seen?: readonly SeenMember[] | undefined;
-  /** What else was seen, or could not be seen. Complete after `stop`. */
+  /** Notes on other observations, and on what could not be observed. Complete after `stop`. */
   readonly notes?: readonly string[] | undefined;
-  /** What a fault waits for now, such as 'api-1 (CrashLoopBackOff)'. */
+  /** The member that a fault is waiting for now, such as 'api-1 (CrashLoopBackOff)'. */
   readonly awaited?: string | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;

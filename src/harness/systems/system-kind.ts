@@ -14,12 +14,12 @@ export interface SystemData {
 }
 
 /**
- * True for each part that the running system will have. A text says why not, and completes
- * 'faults[0] (wipe) ...'. A part that is left out is not offered, for the reason in `PARTS`.
+ * True for each part that the running system will have. A string says why a part is missing, and completes 'faults[0] (wipe)
+ * ...'. A part that is left out is not offered, for the reason in `PARTS`.
  */
 export type Offers = Readonly<Partial<Record<Part, true | string>>>;
 
-/** What members offer that are processes of this machine. */
+/** Returns the parts that a system offers if its members are processes on this machine. */
 export function offersOfLocalProcesses(): Offers {
   const { platform } = process;
   const noProof = `needs Linux, whose /proc proves that a process is stopped; this is ${platform}. Containers can be paused anywhere`;
@@ -29,7 +29,7 @@ export function offersOfLocalProcesses(): Offers {
 /** Where workloads without a client of their own keep their data. */
 export interface Store {
   readonly protocol: 'sql' | 'etcd';
-  /** Whether the protocol is only a default, so that the servers may as well be others. */
+  /** Whether the protocol is only a default, so that the servers may speak another one. */
   readonly isAssumed?: boolean;
   /**
    * Offers separate tables for a warm-up before the load. Other systems get only the scheduled
@@ -51,9 +51,9 @@ export interface SystemFacts {
   readonly offers: Offers;
   /** Whether a fault that takes the leader away is proven only by a new leader. Default false. */
   readonly elects?: boolean;
-  /** Whether the system chooses, unseen, which member of a service gets a request. Default false. */
+  /** Whether the system routes requests to a service's members without the run seeing which. Default false. */
   readonly hidesRouting?: boolean;
-  /** What carries the members' traffic, for systems that have a choice. */
+  /** The kind of network between the members, for systems that have a choice. */
   readonly network?: 'links' | 'private' | undefined;
   readonly store?: Store | undefined;
   /**
@@ -68,25 +68,25 @@ export interface SystemFacts {
   readonly httpEndpoints?: readonly string[];
 }
 
-/** What a scenario allows besides its scheduled requests. */
+/** The requests that a scenario allows besides its scheduled ones. */
 export interface AskedFor {
-  /** It names or uses the protocol of the system's store, so its telemetry is read. */
+  /** Whether the scenario names or uses the protocol of the system's store. If so, the store's telemetry is read. */
   readonly protocol: boolean;
-  /** A threshold needs the members' metrics. */
+  /** Whether a threshold needs the members' metrics. */
   readonly metrics: boolean;
 }
 
-/** With tracing, members may also keep the spans of the last seconds for anyone who asks. */
+/** Tracing settings of members. Members may also keep the spans of the last seconds, and return them on request. */
 export interface MemberTracing {
   /** Where the spans of sampled traces go. */
   readonly destination: TraceDestination | undefined;
 }
 
-/** What a scenario's faults ask of a network of packets. */
+/** The requirements of a scenario's faults when they act on packets. */
 export interface PacketFaults {
-  /** Names of what the kernel must be able to do. */
+  /** Names of the kernel features that the faults need. */
   readonly mechanisms: readonly string[];
-  /** Options that have a meaning only on links. */
+  /** Error messages for options that work only on links. */
   readonly problems: readonly string[];
 }
 
@@ -98,7 +98,7 @@ export interface IntendedFault {
 }
 
 export interface LaunchContext {
-  /** Default: nothing. */
+  /** The unscheduled requests that the scenario allows. Default: none. */
   readonly askedFor?: AskedFor;
   /** Distinguishes this run's processes and containers from those of other runs. */
   readonly systemId: string;
@@ -117,13 +117,13 @@ export interface LaunchContext {
   readonly packetFaults?: PacketFaults | undefined;
   /** Environment variables of each Windtunnel node, for known-bad variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
-  /** Path of the bin/windtunnel.js that starts nodes as processes. Default: ours. */
+  /** Path of the bin/windtunnel.js that starts nodes as processes. Default: that of this installation. */
   readonly program?: string | undefined;
   /** Default: nothing is traced. */
   readonly tracing?: (MemberTracing & TraceReceiverAddresses) | undefined;
   /** Present if members are profiled. Returns what their processes add to NODE_OPTIONS. */
   readonly profiling?: ((member: string) => string) | undefined;
-  /** Default: none. */
+  /** The faults that the scenario may inject. Default: none. */
   readonly faults?: readonly IntendedFault[];
   /** Aborted by Ctrl-C. */
   readonly signal?: AbortSignal | undefined;
@@ -142,7 +142,7 @@ export interface SystemAddresses {
   readonly services?: Readonly<Record<string, readonly string[]>>;
   /** Where reads of the store go: to the leader, or to every member in turn. Default 'any'. */
   readonly reads?: 'leader' | 'any';
-  /** Files with the authority (PEM) and the token that clients of the store need. Default: none. */
+  /** Files with the CA certificate (PEM) and the token that clients of the store need. Default: none. */
   readonly access?: { readonly ca?: string | undefined; readonly tokenFile?: string | undefined };
 }
 
@@ -157,7 +157,7 @@ export interface Launched {
     readonly endpoint: string;
     /** A path or a whole URL. Default '/metrics'. */
     readonly path?: string | undefined;
-    /** Fetches them, if `endpoint` cannot be dialled. */
+    /** Fetches the metrics, if `endpoint` cannot be reached directly. */
     readonly get?: (headers: Readonly<Record<string, string>>, signal: AbortSignal) => Promise<Response>;
   }[];
   readonly addresses: SystemAddresses;

@@ -30,7 +30,7 @@ export async function arrange(
   const [place, controlGroup] = await Promise.all([enginePlace(project.engine), controlGroupOf(project.engine)]);
   splitReplicas(model, outline);
   openInternalNetworks(model);
-  // Our own container must join the members' networks, so they must exist.
+  // The harness's own container must join the members' networks, so they are created first.
   if (tracing !== undefined && place.kind === 'around') await project.create(model);
   const receivers = new Map<string, string>();
   const receiverIn = async (network: string | undefined): Promise<string | undefined> => {
@@ -55,11 +55,11 @@ export async function arrange(
   return places;
 }
 
-/** The network through which a member reaches us. Undefined if it has none. */
+/** Returns the network through which a member reaches the harness. Undefined if the member has no network. */
 function networkTowardsUs(model: ComposeModel, member: string, project: string, { kind }: EnginePlace): string | undefined {
   const { networks = { default: null }, network_mode: mode } = networkOwner(model, member);
   if (mode === 'none') return undefined;
-  // All networks lead to the address that the engine's machine has in its default one.
+  // Every network can reach the address that the engine's machine has in the default network, 'bridge'.
   return kind === 'around' && mode === undefined ? `${project}_${Object.keys(networks)[0]}` : 'bridge';
 }
 

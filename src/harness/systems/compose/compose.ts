@@ -79,7 +79,7 @@ function addressed(
   askedFor: AskedFor | undefined,
 ): Launched {
   const addressOf = (member: string): string => running.members.find(({ id }) => id === member)?.directEndpoint ?? '';
-  // Requests by path go to the last service.
+  // Sorts the front service last, because requests that name only a path go to the last service.
   const services = longRunning(outline)
     .toSorted((a, b) => Number(a.name === front) - Number(b.name === front))
     .map(({ name, members, settings: { role, metrics } }) => ({

@@ -12,15 +12,15 @@ export function isStorePort(port: number): boolean {
   return NOT_A_FRONT.has(port);
 }
 
-/** Images and names of tools that stand beside a system, with a page of their own. */
+/** Matches the images and names of auxiliary tools that have their own web page. */
 const TOOL =
   /(^|[/_.-])(adminer|alertmanager|cadvisor|exporter|flower|grafana|jaeger|jaegertracing|keycloak|kibana|localstack|mailhog|mailpit|minio|mongo-express|otel|pgadmin4?|phpmyadmin|portainer|prometheus|redisinsight|zipkin)($|[/_.:@-])/i;
 
 const FRONT = /(^|[_.-])(api|app|frontend|gateway|lb|nginx|proxy|server|web)($|[_.-])/i;
 
 /**
- * Undefined if no service has a port.
- * @param settings of the scenario, in its order
+ * Returns the front service, or undefined if no service has a port.
+ * @param settings the scenario's service options, in its order
  */
 export function frontOf(
   outline: readonly ServiceOutline[],
@@ -33,7 +33,7 @@ export function frontOf(
   );
   const named = running.find(({ name }) => name === (requestsTo ?? lastPort?.[0]));
   if (named !== undefined) return { service: named, isGuessed: false };
-  // Each sign outweighs all later ones together.
+  // Each criterion outweighs all later ones together.
   const score = ({ name, image = '', ports: [main = 0], portsFrom }: ServiceOutline): number =>
     [
       !NOT_A_FRONT.has(main),

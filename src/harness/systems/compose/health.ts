@@ -2,10 +2,10 @@
 
 import type { ContainerFacts } from './container.ts';
 
-/** The engine's values for what a check leaves out. */
+/** The engine's defaults for options that a health check omits. */
 const USUAL = { intervalMs: 30_000, timeoutMs: 30_000, retries: 3 } as const;
 const NS_PER_MS = 1e6;
-/** Characters. */
+/** Maximum number of characters of a health check's output in a message. */
 const LONGEST_OUTPUT = 1_000;
 
 export function hasHealthCheck({ Config: { Healthcheck: check } }: ContainerFacts): boolean {
@@ -17,19 +17,19 @@ export function healthBudgetMs(facts: ContainerFacts): number {
   if (!hasHealthCheck(facts)) return 0;
   const { Interval = 0, Timeout = 0, Retries = 0, StartPeriod = 0 } = facts.Config.Healthcheck ?? {};
   const roundMs = (Interval / NS_PER_MS || USUAL.intervalMs) + (Timeout / NS_PER_MS || USUAL.timeoutMs);
-  // A longer timer would fire at once.
+  // The cap is needed because a timer with a longer delay would fire at once.
   return Math.min(StartPeriod / NS_PER_MS + (Retries || USUAL.retries) * roundMs, 2 ** 30);
 }
 
 export interface Health {
-  /** The engine's word: 'starting', 'healthy' or 'unhealthy'. */
+  /** The status that the engine reports: 'starting', 'healthy' or 'unhealthy'. */
   readonly status: string;
-  /** What the last check said, as a sentence without its end. */
+  /** Result of the last check, as a sentence without a final period. */
   readonly last: string;
 }
 
 export function healthOf({ State: state }: ContainerFacts): Health {
-  // The engine keeps the status and the checks of a container's earlier life.
+  // The engine keeps the status and the check results from before a container's restart.
   const isUp = state.Running && !state.Restarting;
   const check = state.Health?.Log?.findLast(({ Start }) => Date.parse(Start) >= Date.parse(state.StartedAt));
   const output = check?.Output.trim().replaceAll(/\s+/g, ' ').slice(-LONGEST_OUTPUT);

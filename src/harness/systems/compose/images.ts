@@ -11,14 +11,14 @@ import type { ComposeProject } from './project.ts';
 export class BuiltImages {
   readonly #project: ComposeProject;
   #names: string[] = [];
-  /** Ids of the images of steps, children first. */
+  /** IDs of the intermediate images of build steps, children first. */
   #steps: string[] = [];
 
   constructor(project: ComposeProject) {
     this.#project = project;
   }
 
-  /** Builds what an isolated model says, and then takes `build` out of it. @throws LaunchError */
+  /** Builds the images of an isolated model, and then removes `build` from the model. @throws LaunchError */
   async build(model: ComposeModel, onStep: (step: string) => void): Promise<void> {
     const built = Object.entries(model.services ?? {}).filter(([, { build }]) => build !== undefined);
     if (built.length === 0) return;
@@ -28,7 +28,7 @@ export class BuiltImages {
     this.#names = built.flatMap(([, { image }]) => image ?? []);
     await this.#project.write(model);
     const { output, problem } = await this.#project.run('build', '--force-rm');
-    // The classic builder makes an image of each step. BuildKit has a cache, which is no image.
+    // The classic builder creates an image for each step. BuildKit uses a cache instead.
     this.#steps = [...output.matchAll(/^ ---> ([\da-f]{12})\r?$/gm)]
       .map(([, id = '']) => id)
       .filter((id) => !before.some(({ Id }) => Id.startsWith(`sha256:${id}`)))
@@ -47,7 +47,9 @@ export class BuiltImages {
     for (const [, service] of built) delete service.build;
   }
 
-  /** Call it when their containers are gone. The engine keeps a step that another image builds on. */
+  /**
+   * Removes the built images. Call this after their containers are gone. The engine keeps a step that another image builds on.
+   */
   async remove(): Promise<void> {
     const { dockerode } = this.#project.engine.container;
     const remove = (image: string) =>
@@ -57,7 +59,7 @@ export class BuiltImages {
         .catch(() => {});
     for (const name of this.#names.splice(0)) await remove(name);
     let left = [...new Set(this.#steps.splice(0))];
-    // Builds that ran side by side may have printed a child after its parent's last mention.
+    // Repeats until nothing more is removed, because parallel builds may print the images out of order.
     for (let before = Infinity; left.length < before;) {
       before = left.length;
       const kept: string[] = [];
@@ -72,7 +74,7 @@ export class BuiltImages {
   }
 }
 
-/** Adds the images' EXPOSE to the services without a port. Pulls what is missing. @throws LaunchError */
+/** Gives services without a port the EXPOSE ports of their images. Pulls missing images. @throws LaunchError */
 export async function withImagePorts(
   outline: readonly ServiceOutline[],
   model: ComposeModel,
@@ -105,7 +107,7 @@ export async function withImagePorts(
   );
 }
 
-/** A worker often has the image of a server, with its EXPOSE, and another command. */
+/** Whether a service runs its image's server. A worker often reuses a server's image, with its EXPOSE, but another command. */
 function runsTheImagesServer({ command, entrypoint }: ModelService, program: string | undefined, port: number): boolean {
   const [first] = (Array.isArray(command) ? command : (command?.trim().split(/\s+/) ?? [])) as (string | undefined)[];
   return !entrypoint && (first === undefined || first.startsWith('-') || (first === program && isStorePort(port)));

@@ -1,5 +1,5 @@
-// Rewrites the model of a compose file, so that a run neither changes nor removes what was there.
-// A project name alone does not do that: fixed names, external resources and mounts ignore it.
+// Rewrites the model of a compose file, so that a run neither changes nor removes existing resources. A unique project name is
+// not enough: fixed names, external resources and mounts ignore it.
 
 import { existsSync } from 'node:fs';
 import { LaunchError } from '../running-system.ts';
@@ -12,16 +12,16 @@ import type { MountCopies } from '../docker/mount-copies.ts';
 const BUILD_LABEL = 'windtunnel.built-for';
 
 export interface Isolation {
-  /** Unique among all runs. */
+  /** Project name, unique among all runs. */
   readonly project: string;
-  /** For everything that the run makes. */
+  /** Labels for every resource that the run creates. */
   readonly labels: Readonly<Record<string, string>>;
   readonly copies: Pick<MountCopies, 'add' | 'placeOf'>;
-  /** Receives changes that may surprise. */
+  /** Receives notes on changes that may surprise the user. */
   readonly onNote: (note: string) => void;
 }
 
-/** Changes `model`. @throws LaunchError for what cannot be kept apart */
+/** Isolates `model` in place. @throws LaunchError if a resource cannot be isolated */
 export async function isolate(model: ComposeModel, isolation: Isolation): Promise<void> {
   const services = Object.entries(model.services ?? {});
   const mounts = services.flatMap(([, { volumes = [] }]) => volumes.map(partsOf));
@@ -38,7 +38,7 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
     throw new LaunchError(`the compose file could change what the run did not make:\n  ${problems.join('\n  ')}`);
 
   const { copies, labels } = isolation;
-  // Compose reports a missing file. Its copy would be an empty folder.
+  // Missing files are left for Compose to report. Copying one would create an empty folder.
   const files = [model.secrets, model.configs]
     .flatMap((some) => Object.values(some ?? {}))
     .filter((each): each is { file: string } => each?.file !== undefined && existsSync(unescaped(each.file)));
@@ -92,7 +92,7 @@ function boundFolderOf({ driver_opts: { o = '', device } = {} }: ComposeResource
   return device !== undefined && /(^|,)r?bind(,|$)/.test(o) ? [unescaped(device)] : [];
 }
 
-/** Without a name, Compose makes one from the project's. An external volume is only read. */
+/** Drops a volume's fixed name, so that Compose derives one from the project name. External volumes stay: they are only read. */
 function ownVolume(volume: ComposeResource, { copies, labels }: Isolation): ComposeResource {
   if (volume.external) return volume;
   const { name: _fixed, ...rest } = volume;
@@ -104,7 +104,7 @@ function ownVolume(volume: ComposeResource, { copies, labels }: Isolation): Comp
   };
 }
 
-/** In a shared network, the run's services and those that ran before would answer for each other. */
+/** Gives the run its own network. In a shared one, a service name could resolve to a container that ran before. */
 function ownNetwork(key: string, network: ComposeResource, { labels, onNote }: Isolation): ComposeResource {
   const { name = key, external, driver_opts: options = {}, ...rest } = network;
   if (external) onNote(`the run has a network of its own in place of the external network '${name}'`);
@@ -112,7 +112,7 @@ function ownNetwork(key: string, network: ComposeResource, { labels, onNote }: I
   return { ...rest, driver_opts: others, labels: { ...rest.labels, ...labels } };
 }
 
-/** A build would move the tag in `image` to the new image. */
+/** Renames built images. Otherwise the build would move the user's tag in `image` to the new image. */
 function renameBuiltImages(services: readonly (readonly [string, ModelService])[], project: string): void {
   const withTag = (image: string): string => (/:[^/]+$/.test(image) ? image : `${image}:latest`);
   const renamed = new Map<string, string>();
@@ -122,7 +122,7 @@ function renameBuiltImages(services: readonly (readonly [string, ModelService])[
     if (service.image !== undefined) renamed.set(withTag(service.image), image);
     service.image = image;
     service.labels = { ...service.labels, [BUILT_LABEL]: image };
-    // A build from the cache alone would give the id of an image that may be the user's.
+    // The label forces a new image ID. A fully cached build could otherwise return the ID of one of the user's images.
     service.build.labels = { ...service.build.labels, [BUILD_LABEL]: project };
     delete service.build.tags;
     delete service.build.cache_to;
@@ -136,7 +136,7 @@ function renameBuiltImages(services: readonly (readonly [string, ModelService])[
   }
 }
 
-/** Other services still reach it by that name. */
+/** Replaces `container_name` with a network alias, so that other services still reach the container by that name. */
 function dropContainerName(service: ModelService): void {
   const name = service.container_name;
   delete service.container_name;

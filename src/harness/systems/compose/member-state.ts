@@ -8,7 +8,7 @@ type Phase =
   | { readonly phase: 'launching' }
   /** The member had an excused exit before it was ever ready, as a job does. */
   | { readonly phase: 'finished-at-launch' }
-  /** The container runs, and nobody waits for it any more. */
+  /** The container runs, and the wait for readiness is over. */
   | { readonly phase: 'serving'; readonly launch: LaunchOutcome }
   /** The member is down after the launch, or is starting again. */
   | { readonly phase: 'recovering'; readonly launch: LaunchOutcome }

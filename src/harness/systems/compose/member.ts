@@ -53,7 +53,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   #container: ServiceContainer;
   #handle: ServiceHandle | undefined;
   #state: MemberState = INITIAL_STATE;
-  /** Who starts the container next. */
+  /** Which party starts the container next. 'us' is the harness. */
   #next: 'us' | 'engine' | 'compose' = 'us';
   /** Pending while the engine restarts the container because of its restart policy. */
   #comeback: Promise<void> | undefined;
@@ -88,7 +88,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     if (isFinished(this.#state) && !this.isRunning) throw new LaunchError(`${this.id} had already ended by itself`);
   }
 
-  /** Refuses before the kill if data would stay. */
+  /** Throws before killing the member if some of its data could not be deleted. */
   override async wipe(): Promise<string> {
     this.assertWasSound();
     await ownVolumes(this.#options.project.engine, this.#container);
@@ -159,7 +159,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       : '';
   }
 
-  /** A health check may pass before the port is open, so the load's own ports are asked as well. */
+  /** Whether readiness requires an open port. A health check may pass too early, so the load's ports are also checked. */
   get #awaitsPort(): boolean {
     const { outline, member, isFront } = this.#options;
     if (member.endpoint === '') return false;
@@ -213,14 +213,14 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const { failedStart: _, ...event } = exit;
     const isFirst = this.#state.excusedExits === 1;
     if (isFirst) this.#options.onNote(`${this.id} has ended with ${event.how}. ${excuse}`);
-    // No fault is to blame for a service that ends again and again.
+    // A service that keeps exiting is not blamed on a fault.
     return { ...event, expected: true, ...(isFirst && { mayBeDone: true }) };
   }
 
   /** Returns the reason why an unexpected exit does not fail the run, if there is one. */
   #excuseFor({ how, failedStart }: ExitEvent): string | undefined {
     const { outline, isFront } = this.#options;
-    // A file need not say that a service is a job, such as one that fills a database.
+    // A compose file may not mark a service as a job, such as one that fills a database.
     const looksLikeJob =
       outline.settings.job === undefined && !isFront && outline.portsFrom !== 'scenario' && outline.portsFrom !== 'ports';
     const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');

@@ -48,9 +48,9 @@ export interface ComposeResource {
   labels?: Labels;
 }
 
-/** Has only the options that we read or change. The others stay as they are. */
+/** A compose file, typed only as far as the harness reads or changes it. Other options are kept. */
 export interface ComposeModel {
-  /** Compose v1 prints none. */
+  /** Project name. Compose v1 does not print it. */
   name?: string;
   services?: Record<string, ModelService>;
   volumes?: Record<string, ComposeResource | null>;
@@ -75,6 +75,6 @@ export function parseComposeModel(printed: string): ComposeModel {
       if (typeof node.value === 'number' && String(node.value) !== node.source) node.value = node.source;
     },
   });
-  // Through JSON, because an alias would let two services share one object.
+  // Copies through JSON, because a YAML alias would let two services share one object.
   return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: -1 }) ?? {})) as ComposeModel;
 }

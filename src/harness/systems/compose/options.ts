@@ -16,10 +16,10 @@ import {
 } from '../services/options.ts';
 import type { CallableService } from '../services/callable-service.ts';
 
-/** What the functions of a compose file's service receive. */
+/** The member that the functions of a compose file's service receive. */
 export type ComposeMember = Omit<Member, 'address' | 'addresses'>;
 
-/** What the compose file does not say of a service, or what differs for the run. */
+/** Options of a service that add to the compose file, or override it for the run. */
 export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role' | 'metrics'> {
   /** Port inside the container. Default: one of its `ports`, its `expose` or its image's EXPOSE. */
   readonly port?: number;
@@ -37,7 +37,7 @@ export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role
    */
   readonly readyWithin?: Duration;
   /**
-   * Whether it runs once and ends, as a migration does. The load waits for that, and no fault acts
+   * Whether the service runs once and exits, as a migration does. The load waits for that, and no fault acts
    * on it. Default: true if a service waits for it with `service_completed_successfully`.
    */
   readonly job?: boolean;
@@ -67,7 +67,7 @@ export interface ComposeFiles {
   readonly metrics?: MetricsPaths;
 }
 
-/** One file, and ports alone. */
+/** The simple form: one file, and only a port for each service. */
 export interface ComposeFile extends ComposeFiles {
   readonly file: string;
   readonly services: Readonly<Record<string, number>>;
@@ -136,7 +136,9 @@ export interface ValidComposeFile extends Omit<z.output<typeof written>, 'servic
   /** The ports that the scenario gives. */
   readonly services: Readonly<Record<string, number>>;
   readonly [definition]: Readonly<Record<string, ServiceSettings>>;
-  /** Names from the file, once it has been read. Nothing else of it is stored: it has secrets. */
+  /**
+   * Member and service names, once the file has been read. The rest of the file is not stored, because it may contain secrets.
+   */
   readonly found?: { readonly members: readonly KnownMember[]; readonly services: readonly string[] };
 }
 

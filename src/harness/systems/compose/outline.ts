@@ -1,4 +1,4 @@
-// Which members and jobs a compose file has, and on which ports they listen.
+// Works out the members and jobs of a compose file, and the ports that they listen on.
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { strangersIn } from '../found/metrics-paths.ts';
@@ -9,20 +9,22 @@ import type { ServiceSettings, ValidComposeFile } from './options.ts';
 import { exposedTcp, mainFirst, publishedTcp } from './ports.ts';
 
 export interface ServiceOutline {
-  /** As in the file. */
+  /** Service name in the compose file. */
   readonly name: string;
-  /** One for each container. Empty for a service with no replicas. */
+  /** Member names, one for each container. Empty for a service with no replicas. */
   readonly members: readonly string[];
-  /** Whether it runs once and ends. Then faults do not know its members. */
+  /** Whether the service runs once and exits. Faults cannot target a job. */
   readonly isJob: boolean;
-  /** Whether the scenario only lists the ports of other services, and so was written for those. */
+  /** Whether the scenario lists only ports, and none for this service. It was then written for the other services. */
   readonly isBystander: boolean;
   /** TCP ports inside the container, the main one first. */
   readonly ports: readonly number[];
-  /** Who names them. The image is asked only at the launch, and its server may not be what runs. */
+  /**
+   * Source of `ports`. The image is inspected only at launch, and the service may run another program than the image's server.
+   */
   readonly portsFrom: 'scenario' | 'ports' | 'expose' | 'image' | 'image of another program' | undefined;
   readonly image: string | undefined;
-  /** The services that it depends on. */
+  /** The services that this service depends on. */
   readonly needs: readonly string[];
   readonly settings: ServiceSettings;
 }
@@ -60,7 +62,9 @@ export function longRunning(outline: readonly ServiceOutline[]): ServiceOutline[
   return outline.filter(({ isJob, members }) => !isJob && members.length > 0);
 }
 
-/** As a target, the name of a service would hide a word such as 'all' or 'leader'. */
+/**
+ * Returns the members that faults can target. A service with a reserved name such as 'all' or 'leader' gets '-service' appended.
+ */
 export function knownMembers(outline: readonly ServiceOutline[]): Member[] {
   return longRunning(outline).flatMap(({ name, members, settings, isBystander }) => {
     const service = RESERVED.includes(name) && name !== 'client' && name !== 'links' ? `${name}-service` : name;
@@ -68,7 +72,7 @@ export function knownMembers(outline: readonly ServiceOutline[]): Member[] {
   });
 }
 
-/** Where the scenario does not fit the file. Each problem begins with the path of its option. */
+/** Returns the mismatches between the scenario and the compose file. Each begins with the path of its option. */
 export function outlineProblems(outline: readonly ServiceOutline[], system: ValidComposeFile): string[] {
   const all = outline.map(({ name }) => name);
   const running = longRunning(outline).map(({ name }) => name);

@@ -1,4 +1,4 @@
-// The run's own Compose project: a model that we have rewritten, brought up by Testcontainers.
+// The run's own Compose project: a rewritten model, started by Testcontainers.
 
 import { writeFile } from 'node:fs/promises';
 import { type ContainerRuntimeClient, DockerComposeEnvironment } from 'testcontainers';

@@ -1,5 +1,5 @@
-// Gives members addresses that we can reach, and that stay the same after a crash. The engine would
-// choose another port at each start.
+// Gives members addresses that the harness can reach, and that stay the same after a crash. Otherwise the engine would choose a
+// new port at each start.
 
 import { known } from '../../../runtime/assert.ts';
 import { type EnginePlace, hostOfPublished } from '../docker/engine-place.ts';
@@ -9,7 +9,7 @@ import { isFixed, publishedTcp, shortForm } from './ports.ts';
 /**
  * Changes `model`. Returns the port at `place.host` that leads to a port of a member. Undefined if
  * the member has no network.
- * @param freePorts it takes from these
+ * @param freePorts unused ports; the chosen one is removed from the list
  */
 export function publish(
   model: ComposeModel,
@@ -41,8 +41,8 @@ export function networkOwner({ services = {} }: ComposeModel, member: string): M
 }
 
 /**
- * The engine publishes no port of a container that has only internal networks. So such a service
- * also joins a network from which nothing is translated for the outside. Changes `model`.
+ * Adds a network without NAT to each service that has only internal networks, because the engine would publish none of its ports.
+ * Changes `model`.
  */
 export function openInternalNetworks({ services = {}, networks = {} }: ComposeModel): void {
   for (const service of Object.values(services)) {
@@ -54,7 +54,7 @@ export function openInternalNetworks({ services = {}, networks = {} }: ComposeMo
       labels: networks[keys[0] ?? '']?.labels ?? {},
     };
     service.networks = { ...(service.networks ?? { default: null }), [twin]: null };
-    // They had no effect.
+    // The file's published ports had no effect on internal networks, and must not gain one now.
     delete service.ports;
   }
 }

@@ -19,7 +19,7 @@ export interface ReadProject {
   readonly program: Command;
   /** The project's folder, which has its .env. */
   readonly directory: string;
-  /** Options of Compose, and variables, that further commands need too. */
+  /** Compose options and environment variables that later commands also need. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
@@ -57,7 +57,7 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
   return { model, program, directory, args, env };
 }
 
-/** Compose reads an override file beside its main file only if no file is named. */
+/** Returns an override file that Compose will ignore. Compose reads one only if no file is named explicitly. */
 export function unusedOverride({ file }: ComposeSource, folder: string): string | undefined {
   if (typeof file !== 'string' || !/(^|\/)(docker-)?compose\.ya?ml$/.test(file)) return undefined;
   return ['yaml', 'yml']
@@ -65,7 +65,7 @@ export function unusedOverride({ file }: ComposeSource, folder: string): string 
     .find((override) => existsSync(resolve(folder, override)));
 }
 
-/** Compose v1 prints the services of all profiles. */
+/** Removes the services of inactive profiles, because Compose v1 prints the services of all profiles. */
 function keepProfiles(model: ComposeModel, active: readonly string[]): void {
   const runs = (profiles: readonly string[] = []): boolean =>
     profiles.length === 0 || active.some((each) => each === '*' || profiles.includes(each.trim()));

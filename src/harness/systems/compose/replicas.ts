@@ -5,7 +5,7 @@ import { type ComposeModel, type ModelService, sharedWith } from './model.ts';
 import type { ServiceOutline } from './outline.ts';
 import { isFixed, publicationOf, shortForm } from './ports.ts';
 
-/** Changes `model`. Afterwards its services are named as the members. */
+/** Replaces each service of `model` with one service for each member, named after that member. */
 export function splitReplicas(model: ComposeModel, outline: readonly ServiceOutline[]): void {
   const membersOf = (service: string): readonly string[] => outline.find(({ name }) => name === service)?.members ?? [service];
   model.services = Object.fromEntries(
@@ -37,7 +37,7 @@ export function addAlias(service: ModelService, alias: string): void {
   );
 }
 
-/** What can name only one container names the first, as Compose does. */
+/** Replaces references to services with references to members. An option for one container gets the first, as in Compose. */
 function referToMembers(service: ModelService, membersOf: (service: string) => readonly string[]): void {
   const first = (name: string): string => membersOf(name)[0] ?? name;
   if (service.depends_on)

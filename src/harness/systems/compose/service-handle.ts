@@ -35,7 +35,7 @@ export class ServiceHandle implements ProcessHandle {
     this.#settled.abort();
   }
 
-  /** After any signal but SIGKILL and the container's own, the engine would restart the container. */
+  /** Replaces any signal but SIGKILL with the container's own stop signal. Otherwise the engine would restart the container. */
   kill(signal: StopSignal | 'SIGKILL'): void {
     const { StopSignal: own } = this.#container.created.Config as { StopSignal?: string };
     this.settle();

@@ -36,7 +36,7 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
   readonly onNote: (note: string) => void;
-  /** Removes what the run has made in the engine. Never rejects. */
+  /** Removes everything that the run created in the engine. Never rejects. */
   readonly remove: () => Promise<void>;
 }
 
@@ -84,7 +84,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       ...places.map(({ definition }) => definition.readyWithin),
       ...created.filter(({ outline }) => outline.isJob).map(({ outline }) => outline.settings.readyWithin ?? JOB_WITHIN_MS),
     ];
-    // A longer timer would fire at once.
+    // The cap is needed because a timer with a longer delay would fire at once.
     this.#upWithinMs = Math.min(COMPOSE_WITHIN_MS + sum(waitsMs), 2 ** 30);
     this.#jobs = created
       .filter(({ outline }) => outline.isJob)
@@ -99,7 +99,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     return known(this.#containers.get(member), `no such member: ${member}`);
   }
 
-  /** Resolves when all members are ready, and all jobs have ended well. @throws LaunchError */
+  /** Resolves when all members are ready, and all jobs have succeeded. @throws LaunchError */
   override async start(): Promise<void> {
     await (this.#switchStart = this.#startSwitch());
     this.#stopping.signal.throwIfAborted();

@@ -1,4 +1,4 @@
-// The environment of a member: ours, then the compose file's, then the scenario's.
+// Builds a member's environment: the harness's variables, overridden by the compose file's, then by the scenario's.
 
 import { escaped } from '../docker/mount-parts.ts';
 import { tracingEnvironment, withMemberName } from '../members/tracing-environment.ts';
@@ -8,8 +8,8 @@ import type { ServiceOutline } from './outline.ts';
 const ENDPOINT = /^OTEL_EXPORTER_OTLP_(TRACES_)?ENDPOINT$/;
 
 /**
- * Changes `service`. Returns the variable that sends its spans elsewhere, if any.
- * @param receiver our OTLP address, as the member reaches it. Undefined if nothing is traced.
+ * Sets the variables of `service`. Returns the name of a variable that sends its spans to another collector, if any.
+ * @param receiver the harness's OTLP address, as the member reaches it. Undefined if nothing is traced.
  */
 export function setVariables(
   service: ModelService,
@@ -24,7 +24,7 @@ export function setVariables(
   const elsewhere = own.find(([variable]) => ENDPOINT.test(variable))?.[0];
   service.environment = Object.fromEntries(own);
   if (receiver === undefined) return undefined;
-  // Our protocol and sampler may not suit another collector.
+  // Adds no tracing variables, because the harness's protocol and sampler may not suit another collector.
   if (elsewhere !== undefined) return elsewhere;
   const ours = Object.entries(tracingEnvironment(name, receiver)).map(([variable, value]) => [variable, escaped(value)]);
   service.environment = withMemberName({ ...Object.fromEntries(ours), ...service.environment } as Record<string, string>, member);

@@ -1,4 +1,4 @@
-// Which data a wipe deletes.
+// Finds the volumes that a wipe deletes.
 
 import { lstatSync } from 'node:fs';
 import type { ContainerRuntimeClient } from 'testcontainers';

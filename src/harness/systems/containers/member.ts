@@ -70,7 +70,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     return '';
   }
 
-  /** Replaces what the container may write to: a path by its copy, a volume by a new one. */
+  /** Replaces the container's writable mounts: a path with its copy, a volume with a new volume. */
   async #isolateMounts(hostConfig: Inside['hostConfig']): Promise<void> {
     const { engine, copies, network, labels } = this.#options;
     const binds = (hostConfig.Binds ?? []).map((bind) => ({ ...partsOf(bind), rest: bind.replace(/^[^:]*/, '') }));

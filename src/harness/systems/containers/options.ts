@@ -16,7 +16,7 @@ import {
 } from '../services/options.ts';
 import type { CallableService } from '../services/callable-service.ts';
 
-/** What we need of a Testcontainers container. Modules such as PostgreSqlContainer have it too. */
+/** The methods that the harness needs from a Testcontainers container. Modules such as PostgreSqlContainer have them too. */
 export interface TestContainer {
   start(): Promise<unknown>;
   withEnvironment(environment: Record<string, string>): unknown;
@@ -34,15 +34,14 @@ export interface ContainerService extends CommonService {
   readonly command?: ForMember<readonly string[]>;
   /** Port on which the service listens inside its container. */
   readonly port?: number;
-  /** Further ports that others reach, by name. */
+  /** Additional ports that other services or the load connect to, by name. */
   readonly ports?: Readonly<Record<string, number>>;
 }
 
 export interface ContainerSettings {
   /**
-   * What carries faults of the network. 'packets': they act on all that containers send each
-   * other, by a helper container with privileges. 'links': only on connections to `address()`, by
-   * proxies. Default: packets, or links where packets are not possible.
+   * How network faults are applied. 'packets': to all traffic between containers, by a privileged helper container. 'links': only
+   * to connections to `address()`, by proxies. Default: packets, or links where packets are not possible.
    */
   readonly network?: 'packets' | 'links';
 }
@@ -92,7 +91,7 @@ export type ContainerServiceDefinition = z.output<typeof service>;
 export interface ValidContainers {
   readonly kind: 'containers';
   readonly network?: 'packets' | 'links' | undefined;
-  /** At least one. */
+  /** The services. There is at least one. */
   readonly services: readonly ValidService<ContainerServiceDefinition>[];
 }
 

@@ -1,5 +1,5 @@
-// A system of containers on its own network. Faults of the network act on its packets. Where they cannot, links
-// run as a process of this machine, which the containers connect back to.
+// A system of containers on its own network. Network faults act on its packets. If that is not possible, they act on links, which
+// run in a process on this machine that the containers connect to.
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';

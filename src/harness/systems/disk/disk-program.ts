@@ -1,5 +1,5 @@
-// The process of one simulated disk. Its main thread mounts, keeps time and talks to the run.
-// It unmounts and ends when the run disconnects.
+// The process of one simulated disk. Its main thread mounts the disk, runs the timers and talks to the run. It unmounts and exits
+// when the run disconnects.
 
 import { closeSync, openSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
@@ -56,7 +56,7 @@ async function obey(command: Command): Promise<DiskCounts | DiskLoss | void> {
       return Object.fromEntries(COUNTS.map((name, at) => [name, counts[at]])) as DiskCounts;
     case 'lose': {
       freeze();
-      // The kernel's caches go with the mount.
+      // Unmounting drops the kernel's caches.
       await unmount();
       tell(command);
       const loss = await threadIsDone();
@@ -78,14 +78,14 @@ async function mount(): Promise<void> {
   tell({ kind: 'serve', device });
 }
 
-/** Works even if files are still open. Their programs get errors from then on. */
+/** Unmounts even if files are still open. Their programs get errors from then on. */
 async function unmount(): Promise<void> {
   if (mounted === undefined) return;
   const { device, replies } = mounted;
   mounted = undefined;
   replies.close();
   tell({ kind: 'stop' });
-  // The thread sees the message at its next request, and leaves that one unanswered.
+  // The serving thread sees the message at its next request, and sends no reply to that request.
   const knocked = knockAt(settings.folder).catch(() => {});
   if ((await Promise.race([threadIsDone(), knocked.then(() => 'answered')])) === 'answered')
     throw new Error('its folder was moved or covered');
@@ -109,7 +109,10 @@ function threadIsDone(): Promise<DiskLoss | undefined> {
   return new Promise((resolve) => (onDone = resolve));
 }
 
-/** Tells the run before any program can notice. A normal exit would wait for the blocked thread. */
+/**
+ * Reports a failure to the run before any program can notice, then kills this process. A normal exit would wait for the blocked
+ * thread.
+ */
 function fail(error: unknown): Promise<never> {
   const end = (): void => void process.kill(process.pid, 'SIGKILL');
   if (process.connected) process.send?.({ failure: errorMessage(error) } satisfies Answer, end);

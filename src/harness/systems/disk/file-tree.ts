@@ -1,4 +1,4 @@
-// The names in the real folder, and the files behind them. Names are latin1, so any bytes fit.
+// The tree of names in the real folder, and their files. Names are latin1 strings, so that they can hold any bytes.
 
 import * as fs from 'node:fs';
 import { known } from '../../../runtime/assert.ts';
@@ -23,12 +23,12 @@ export interface NewFile {
   readonly target?: Buffer | undefined;
 }
 
-/** A file, folder or link. It lives while it has a name or somebody holds it. */
+/** A file, folder or link. It exists while it has a name, is open, or has `holds`. */
 export class Inode {
   readonly id: number;
-  /** The bits `S_IFMT` of its mode. */
+  /** The `S_IFMT` bits of the mode. */
   readonly type: number;
-  /** Its inode number in the real folder. */
+  /** The inode number in the real folder. */
   realNumber = 0n;
   size = 0;
   readonly places: Place[] = [];
@@ -36,7 +36,7 @@ export class Inode {
   children: Map<string, Inode> | undefined;
   fd: number | undefined;
   opens = 0;
-  /** References of the kernel, and of changes that may be undone. */
+  /** Number of references held by the kernel, and by changes that may be undone. */
   holds = 0;
 
   constructor(id: number, type: number) {
@@ -50,7 +50,7 @@ export class FileTree {
   readonly #rootPath: string;
   readonly #onGone: (inode: Inode) => void;
   readonly #byId = new Map<number, Inode>();
-  /** Node cannot make sockets and pipes, so empty files stand in for them. The kernel does the rest. */
+  /** Node cannot create sockets and pipes, so empty placeholder files represent them. The kernel implements their behaviour. */
   readonly #standIns = new Set<Inode>();
   #lastId = 0;
 
@@ -120,7 +120,7 @@ export class FileTree {
     this.#attach(inode, to);
   }
 
-  /** What `restore` needs to make the inode again. */
+  /** Returns the attributes that `restore` needs to recreate the inode. */
   recipeOf(inode: Inode): NewFile {
     const { mode, uid, gid } = this.stat(inode);
     const target = inode.type === S_IFLNK ? fs.readlinkSync(this.realPath(inode), 'buffer') : undefined;
@@ -144,7 +144,9 @@ export class FileTree {
     return inode.fd;
   }
 
-  /** Frees what nobody needs of the inode. Without a name, only its descriptor leads to it. */
+  /**
+   * Closes the inode's descriptor, and forgets the inode, once they are unused. An unnamed inode needs its descriptor while held.
+   */
   tidy(inode: Inode): void {
     if (inode.opens > 0) return;
     if (this.isNamed(inode)) return this.#close(inode);
@@ -155,7 +157,7 @@ export class FileTree {
     this.#onGone(inode);
   }
 
-  /** After an unmount, nothing is open or held. */
+  /** Resets all open and hold counts. Call this after an unmount. */
   releaseAll(): void {
     for (const inode of this.#byId.values()) {
       inode.opens = inode.holds = 0;
@@ -163,7 +165,7 @@ export class FileTree {
     }
   }
 
-  /** Without the simulated disk, a stand-in would look like an empty file. */
+  /** Removes the placeholders of sockets and pipes. Without the simulated disk, they would look like empty files. */
   removeStandIns(): void {
     for (const inode of this.#standIns) while (inode.places[0] !== undefined) this.remove(inode, inode.places[0]);
   }
@@ -186,7 +188,7 @@ export class FileTree {
     else if (isFolder) fs.mkdirSync(path, mode & ~S_IFMT);
     else fs.closeSync(fs.openSync(path, 'wx', mode & ~S_IFMT));
     fs.lchownSync(path, uid, gid);
-    // A new owner clears these bits of a file.
+    // Sets the mode again, because changing the owner clears a file's setuid and setgid bits.
     if (!isFolder && (mode & SET_IDS) !== 0) fs.chmodSync(path, mode & ~S_IFMT);
     return fs.lstatSync(path, { bigint: true });
   }
@@ -240,7 +242,7 @@ export class FileTree {
     return this.#real(`${this.#relativePath(folder)}/${name}`);
   }
 
-  /** Without "./", the longest path that a program may use fits here too. */
+  /** Returns the real path without a leading "./", so that the longest path that a program may use still fits. */
   #real(relativePath: string): Buffer {
     return Buffer.from((this.#rootPath + relativePath).replace(/^\.\//, ''), 'latin1');
   }

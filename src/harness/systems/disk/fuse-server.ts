@@ -1,4 +1,4 @@
-// Answers the kernel's requests for one mount with the operations of a `Volume`.
+// Serves the kernel's FUSE requests for one mount with the operations of a `Volume`.
 
 import * as fs from 'node:fs';
 import { constants as os } from 'node:os';
@@ -51,12 +51,12 @@ export interface FuseServerOptions {
   readonly volume: Volume;
   readonly fsyncMs: number;
   readonly count: (what: keyof DiskCounts, amount: number) => void;
-  /** Receives the requests that somebody else must answer. */
+  /** Receives the requests that the main thread must reply to later. */
   readonly postpone: (request: Postponed) => void;
 }
 
 export class FuseServer {
-  /** The next request goes here. The kernel insists on room for the largest one. */
+  /** Buffer for the next request. The kernel requires room for the largest possible one. */
   readonly request = Buffer.alloc(LARGEST_WRITE_BYTES + 4096);
   readonly #reply = new Reply(LARGEST_WRITE_BYTES);
   readonly #options: FuseServerOptions;
@@ -72,7 +72,7 @@ export class FuseServer {
     this.#volume = options.volume;
   }
 
-  /** Answers what is in `request`. Throws if the simulated disk has failed, and then answers nothing. */
+  /** Handles the request in `request`. Throws, and sends no reply, if the simulated disk has failed. */
   answer(): void {
     const opcode = this.#uint32(REQUEST.opcode);
     let errno: number | undefined = 0;
@@ -172,7 +172,7 @@ export class FuseServer {
       case OPCODE.init:
         return reply.init(this.#uint32(BODY + 12), this.#uint32(BODY + 8));
       default:
-        // The kernel then stops asking. It handles locks, seeking, copying and polling by itself.
+        // After ENOSYS, the kernel stops sending this request. It handles locks, seeking, copying and polling by itself.
         throw new Refusal('ENOSYS');
     }
   }
@@ -308,7 +308,7 @@ export class FuseServer {
     return this.request.toString('latin1', at, this.request.indexOf(0, at));
   }
 
-  /** Seconds as text, because Node takes a negative number for "now". */
+  /** Returns seconds as a string, because Node treats a negative number as "now". */
   #time(secondsAt: number, nanosecondsAt: number): string {
     return `${Number(this.request.readBigInt64LE(secondsAt)) + this.#uint32(nanosecondsAt) / 1e9}`;
   }
@@ -317,7 +317,7 @@ export class FuseServer {
     return this.request.readBigUInt64LE(REQUEST.unique);
   }
 
-  /** A place in a file. Node cannot address what lies beyond 2^53. */
+  /** Reads a file offset. Refuses huge ones, because Node cannot address beyond 2^53. */
   #position(at: number): number {
     const position = this.#uint64(at);
     if (position >= 2 ** 52) throw new Refusal('EFBIG');

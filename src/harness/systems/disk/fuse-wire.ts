@@ -33,7 +33,7 @@ export const OPCODE = {
   rename2: 45,
 } as const;
 
-/** Which fields of a `setattr` count. */
+/** Flags that mark the valid fields of a `setattr` request. */
 export const SET = { mode: 1, uid: 2, gid: 4, size: 8, atime: 16, mtime: 32 } as const;
 export const FALLOCATE = { keepSize: 1, punchHole: 2, zeroRange: 16 } as const;
 export const RENAME = { noReplace: 1, exchange: 2 } as const;
@@ -47,7 +47,7 @@ export const REPLY_HEADER_BYTES = 16;
 
 const INIT_FLAGS = { asyncRead: 1, bigWrites: 1 << 5, maxPages: 1 << 22 } as const;
 const KEEP_CACHE = 2;
-/** Every change passes through the kernel, so what it caches stays true. */
+/** The cache time can be long: every change passes through the kernel, so its caches stay valid. */
 const CACHE_SECONDS = 86_400;
 const BILLION = 1_000_000_000n;
 
@@ -68,7 +68,7 @@ export class Reply {
     return this.#length - REPLY_HEADER_BYTES;
   }
 
-  /** Sends what was added, or only the error. */
+  /** Sends the body that was added, or only the error if `errno` is not 0. */
   send(device: number, unique: bigint, errno = 0): void {
     const length = errno === 0 ? this.#length : REPLY_HEADER_BYTES;
     this.#length = REPLY_HEADER_BYTES;
@@ -83,7 +83,7 @@ export class Reply {
     }
   }
 
-  /** `fill` returns how many bytes it has put in. */
+  /** Adds data to the reply. `fill` returns the number of bytes that it wrote. */
   data(mostBytes: number, fill: (into: Buffer) => number): void {
     this.#length += fill(this.#buffer.subarray(this.#length, this.#length + mostBytes));
   }

@@ -13,14 +13,14 @@ import { LaunchError } from '../running-system.ts';
 type Use = Pick<DiskCounts, 'fsyncs' | 'writtenBytes'>;
 const UNUSED: Use = { fsyncs: 0, writtenBytes: 0 };
 
-/** One member's disk. The member tells it when it starts, and when it is ready. */
+/** One member's simulated disk. The member reports when it starts, and when it is ready. */
 export class MemberDisk {
   readonly #model: DiskModel;
   readonly #onFailure: (reason: string) => void;
   #disk: SimulatedDisk | undefined;
-  /** What the member did during its starts, without the present one. */
+  /** Disk use during the member's starts, excluding a start in progress. */
   #ofStarts = UNUSED;
-  /** Its use in service, which stands still while it starts. */
+  /** Disk use while the member served, frozen during a start. Undefined while the member serves. */
   #beforeStart: Use | undefined = UNUSED;
   #recovery: Promise<unknown> = Promise.resolve();
 
@@ -51,7 +51,10 @@ export class MemberDisk {
     });
   }
 
-  /** Many sound programs never sync what they write at their start, and ext4 happens to save it. */
+  /**
+   * Makes the writes of the start durable, unless the model is strict. Many correct programs never sync them, and ext4 happens to
+   * save them.
+   */
   async ready(): Promise<void> {
     if (this.#model !== 'strict') await this.settle();
     const counts = await this.mounted.counts();
@@ -64,7 +67,7 @@ export class MemberDisk {
     await this.#disk?.settle();
   }
 
-  /** While a disk recovers from a power failure, the real folder lies open. */
+  /** Waits until the disk has recovered from a power failure. Until then it is unmounted, and the real folder is exposed. */
   async recovered(): Promise<void> {
     await this.#recovery;
   }
@@ -91,7 +94,7 @@ function less(one: Use, other: Use): Use {
 }
 
 export interface MemberDisksOptions {
-  /** Empty if the scenario needs no simulated disks. */
+  /** Members that get a simulated disk. Empty if the scenario needs none. */
   readonly members: readonly string[];
   readonly model: DiskModel;
   readonly server: (member: string) => Pick<ServerProcess, 'kill' | 'isRunning'>;
@@ -113,7 +116,7 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
     this.#disks = new Map(members.map((member) => [member, new MemberDisk(model, (reason) => onFailure(member, reason))]));
   }
 
-  /** Undefined if the member writes to the real disk. */
+  /** Returns a member's simulated disk, or undefined if the member writes to the real disk. */
   of(member: string): MemberDisk | undefined {
     return this.#disks.get(member);
   }
@@ -125,9 +128,9 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
   }
 
   async #cut(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<PowerLoss[]> {
-    // No member may see another one die, and then still sync.
+    // Freezes all disks first, so that no member can sync after it has seen another one die.
     await Promise.all(victims.map(({ member }) => this.#disk(member).mounted.freeze()));
-    // The disks must thaw even if this fails.
+    // The disks must be unfrozen even if this fails.
     const [before] = await Promise.allSettled([beforeKill?.()]);
     const losses = await Promise.all(
       victims.map(async ({ member, tornSeed }) => {
@@ -153,7 +156,7 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
     return this.#disk(member).inService();
   }
 
-  /** The times of syncs are the delay that the disk added. */
+  /** Applies a disk fault. The sync times that it reports are the delay that the disk added, not measurements. */
   async inject(member: string, injection: DiskInjection): Promise<{ before: DiskState; after: DiskState }> {
     const before = await this.#state(member);
     if (injection.inject === 'full-disk' || (injection.inject === 'none' && injection.of === 'full-disk')) {
@@ -172,7 +175,7 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
     return { syncs: delayedFsyncs - before, shortestSyncMs: delayMs, longestSyncMs: delayMs };
   }
 
-  /** Call it when the members have ended. Never rejects. */
+  /** Unmounts all disks. Call this when the members have exited. Never rejects. */
   async close(): Promise<void> {
     await Promise.all([...this.#disks.values()].map((disk) => disk.unmount()));
   }

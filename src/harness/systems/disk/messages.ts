@@ -1,4 +1,4 @@
-// What passes between the run, the disk's process, and the thread in it that serves the kernel.
+// Messages between the run, the disk's process, and that process's thread that serves the kernel.
 
 import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from './vocabulary.ts';
 
@@ -8,7 +8,7 @@ export interface DiskSettings {
   readonly fsyncMs: number;
 }
 
-/** From the run. The process answers each command, in their order. */
+/** A command from the run. The disk's process replies to each one, in order. */
 export type Command =
   | { readonly kind: 'mount' | 'settle' | 'freeze' | 'counts' }
   | { readonly kind: 'faults'; readonly faults: Partial<DiskFaults> }
@@ -21,7 +21,7 @@ export interface Postponed {
   readonly unique: bigint;
   /** The id of the thread that waits. */
   readonly thread: number;
-  /** Infinity after a power failure. */
+  /** Time until the reply. Infinity after a power failure. */
   readonly delayMs: number;
   readonly errno: number;
 }

@@ -1,4 +1,4 @@
-// Answers slow fsyncs when their time has come, and holds what a power failure has stopped.
+// Replies to slow fsyncs when their delay is over, and withholds replies after a power failure.
 
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -43,7 +43,7 @@ export class PostponedReplies {
     this.#stopPolling?.();
   }
 
-  /** Even SIGKILL waits for a request that the server has read. */
+  /** Replies to the requests of killed threads. Even after SIGKILL, a thread waits for a request that the server has read. */
   #answerKilled(): void {
     for (const request of this.#waiting.keys()) if (isKilled(request.thread) ?? this.#frozen) this.#answer(request);
     if (this.#waiting.size > 0) return;
@@ -59,7 +59,7 @@ export class PostponedReplies {
   }
 }
 
-/** Every way of ending a process leaves SIGKILL pending in each thread. Undefined if /proc does not say. */
+/** Whether SIGKILL is pending in a thread, as it is however its process is ended. Undefined if /proc does not tell. */
 function isKilled(thread: number): boolean | undefined {
   const pending = attempt(() => /^SigPnd:\s*(\w+)/m.exec(readFileSync(`/proc/${thread}/status`, 'latin1'))?.[1]);
   return pending === undefined ? undefined : ((BigInt(`0x${pending}`) >> BigInt(constants.signals.SIGKILL - 1)) & 1n) === 1n;

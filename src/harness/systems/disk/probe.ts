@@ -15,7 +15,10 @@ export interface DiskProblem {
 
 const CONTAINER = '--device /dev/fuse --cap-add SYS_ADMIN --security-opt apparmor=unconfined';
 
-/** Mounts a disk, and lets it lose a write. Call it inside the mount namespace. Undefined if all works. */
+/**
+ * Mounts a disk, and checks that a power failure loses an unsynced write. Call this inside the mount namespace. Returns undefined
+ * if it works.
+ */
 export async function probeDisk(): Promise<DiskProblem | undefined> {
   const missing = probeDevice();
   if (missing !== undefined) return missing;

@@ -14,7 +14,7 @@ export class Refusal extends Error {
   }
 }
 
-/** What the request itself causes. A real disk that is full or broken is no fault of the program. */
+/** Errors that the request itself causes, and that the program receives. A full or broken real disk is not among them. */
 const PASSED_ON: ReadonlySet<unknown> = new Set<Code>([
   'ENOENT',
   'EEXIST',
@@ -26,7 +26,7 @@ const PASSED_ON: ReadonlySet<unknown> = new Set<Code>([
   'EFBIG',
 ]);
 
-/** The number that the program receives, or undefined if the simulated disk has failed. */
+/** Returns the errno that the program receives, or undefined if the simulated disk has failed. */
 export function errnoOf(error: unknown): number | undefined {
   const { code } = error as { code: Code };
   return error instanceof Refusal || PASSED_ON.has(code) ? constants.errno[code] : undefined;

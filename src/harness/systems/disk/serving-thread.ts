@@ -1,5 +1,5 @@
-// Serves the kernel with blocking calls, which is the fastest way that Node has. So it cannot wait
-// for messages too. It reads them before each request, and no program can tell the difference.
+// Serves the kernel with blocking calls, which are the fastest in Node. The thread therefore cannot wait for messages. It reads
+// them before each request, and no program can tell the difference.
 
 import { readSync } from 'node:fs';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';

@@ -1,4 +1,4 @@
-// A folder that can lose what was not synced, be slow, be full, or fail. It works for any program.
+// A folder that can lose unsynced writes, be slow, be full, or fail. It works for any program.
 
 import { realpath, stat } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -18,9 +18,9 @@ export interface DiskOptions {
   readonly folder: string;
   /** Default `ext4`. */
   readonly model?: DiskModel | undefined;
-  /** Time of an fsync that has something to write. Default 1. */
+  /** Duration of an fsync that has something to write. Default 1. */
   readonly fsyncMs?: number | undefined;
-  /** Called once if the disk fails after it was mounted. What programs do from then on means nothing. */
+  /** Called once if the disk fails after it was mounted. The programs' behaviour after that must not be judged. */
   readonly onFailure: (error: DiskError) => void;
 }
 
@@ -37,7 +37,7 @@ export class SimulatedDisk {
 
   /**
    * Mounts the disk over the folder. The caller must be in a mount namespace of its own. Programs
-   * that are already inside the folder go around the disk. Rejects with `DiskError`.
+   * that are already inside the folder bypass the disk. Rejects with `DiskError`.
    */
   static async mount({ folder, model = 'ext4', fsyncMs = 1, onFailure }: DiskOptions): Promise<SimulatedDisk> {
     assertDelay(fsyncMs);
@@ -75,7 +75,7 @@ export class SimulatedDisk {
     );
   }
 
-  /** Declares everything durable that was written so far. */
+  /** Makes everything durable that was written so far. */
   async settle(): Promise<void> {
     await this.#ask({ kind: 'settle' });
   }
@@ -89,8 +89,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Undoes what was not durable, and mounts the disk afresh. Faults and counts carry on.
-   * @param options.tornSeed if given, it chooses a part of the unsynced data that survives.
+   * Undoes all changes that are not durable, and mounts the disk again. Faults and counts are kept.
+   * @param options.tornSeed if given, a part of the unsynced data survives, chosen by this seed.
    */
   async loseUnsynced({ tornSeed }: { readonly tornSeed?: number | undefined } = {}): Promise<DiskLoss> {
     const loss = (await this.#ask({ kind: 'lose', tornSeed })) as DiskLoss;
@@ -108,7 +108,7 @@ export class SimulatedDisk {
     return (await this.#ask({ kind: 'counts' })) as DiskCounts;
   }
 
-  /** Leaves everything that was written in the real folder. Never rejects. */
+  /** Unmounts the disk. Everything that was written stays in the real folder. Never rejects. */
   unmount(): Promise<void> {
     return (this.#unmounted ??= this.#unmount());
   }

@@ -4,11 +4,11 @@ import { ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { Random } from '../../../runtime/random.ts';
 
 export const PAGE_BYTES = 4096;
-/** What a disk writes completely or not at all. */
+/** A disk writes a sector completely or not at all. */
 export const SECTOR_BYTES = 512;
-/** Stands for every page of zeros, so that writing into a preallocated file needs little memory. */
+/** Shared by all pages of zeros, so that writing into a preallocated file needs little memory. */
 const ZEROS = Buffer.alloc(PAGE_BYTES);
-/** A longer unsynced end is mostly a hole. It becomes durable rather than a list of pages. */
+/** An unsynced tail longer than this is mostly a hole. It is treated as durable instead of being saved page by page. */
 const LONGEST_LISTED_END_BYTES = 2 ** 30;
 
 export interface Tearing {
@@ -31,7 +31,7 @@ export class UnsyncedData {
   #durableSize: number;
   /** Durable content of overwritten pages, by their number. */
   readonly #dirty = new Map<number, Buffer>();
-  /** The same for pages whose write failed. Linux calls them clean, so no fsync writes them again. */
+  /** Durable content of pages whose write failed. Linux marks them clean, so no fsync writes them again. */
   readonly #abandoned = new Map<number, Buffer>();
 
   constructor(durableSize: number) {
@@ -77,7 +77,7 @@ export class UnsyncedData {
     this.#dirty.clear();
   }
 
-  /** The disk refused the dirty pages. Appended ones will read as zeros. */
+  /** Marks the dirty pages as failed. After a power failure, appended pages will read as zeros. */
   abandon(fd: number, size: number): void {
     this.#growDurable(fd, size, size);
     for (const [page, saved] of this.#dirty) this.#abandoned.set(page, saved);
@@ -115,7 +115,7 @@ export class UnsyncedData {
     const boundary = random.integer(Math.floor(before / unit), Math.ceil(size / unit)) * unit;
     const end = Math.max(before, Math.min(boundary, size));
     if (ordered) {
-      // The page with the old end was written, and with it what was overwritten there.
+      // The page that held the old end of the file was written, including any overwritten bytes in it.
       if (end > before) this.#dirty.delete(Math.floor(before / PAGE_BYTES));
       this.#durableSize = end;
       return end - before;

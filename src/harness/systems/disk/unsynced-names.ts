@@ -11,7 +11,7 @@ interface Change {
   readonly undo: () => void;
 }
 
-/** Changes become durable in their order, as in a journal. So every state that remains once existed. */
+/** Name changes become durable in order, as in a journal. So a power failure always leaves a state that once existed. */
 export class UnsyncedNames {
   readonly #tree: FileTree;
   readonly #durableAtOnce: boolean;

@@ -1,18 +1,17 @@
-// What users of a simulated disk say to it, and what it answers.
+// Types for the options, faults and results of a simulated disk.
 
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 
 /**
- * What survives a power failure without an fsync. With `ext4`, that is all names, and files that
- * replaced others. With `strict`, a change of names needs an fsync of a folder, and data always
- * needs an fsync of its file. In both, whatever is 30 s old survives.
+ * Rules for what survives a power failure without an fsync. `ext4`: all names, and files that replaced others. `strict`: nothing;
+ * a name change needs an fsync of a folder, and data needs an fsync of its file. In both models, anything 30 s old survives.
  */
 export type DiskModel = 'ext4' | 'strict';
 
 export interface DiskFaults {
   /** Time that every fsync takes on top of its usual time. */
   readonly fsyncDelayMs: number;
-  /** Whatever needs a new block fails with ENOSPC. Overwriting and removing still work. */
+  /** Whether operations that need a new block fail with ENOSPC. Overwriting and removing still work. */
   readonly full: boolean;
   /**
    * An fsync of new data fails with EIO, once for each open descriptor. The data stays readable,
@@ -27,12 +26,12 @@ export const COUNTS = ['writes', 'writtenBytes', 'fsyncs', 'delayedFsyncs', 'fai
 
 /**
  * Totals since the disk was first mounted. `fsyncs` includes fdatasync, msync, writes with O_SYNC or
- * O_DSYNC, and fsyncs of folders. The last three count what each of the `DiskFaults` did.
+ * O_DSYNC, and fsyncs of folders. The last three count the effects of the `DiskFaults`.
  */
 export type DiskCounts = Readonly<Record<(typeof COUNTS)[number], number>>;
 
 export interface LostFile {
-  /** Relative to the disk's folder. */
+  /** Path relative to the disk's folder. */
   readonly path: string;
   /** Bytes that were cut off, or that went back to an older value. */
   readonly bytes: number;
@@ -41,9 +40,9 @@ export interface LostFile {
 }
 
 export interface DiskLoss {
-  /** The sum over `files`. */
+  /** Lost bytes of all `files` together. */
   readonly bytes: number;
-  /** The largest loss comes first. */
+  /** Files that lost data, the largest loss first. */
   readonly files: readonly LostFile[];
   /** Paths whose creation, removal or renaming was undone. Only the model `strict` has any. */
   readonly names: readonly string[];

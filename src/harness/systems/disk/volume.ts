@@ -1,5 +1,5 @@
-// The model of the disk: file operations on a real folder, and what a power failure leaves of them.
-// It knows nothing of FUSE. docs/internals.md gives the reasons for its rules.
+// The disk model: file operations on a real folder, and which of them survive a power failure. It is independent of FUSE.
+// docs/internals.md gives the reasons for its rules.
 
 import { constants, ftruncateSync, readSync } from 'node:fs';
 import { Random } from '../../../runtime/random.ts';
@@ -28,7 +28,7 @@ export interface Sync {
   /** The file that is synced. Undefined for a folder. */
   readonly file: OpenFile | undefined;
   readonly fails: boolean;
-  /** False if nothing was written since the last fsync, so that a real disk would answer at once. */
+  /** False if nothing was written since the last fsync, so that a real disk would return at once. */
   readonly hasWork: boolean;
 }
 
@@ -38,7 +38,7 @@ interface FileState {
   /** Whether the file was truncated to zero since it was last closed. */
   emptied: boolean;
   failures: number;
-  /** Fsyncs under way that will succeed. */
+  /** Number of fsyncs in progress that will succeed. */
   syncs: number;
 }
 
@@ -71,7 +71,7 @@ export class Volume {
     return this.#frozen;
   }
 
-  /** Pages whose old content is in memory. */
+  /** Number of pages whose old content is kept in memory. */
   get dirtyPages(): number {
     return this.#dirtyPages;
   }
@@ -134,7 +134,7 @@ export class Volume {
   /** The last copy of the descriptor is gone. */
   release(file: OpenFile): void {
     this.flush(file);
-    // Unlike in ext4, a reader that comes and goes does not end the protection.
+    // Unlike in ext4, a reader that opens and closes the file does not cancel the write-back on close.
     if (--file.inode.opens === 0) file.state.emptied = false;
     this.tree.tidy(file.inode);
   }
@@ -211,7 +211,7 @@ export class Volume {
     const hasWork = state.writtenSinceSync;
     state.writtenSinceSync = false;
     if (this.faults.failFsync && hasWork) {
-      // An earlier fsync will report success, so its pages must not be given up.
+      // An earlier fsync is still in progress and will report success, so its pages must be persisted.
       if (state.syncs > 0) this.#persist(inode);
       this.#changeUnsynced(state, (unsynced) => unsynced.abandon(this.tree.descriptor(inode), inode.size));
       state.failures++;
@@ -242,7 +242,7 @@ export class Volume {
     this.#frozen = true;
   }
 
-  /** Leaves only what is durable in the real folder, and thaws. Every `OpenFile` ends. */
+  /** Leaves only durable data in the real folder, and unfreezes the disk. Every `OpenFile` becomes invalid. */
   lose(tornSeed: number | undefined): DiskLoss {
     const { names, files } = this.#names.lose();
     for (const [inode, { unsynced }] of this.#states) {
@@ -313,7 +313,9 @@ function endsInsidePage(size: number): boolean {
   return size % PAGE_BYTES !== 0;
 }
 
-/** Counts holes too, because Node cannot find them. So a full disk accepts a little too much. */
+/**
+ * Returns a file's size in whole pages. Holes count too, because Node cannot find them, so a full disk accepts a little too much.
+ */
 function allocatedBytes(inode: Inode): number {
   return Math.ceil(inode.size / PAGE_BYTES) * PAGE_BYTES;
 }

@@ -93,7 +93,7 @@ export class ContainerHandle implements ProcessHandle {
     try {
       await Promise.race([started, gone]);
     } catch (error) {
-      // Containers are removed at their exit, so one that never ran must be removed here.
+      // Containers are removed when they exit, so a container that never ran must be removed here.
       if (created !== undefined && afterwards === 'is removed')
         await engine.container
           .getById(created)
@@ -264,7 +264,7 @@ export class ContainerHandle implements ProcessHandle {
   }
 }
 
-/** Does not wait. Servers report on their standard output that they are ready. */
+/** A wait strategy that does not wait, because the servers report readiness on their standard output. */
 export const READY_BY_ITS_OUTPUT: WaitStrategy = {
   waitUntilReady: () => Promise.resolve(),
   withStartupTimeout: () => READY_BY_ITS_OUTPUT,

@@ -1,5 +1,5 @@
-// Checks whether a container listens on a port. The engine's proxy at the published port accepts
-// connections even if nobody is behind it, and a busy machine may close them too late to tell.
+// Checks whether a container listens on a port. The published port alone cannot tell: the engine's proxy accepts connections even
+// if nothing listens behind it, and on a busy machine may close them too late.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
@@ -7,10 +7,10 @@ import type { Member } from '../services/options.ts';
 import { accepts } from '../services/readiness.ts';
 import { enginePlace } from './engine-place.ts';
 
-/** Added to the pause between two attempts, each of which asks the engine. */
+/** Added to the pause between two attempts, because each attempt sends a request to the engine. */
 const ENGINE_PAUSE_MS = 100;
 
-/** Resolves if the container listens at its own address, where we can reach that, and at `endpoint`. */
+/** Resolves if the container listens at `endpoint`, and also at its own address if the harness can reach that. */
 export async function checkContainerPort(
   engine: ContainerRuntimeClient,
   id: string,

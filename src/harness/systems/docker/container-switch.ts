@@ -1,5 +1,5 @@
-// The part `network` of a system of containers: faults on their packets, by a switch that runs in a
-// container beside them. It follows the members when they end and start again.
+// The `network` part of a system of containers. A switch in its own container applies faults to their packets, and reconnects
+// members after a restart.
 
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -47,7 +47,7 @@ export interface ContainerSwitchOptions {
 const FIRST_ENTRANCE = 20_000;
 /** Time limit for the start of the switch, including the installation of its tools. */
 const START_TIMEOUT_MS = 180_000;
-/** A container may end while it is wired. The engine then knows that a moment later. */
+/** Wiring is retried, because a container may exit during it, and the engine reports that a moment later. */
 const MAX_TRIES = 5;
 const TRY_AGAIN_MS = 200;
 const LAST_LINES = 5;
@@ -58,7 +58,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   readonly #entrances: readonly Entrance[];
   /** Resolves with how the container ended, and the end of its stderr. */
   readonly #ended: Promise<string>;
-  /** host:port, in the order of the entrances. */
+  /** Published host:port of each entry in `#entrances`, in the same order. */
   #published: readonly string[] = [];
   #wiring: FoundWiring | undefined;
   #events: Readable | undefined;
@@ -66,7 +66,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   #isWiringDue = false;
   #isStopping = false;
 
-  /** The members need not run yet. @throws LaunchError with what the engine lacks */
+  /** Starts the switch. The members need not run yet. @throws LaunchError that says what the engine lacks */
   static async start(options: ContainerSwitchOptions): Promise<ContainerSwitch> {
     const { engine, owner, members, faults } = options;
     const entrances = members
@@ -108,8 +108,8 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   }
 
   /**
-   * Leads the members' traffic through the switch, from now on. Call it when they are ready.
-   * @param report receives the end of the switch, which stops that traffic
+   * Routes the members' traffic through the switch from now on. Call this when they are ready.
+   * @param report receives an event if the switch exits, which stops that traffic
    * @throws LaunchError
    */
   async connect(report: (event: SystemEvent) => void): Promise<void> {
@@ -158,7 +158,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     return sender !== undefined && receiver !== undefined && addressFor(sender, receiver) !== undefined;
   }
 
-  /** Members cannot reach one another afterwards. Never rejects. */
+  /** Stops the switch. Members cannot reach one another afterwards. Never rejects. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#events?.destroy();
@@ -193,7 +193,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     return this.#options.members.some(({ container }) => container === name) || this.#wiring?.networks.includes(name) !== false;
   }
 
-  /** Events that come during one wiring share the next. */
+  /** Schedules a rewiring. All calls during one wiring share the next one. */
   #wireSoon(): Promise<void> {
     if (this.#isWiringDue) return this.#lastWiring;
     this.#isWiringDue = true;
@@ -218,7 +218,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     }
   }
 
-  /** @throws LaunchError if no fault can act on the packets of an end */
+  /** @throws LaunchError if a direction includes a member whose packets no fault can reach */
   async #assertWithin(directions: readonly Direction[]): Promise<void> {
     await this.#lastWiring;
     for (const [member, reason] of this.#wiring?.beyond ?? [])

@@ -1,4 +1,4 @@
-// The client of the Docker engine, and our leftovers in that engine.
+// Connects to the Docker engine, and finds resources that the harness left in it.
 
 import { hostname } from 'node:os';
 import { type ContainerRuntimeClient, getContainerRuntimeClient, ImageName } from 'testcontainers';
@@ -30,9 +30,9 @@ const BUILT_HERE = /^windtunnel:[0-9a-f]{12}$/;
 const RYUK = 'testcontainers/ryuk:0.14.0';
 
 /**
- * The engine that `docker` would use, or else one that Testcontainers finds. From then on, the
- * environment names it, so the programs that we start use it too.
- * @throws LaunchError if it does not answer
+ * Connects to the engine that `docker` would use, or else to one that Testcontainers finds. Records it in the environment, so
+ * that child processes use it too.
+ * @throws LaunchError if the engine does not respond
  */
 export async function dockerEngine(): Promise<ContainerRuntimeClient> {
   const ryuk = process.env['RYUK_CONTAINER_IMAGE'] ?? RYUK;
@@ -57,7 +57,7 @@ export async function dockerEngine(): Promise<ContainerRuntimeClient> {
 /**
  * Control group for our containers. Undefined leaves the choice to the engine.
  *
- * The driver "cgroupfs" puts all containers into one group with the processor share of a single
+ * The driver "cgroupfs" puts all containers into one group with the CPU share of a single
  * process, so all members together would get as much as the harness alone. On two busy cores that
  * meant a median of 89 ms and 11 to 29 % failed operations, against 33 ms and none with a group for
  * each container. The driver "systemd" weighs all containers against all user processes, and takes
@@ -112,18 +112,18 @@ export async function oldImages(
     }));
 }
 
-/** Leftovers of dead harnesses and failed builds, in a safe order for removal. */
+/** Returns the resources left by dead harness processes and failed builds, in a safe order for removal. */
 export function leftovers(engine: ContainerRuntimeClient): Promise<Leftover[]> {
   return labelled(engine, isOfGone, isLeft);
 }
 
-/** What has the labels that `labelsOf(systemId)` gives in this process. */
+/** Returns the resources that have the labels that `labelsOf(systemId)` gives in this process. */
 export function madeFor(engine: ContainerRuntimeClient, systemId: string): Promise<Leftover[]> {
   const own = Object.entries(labelsOf(systemId));
   return labelled(engine, (labels) => own.every(([name, value]) => labels?.[name] === value));
 }
 
-/** What one process made. @param harness its `thisHarness()` */
+/** Returns the resources that one harness process created. @param harness the result of its `thisHarness()` */
 export function madeBy(engine: ContainerRuntimeClient, harness: string): Promise<Leftover[]> {
   return labelled(engine, (labels) => labels?.[HARNESS_LABEL] === harness);
 }
@@ -155,7 +155,7 @@ async function labelled(
     ...volumes
       .filter(({ Labels: labels }) => isMeant(labels))
       .map(({ Name: name }) => ({ kind: 'volume' as const, name, remove: () => dockerode.getVolume(name).remove() })),
-    // By name, because the user's image may be the same. Its layers stay as cache of later builds.
+    // Removes by name, because the user's image may have the same ID. The layers stay as cache for later builds.
     ...[...built].map((name) => ({
       kind: 'image' as const,
       name,
@@ -188,12 +188,12 @@ function isOfGone(labels: Readonly<Record<string, string>> | undefined): boolean
   return harness !== undefined && isGone(harness);
 }
 
-/** Includes the start time, because process ids are reused. */
+/** Identifies this harness process. Includes the start time, because process IDs are reused. */
 export function thisHarness(): string {
   return [hostname(), process.pid, startTimeOf(process.pid) ?? 0, processNamespace()].join('/');
 }
 
-/** A harness on another host, or with other process ids, counts as running, because we cannot know. */
+/** Whether a harness process has exited. One on another host, or in another PID namespace, counts as running: we cannot know. */
 function isGone(harness: string): boolean {
   const [host, pid, start, namespace = processNamespace()] = harness.split('/');
   return host === hostname() && namespace === processNamespace() && !isRunning(Number(pid), Number(start));

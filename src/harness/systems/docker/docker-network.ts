@@ -1,4 +1,4 @@
-// The network of a system in containers, and faults at a member's connection to it.
+// The network of a system of containers, and faults on a member's connection to that network.
 
 import { randomBytes } from 'node:crypto';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -49,7 +49,7 @@ export class ContainerNetwork {
     return this.#iptables(container, ['-L', 'INPUT', '-n']).then(() => undefined, errorMessage);
   }
 
-  /** @param find the container of a member, while it runs */
+  /** @param find returns the container of a member, or undefined if it is not running */
   disconnecting(find: (member: string) => string | undefined): DisconnectControl {
     const container = (member: string) => {
       const id = find(member);

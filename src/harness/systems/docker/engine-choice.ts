@@ -1,5 +1,5 @@
 // Chooses the Docker engine of a run. Testcontainers knows no contexts, and silently takes the local engine if the
-// chosen one does not answer. Compose and the guard must use the same engine as we do.
+// chosen one does not respond. Compose and the guard must use the same engine as we do.
 
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -19,11 +19,11 @@ const ANSWER_TIMEOUT_MS = 20_000;
 /**
  * Writes the engine that `docker` would use into the environment, in the form that Testcontainers
  * reads. Leaves the default engine for Testcontainers to find.
- * @throws LaunchError if that engine does not answer
+ * @throws LaunchError if that engine does not respond
  */
 export async function chooseEngine(): Promise<void> {
   const { env } = process;
-  // Testcontainers would blame the engine for a name without an address.
+  // Checked first, because Testcontainers would blame the engine for a host name that does not resolve.
   if (env['TESTCONTAINERS_HOST_OVERRIDE']) await addressOf(env['TESTCONTAINERS_HOST_OVERRIDE']);
   else delete env['TESTCONTAINERS_HOST_OVERRIDE'];
   const context = env['DOCKER_HOST'] ? undefined : await currentContext();
@@ -40,7 +40,7 @@ export async function chooseEngine(): Promise<void> {
   env['DOCKER_HOST'] = hasPort ? url : `${url}:${certificates === undefined ? 2375 : 2376}`;
   if (certificates !== undefined) Object.assign(env, { DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: certificates });
   try {
-    // The copy that Testcontainers uses. Without options, it reads the environment.
+    // Loads the copy of Dockerode that Testcontainers uses. Without options, it reads the environment.
     const Client = createRequire(import.meta.resolve('testcontainers'))('dockerode') as new (options: object) => Dockerode;
     await new Client({ timeout: ANSWER_TIMEOUT_MS, connectionTimeout: ANSWER_TIMEOUT_MS }).info();
   } catch (error) {
@@ -52,14 +52,14 @@ export async function chooseEngine(): Promise<void> {
   }
 }
 
-/** Names the engine that Testcontainers has found in the environment, for the programs that we start. */
+/** Writes the engine that Testcontainers has found into DOCKER_HOST, for child processes. */
 export function passEngineOn({ container: { dockerode } }: ContainerRuntimeClient): void {
   const { host, port, socketPath } = dockerode.modem as { host?: string; port?: string; socketPath?: unknown };
   if (host !== undefined) process.env['DOCKER_HOST'] = `tcp://${host}:${port}`;
   else if (typeof socketPath === 'string' && process.platform !== 'win32') process.env['DOCKER_HOST'] = `unix://${socketPath}`;
 }
 
-/** Any value of DOCKER_TLS_VERIFY means yes to `docker`. */
+/** Returns the folder of the TLS certificates, if TLS is on. For `docker`, any non-empty DOCKER_TLS_VERIFY turns it on. */
 function certificatesOf(env: NodeJS.ProcessEnv): string | undefined {
   return env['DOCKER_TLS_VERIFY'] ? env['DOCKER_CERT_PATH'] || env['DOCKER_CONFIG'] || join(homedir(), '.docker') : undefined;
 }

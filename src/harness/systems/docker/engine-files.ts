@@ -1,4 +1,4 @@
-// The files of the engine's machine, which may not be ours. A bind mount names a path there.
+// The files of the engine's machine, which may be another machine. A bind mount names a path there.
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -22,7 +22,7 @@ export interface EngineFiles {
 /** A tar archive without files. */
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
-/** @param labels of the volume, container and image that `send` makes. Their owner removes them. */
+/** @param labels labels for the volume, container and image that `send` creates. The labels' owner removes them. */
 export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Record<string, string>>): EngineFiles {
   const { dockerode } = engine.container;
   let store: ReturnType<typeof makeStore> | undefined;

@@ -1,4 +1,4 @@
-// Where the Docker engine is, seen from this process: how we reach its containers, and they us.
+// Finds where the Docker engine runs relative to this process, and so how the harness and the containers reach each other.
 
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
@@ -21,7 +21,7 @@ export interface EnginePlace {
    * - `remote`: it is on another machine, or in a container beside ours.
    */
   readonly kind: 'here' | 'forwarded' | 'around' | 'remote';
-  /** Where published ports are dialled. IPv6 is in brackets, so `${host}:${port}` is an address. */
+  /** Host at which published ports are reached. IPv6 is in brackets, so `${host}:${port}` is an address. */
   readonly host: string;
   /** `HostIp` for the ports that we publish: the narrowest address that we can reach. */
   readonly bindAddress: string;
@@ -33,11 +33,11 @@ export interface EnginePlace {
 export interface WayBack {
   /** IP address at which the server must listen. */
   readonly listen: string;
-  /** Host that the containers dial. IPv6 is in brackets. */
+  /** Host that the containers connect to. IPv6 is in brackets. */
   readonly host: string;
 }
 
-/** This machine, for the containers of an engine in a virtual machine. */
+/** Host name of this machine for the containers of an engine in a virtual machine. */
 export const HOST_ALIAS = 'host.docker.internal';
 
 const LOOPBACK = '127.0.0.1';
@@ -53,9 +53,9 @@ export function enginePlace(engine: ContainerRuntimeClient): Promise<EnginePlace
 }
 
 /**
- * Where to dial a port that somebody else has published.
- * @param hostIp the address to which it is bound on the engine's machine; '' means all
- * @returns a host as in `EnginePlace`, or undefined if the port is at a loopback that is not ours
+ * Returns the host at which to reach a port that the harness did not publish itself.
+ * @param hostIp the address to which the port is bound on the engine's machine; '' means all
+ * @returns a host as in `EnginePlace`, or undefined if the port is bound to a loopback that this process cannot reach
  */
 export function hostOfPublished({ kind, host }: EnginePlace, hostIp: string): string | undefined {
   if (hostIp === '' || hostIp === '0.0.0.0') return host;
@@ -64,9 +64,9 @@ export function hostOfPublished({ kind, host }: EnginePlace, hostIp: string): st
 }
 
 /**
- * If this process runs in a container of the engine, that container joins the network, because the
- * engine keeps networks apart. `removeNetwork` undoes that.
- * @param network name or id of a network that exists
+ * Finds how the containers of a network reach this process. If this process runs in a container of the engine, that container
+ * joins the network, because the engine keeps networks apart. `removeNetwork` undoes that.
+ * @param network name or ID of an existing network
  */
 export async function wayBack(engine: ContainerRuntimeClient, network: string): Promise<WayBack> {
   const { kind, host, ownContainer } = await enginePlace(engine);
@@ -93,7 +93,7 @@ export async function receiverBy({ listen, host }: WayBack, tracing: TraceReceiv
   return url.href;
 }
 
-/** Removes a network of ours, which the container of a run may have joined: see `wayBack`. */
+/** Removes a network that the harness created. The harness's own container may have joined it: see `wayBack`. */
 export async function removeNetwork(engine: ContainerRuntimeClient, id: string): Promise<void> {
   const network = engine.container.dockerode.getNetwork(id);
   const { Containers: joined } = await inspectNetwork(engine, id);
@@ -103,8 +103,8 @@ export async function removeNetwork(engine: ContainerRuntimeClient, id: string):
 }
 
 /**
- * Its wait strategies must dial where we publish. In any container it would dial the gateway of the
- * default bridge, even if the engine runs in the same container.
+ * Tells Testcontainers the host of published ports, for its wait strategies. Inside any container, it would otherwise use the
+ * gateway of the default bridge, even if the engine runs in the same container.
  */
 function shareWithTestcontainers(engine: ContainerRuntimeClient, place: EnginePlace): EnginePlace {
   const address = bare(place.host);
@@ -147,7 +147,7 @@ async function reachedAt(address: string): Promise<Pick<EnginePlace, 'host' | 'b
   return { host: bracketed(address), bindAddress: isExact ? address : isIPv6(address) ? '::' : '0.0.0.0' };
 }
 
-/** Host names of containers can be set, so it compares the addresses of interfaces. */
+/** Finds the container in which this process runs. Compares the addresses of interfaces, because host names can be overridden. */
 async function findOwnContainer(engine: ContainerRuntimeClient): Promise<{ id: string; gateway: string } | undefined> {
   if (!existsSync('/.dockerenv') && !existsSync('/run/.containerenv')) return undefined;
   const { dockerode } = engine.container;
@@ -183,7 +183,7 @@ export async function addressOf(name: string): Promise<string> {
   }
 }
 
-/** Connecting a datagram socket chooses the route, and sends nothing. */
+/** Returns the local address on the route to `address`. Connecting a datagram socket chooses the route, and sends nothing. */
 async function ownAddressTowards(address: string): Promise<string> {
   const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4');
   try {
@@ -195,7 +195,7 @@ async function ownAddressTowards(address: string): Promise<string> {
   }
 }
 
-/** `networkInterfaces` leaves out a bridge without containers. */
+/** Whether an address is local. Tries to listen on it, because `networkInterfaces` omits a bridge without containers. */
 function isOurs(address: string): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

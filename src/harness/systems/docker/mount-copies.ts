@@ -1,5 +1,5 @@
-// Copies of the files and folders that containers may write to. The originals stay as they are.
-// An engine that does not see our files gets copies of those that containers only read, too.
+// Copies the files and folders that containers may write to, so that the originals stay unchanged. If the engine does not see
+// this machine's files, read-only mounts are copied too.
 
 import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -20,7 +20,7 @@ export interface HostMount {
 /** Limits for one mount. */
 const MAX_BYTES = 2 ** 31;
 const MAX_FILES = 500_000;
-/** Interfaces of the kernel and sockets of running programs. A copy of them is of no use. */
+/** Matches kernel interfaces and the sockets of running programs. Copying them would be useless. */
 const NOT_DATA = /^\/(proc|sys|dev(?!\/shm\/)|run(?!\/media\/)|var\/run)(\/|$)/;
 
 export class MountCopies {
@@ -81,7 +81,10 @@ export class MountCopies {
     }
   }
 
-  /** The engine would create a missing source as an empty folder. @throws LaunchError */
+  /**
+   * Whether a mount needs a copy. A missing source does, because the engine would create it as an empty folder.
+   * @throws LaunchError
+   */
   async #needsCopy({ source, isReadOnly }: HostMount): Promise<boolean> {
     const [isHere, isThere] = [existsSync(source), await this.#engine.has(source)];
     if (!isHere) {

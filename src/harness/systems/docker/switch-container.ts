@@ -1,4 +1,4 @@
-// The container in which the switch runs. It alone has tools and capabilities.
+// The container in which the switch runs. No other container needs the network tools or extra capabilities.
 
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
@@ -12,11 +12,11 @@ import { type CopiedFile, programFiles, SWITCH_FOLDER, SWITCH_PROGRAM, toolFiles
 export interface SwitchContainerPlan {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** To publish, at ports that the engine chooses. */
+  /** Container ports to publish. The engine chooses the host ports. */
   readonly ports: readonly number[];
 }
 
-/** For machines whose own tools cannot serve. */
+/** Image to use if this machine's own tools cannot be copied into the container. */
 const DEFAULT_IMAGE = 'node:26-bookworm-slim';
 
 const INSTALL_AND_RUN = `{ command -v nft && command -v tc; } >/dev/null ||
@@ -27,7 +27,7 @@ exec node "$0"`;
 /** A tar archive without files. */
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
-/** Resolves when the container runs. Whoever removes what has `labels` removes its image too. */
+/** Resolves when the container runs. The cleanup of everything with `labels` also removes its image. */
 export async function startSwitchContainer(engine: ContainerRuntimeClient, plan: SwitchContainerPlan): Promise<ContainerHandle> {
   const { dockerode } = engine.container;
   const given = process.env['WINDTUNNEL_SWITCH_IMAGE'] || undefined;
@@ -38,7 +38,7 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
   try {
     return await ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
   } catch (error) {
-    // There may be no container that names the image. If there is one, the engine refuses.
+    // Removes the image here, because cleanup finds it only through a container. The engine refuses if that container exists.
     if (tools !== undefined)
       await dockerode
         .getImage(image)
@@ -49,7 +49,7 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
 }
 
 async function makeEmptyImage({ container: { dockerode } }: ContainerRuntimeClient): Promise<string> {
-  // Podman ignores a tag that is given apart.
+  // The tag is part of `repo`, because Podman ignores a separate tag.
   const repo = `windtunnel-switch:${randomBytes(6).toString('hex')}`;
   const progress = (await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo })) as Readable;
   await finished(progress.resume());
@@ -75,7 +75,7 @@ class SwitchContainer extends GenericContainer {
       .withEnvironment(tools === undefined ? {} : { PATH: '/bin', LD_LIBRARY_PATH: '/lib' })
       .withCopyFilesToContainer([...programFiles(), ...(tools ?? [])])
       .withCopyContentToContainer([{ content: '{ "type": "module" }', target: `${SWITCH_FOLDER}/package.json` }])
-      // To enter the network namespaces of other users' processes, and to change them.
+      // Needed to enter and change the network namespaces of other users' processes.
       .withAddedCapabilities('NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE')
       .withWaitStrategy(READY_BY_ITS_OUTPUT);
     Object.assign(this.createOpts, {
@@ -89,7 +89,7 @@ class SwitchContainer extends GenericContainer {
       PidMode: 'host',
       UsernsMode: 'host',
       SecurityOpt: ['apparmor=unconfined', 'label=disable'],
-      // Its output is the answers to commands, which no log needs.
+      // The container prints only replies to commands, which need no log.
       LogConfig: { Type: 'none' },
       ...(controlGroup !== undefined && { CgroupParent: controlGroup }),
       PortBindings: Object.fromEntries(ports.map((port) => [`${port}/tcp`, [{ HostIp: bindAddress, HostPort: '' }]])),

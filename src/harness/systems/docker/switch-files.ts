@@ -1,4 +1,4 @@
-// What is copied into the container of the switch: its program, and this machine's tools.
+// Lists the files to copy into the switch's container: its program, and this machine's tools.
 
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
@@ -24,7 +24,7 @@ const TOOLS = ['ip', 'tc', 'ss', 'nft', 'nsenter', 'unshare', 'mount', 'sh', 'ca
 /** Path of the program in the container. */
 export const SWITCH_PROGRAM = placeOf(PROGRAM);
 
-/** The program and all that it imports, which is no package. */
+/** Returns the switch program and all files that it imports. It imports no packages. */
 export function programFiles(): CopiedFile[] {
   const files = new Set([PROGRAM, RELAY]);
   for (const file of files)
@@ -34,9 +34,9 @@ export function programFiles(): CopiedFile[] {
 }
 
 /**
- * Node and the tools of this machine with their libraries, for an empty image.
- * @param architecture of the engine, in the words of Go
- * @returns undefined if one is missing, or if they would not run there
+ * Returns Node and this machine's tools with their libraries, to copy into an empty image.
+ * @param architecture the engine's architecture, as Go names it
+ * @returns undefined if a tool is missing, or if the tools would not run there
  */
 export async function toolFiles(architecture: string): Promise<CopiedFile[] | undefined> {
   if (process.platform !== 'linux' || architecture !== (process.arch === 'x64' ? 'amd64' : process.arch)) return undefined;
@@ -48,7 +48,7 @@ export async function toolFiles(architecture: string): Promise<CopiedFile[] | un
   if (libraries.size === 0) return undefined;
   return [
     ...programs.map(([name, path]) => [path, `/bin/${name}`] as const),
-    // The loader has a fixed path. It finds the others in /lib, wherever this machine has them.
+    // The dynamic loader keeps its fixed path. It finds the other libraries in /lib, wherever this machine has them.
     ...[...libraries].map((path) => [path, /\/ld[-.\d][^/]*$/.test(path) ? path : `/lib/${posix.basename(path)}`] as const),
   ].map(([source, target]) => ({ source: realpathSync(source), target, mode: 0o755 }));
 }

@@ -52,7 +52,7 @@ export async function findWiring(
   return { ...wiringOf(all, inUse), networks };
 }
 
-/** @param inUse all addresses that the members' networks have given out */
+/** @param inUse all addresses that are assigned in the members' networks */
 export function wiringOf(
   members: readonly (readonly [member: string, facts: ContainerFacts])[],
   inUse: readonly string[],

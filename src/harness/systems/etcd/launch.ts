@@ -1,10 +1,9 @@
 // Starts a cluster of etcd servers as processes on loopback, with the defaults of etcd.
 //
-// All peers of an etcd server dial the same URL, so links cannot have one address per pair. But
-// etcd uses the proxy in HTTP_PROXY, which may be a SOCKS 5 proxy. Each server gets its own proxy,
-// which thereby knows the caller, and the request names the target. Go uses no proxy for loopback,
-// so the peer URLs contain addresses reserved for documentation (RFC 5737), which nobody needs to
-// have.
+// All peers of an etcd server dial the same URL, so links cannot have one address per pair. But etcd uses the proxy in
+// HTTP_PROXY, which may be a SOCKS 5 proxy. Each server gets its own proxy, which thereby knows the caller, and the request names
+// the target. Go uses no proxy for loopback, so the peer URLs contain addresses reserved for documentation (RFC 5737), which need
+// not exist.
 
 import { join } from 'node:path';
 import { EtcdEndpoint } from './api/etcd-api.ts';
@@ -35,7 +34,7 @@ export interface EtcdSystemOptions extends LocalSystemOptions {
 }
 
 /**
- * Resolves when every server has joined and answers.
+ * Resolves when every server has joined and responds.
  * @throws LaunchError; then nothing is left running
  */
 export function launchEtcd(options: EtcdSystemOptions): Promise<EtcdSystem> {
@@ -46,7 +45,7 @@ export function launchEtcd(options: EtcdSystemOptions): Promise<EtcdSystem> {
   });
 }
 
-/** host:port each, as the server listens and as its peers dial it. */
+/** A server's addresses, each as host:port: where it listens, and where its peers connect to it. */
 interface Addresses {
   readonly id: string;
   readonly client: string;
@@ -93,7 +92,7 @@ export class EtcdSystem extends LocalSystem<EtcdProcess> {
 
   override async stop(): Promise<void> {
     await this.#roles?.stop();
-    // Uses SIGKILL: on SIGTERM a leader waits a long time for a successor, but all are stopping.
+    // Uses SIGKILL, because on SIGTERM a leader waits a long time for a successor, and all servers are stopping.
     await Promise.all(
       [...this.servers.values()].map((server) =>
         server.resume().then(

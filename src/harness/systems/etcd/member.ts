@@ -48,7 +48,7 @@ export class EtcdProcess extends ServerProcess {
     return Promise.resolve(new ChildHandle(command, this.clock));
   }
 
-  /** etcd answers only as part of a cluster that has a leader. */
+  /** Waits until etcd responds, which it does only as part of a cluster that has a leader. */
   protected async serves(signal: AbortSignal): Promise<void> {
     await poll(this.clock, { intervalMs: ASK_AGAIN_MS, signal }, () =>
       this.#options.endpoint.status({ timeoutMs: STATUS_TIMEOUT_MS, signal }).then(

@@ -16,7 +16,7 @@ export interface EtcdRolesOptions {
 
 /** Polling interval. Elections may appear up to this much longer. */
 const ASK_EVERY_MS = 50;
-/** A paused server does not answer. It is asked again when it continues. */
+/** Timeout of one poll. A paused server does not respond, and is polled again. */
 const TIMEOUT_MS = 1_000;
 
 /** Polls until it is stopped. */

@@ -58,7 +58,7 @@ export function external(system: ExternalOptions = {}): External {
   return { ...system, kind: 'external' };
 }
 
-/** Key of what only the launching thread needs. Results and generators skip symbols. */
+/** Key for data that only the launching thread needs. Results and generators skip symbol keys. */
 export const says: unique symbol = Symbol('says');
 
 export interface ValidExternal {
@@ -67,9 +67,9 @@ export interface ValidExternal {
   readonly endpoints: readonly string[];
   readonly httpEndpoints: readonly string[];
   readonly protocol: 'windtunnel' | 'etcd';
-  /** What the scenario says besides addresses. */
+  /** The scenario's settings other than addresses. */
   readonly [says]?: {
-    /** 'assumed': the servers may be Windtunnel's nodes, which a workload then has to say. */
+    /** 'assumed': the servers may be Windtunnel nodes, but only the workload can confirm that. */
     readonly protocol: 'named' | 'assumed' | 'unknown';
     readonly httpEndpoints: boolean;
   };

@@ -32,7 +32,7 @@ function socketsAt(port: number): string[] {
   });
 }
 
-/** A process may end, or belong to another user. */
+/** Returns `otherwise` if `read` fails: a process may have exited, or belong to another user. */
 function or<T>(otherwise: T, read: () => T): T {
   return attempt(read) ?? otherwise;
 }

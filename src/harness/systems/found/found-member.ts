@@ -35,13 +35,13 @@ export class FoundMember extends ServerProcess {
     this.#options = options;
   }
 
-  /** Refuses if the member would not come back. */
+  /** Throws, and does not kill, if the member could not be restarted. */
   override async kill(): Promise<string> {
     this.#refuseLastingEnd();
     return super.kill();
   }
 
-  /** Refuses if the member would not come back. */
+  /** Throws, and does not stop, if the member could not be restarted. */
   override async stop(withAll?: boolean): Promise<string> {
     this.#refuseLastingEnd();
     return super.stop(withAll);

@@ -1,4 +1,4 @@
-// Where a running member is. Public types lead here, so it must not import an optional package.
+// The location of a member that already runs. Public types import this file, so it must not import an optional package.
 
 export interface FoundPlace {
   readonly name: string;

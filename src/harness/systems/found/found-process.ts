@@ -30,7 +30,7 @@ export class FoundProcess implements ProcessHandle {
   readonly #left = new AbortController();
   #signal: string | null = null;
 
-  /** @throws LaunchError if there is no such process, or if we descend from it */
+  /** @throws LaunchError if there is no such process, or if it is an ancestor of this process */
   constructor(pid: number, clock: Clock) {
     this.#pid = pid;
     this.#clock = clock;

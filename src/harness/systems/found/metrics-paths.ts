@@ -5,8 +5,8 @@ import type { AskedFor, Launched } from '../system-kind.ts';
 import type { FoundPlace } from './found-place.ts';
 
 /**
- * A path such as '/metrics' of the servers that requests go to, a path for each service, or a list
- * of whole URLs. Each URL is a member that is named by its host and port.
+ * A path such as '/metrics' on the servers that get the requests, a path for each service, or a list of full URLs. Each URL
+ * counts as a member, named by its host and port.
  */
 export type MetricsPaths = string | Readonly<Record<string, string>> | readonly string[];
 
@@ -35,7 +35,7 @@ interface Scraped {
   readonly metrics?: MetricsPaths | undefined;
 }
 
-/** Empty unless the scenario asks, because a scrape is a request that nobody scheduled. */
+/** Returns the endpoints to scrape. Empty unless the scenario asks for metrics, because a scrape is an unscheduled request. */
 export function metricsAt({ members, httpEndpoints, metrics }: Scraped, askedFor: AskedFor | undefined): Launched['metrics'] {
   if (isList(metrics)) {
     const urls = [...new Set(metrics)].map((text) => new URL(text));

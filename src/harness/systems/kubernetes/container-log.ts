@@ -1,4 +1,4 @@
-// Reads what one container of a pod prints, across its restarts, and each line once.
+// Reads the log of one container of a pod, across its restarts, without duplicate lines.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { repeatUntilAborted } from '../../../runtime/wait.ts';
@@ -19,7 +19,7 @@ export interface ContainerLogOptions {
   readonly onProblem: (error: unknown) => void;
 }
 
-/** The kubelet's time in front of a line. It has a fixed length, so times compare as texts. */
+/** Matches the kubelet's timestamp at the start of a line. Timestamps have a fixed length, so they compare as strings. */
 const STAMPED = /^(\d{4}-\d\d-\d\dT\S+) (.*)$/s;
 const ASK_AGAIN_MS = 1_000;
 const FAILURES_IN_A_ROW = 3;

@@ -1,4 +1,4 @@
-// The pods that carry out crashes: one on each node that has a victim.
+// Manages the pods that carry out crashes: one on each node that runs a targeted member.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -9,9 +9,9 @@ import { lackOfPermissions } from './api/permissions.ts';
 import type { Life } from './member.ts';
 
 export interface KillersOptions {
-  /** To the namespace of the killers. */
+  /** API access to the namespace of the killer pods. */
   readonly access: ApiAccess;
-  /** Default: that of the victim. */
+  /** Image of the killer pods. Default: the image of the targeted member. */
   readonly image: string | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -36,9 +36,8 @@ export class Killers {
   }
 
   /**
-   * Makes sure that the life can be killed, and returns the function that does it. That resolves
-   * with the number of processes.
-   * @throws KubernetesError that says why it cannot
+   * Checks that a container can be killed, and returns a function that kills it and resolves with the number of processes.
+   * @throws KubernetesError that says why it cannot be killed
    */
   async aimAt(life: Life): Promise<() => Promise<number>> {
     const [node, id = ''] = [life.pod.spec?.nodeName, life.state.id];
@@ -52,7 +51,7 @@ export class Killers {
     return () => killer.signal('KILL', id);
   }
 
-  /** Resolves with what could not be removed. */
+  /** Removes the killer pods. Resolves with a message for each that could not be removed. */
   async close(): Promise<string[]> {
     this.#closed.abort();
     await Promise.allSettled(this.#byNode.values());
@@ -65,7 +64,7 @@ export class Killers {
     return (await Promise.all(removed)).flat();
   }
 
-  /** One that could not start is not tried again. One that has lost its connection is replaced. */
+  /** Returns the killer on a node. A killer that could not start is not retried. A disconnected one is replaced. */
   #killerOn(node: string, life: Life): Promise<NodeKiller> {
     const earlier = this.#byNode.get(node) ?? Promise.resolve(undefined);
     const killer = earlier.then((each) => (each?.isConnected === true ? each : this.#start(node, life)));
@@ -92,7 +91,7 @@ export class Killers {
     throw new KubernetesError(`no /bin/sh runs on ${node}: name an image that has one in \`crash.image\``, { cause: failure });
   }
 
-  /** The victim's image is on its node already, so nothing is pulled. */
+  /** Returns the shells to try. They default to the target's image, which is already on the node, so nothing is pulled. */
   #shellsFor({ pod, container }: Life): Shell[] {
     if (this.#options.image !== undefined) return [{ image: this.#options.image, ofNode: [] }];
     const image = lastingContainers(pod).find(({ name }) => name === container)?.image ?? '';

@@ -1,4 +1,4 @@
-// Ends a member in a pod, waits until the cluster has brought it back, and says what was seen.
+// Stops a member in a pod, waits until the cluster has restarted it, and reports what was observed.
 
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -18,7 +18,7 @@ export interface MemberControlOptions {
   readonly member: PodMember;
   readonly service: PodService;
   readonly access: ApiAccess;
-  /** Undefined if a crash is to delete the pod. */
+  /** Undefined if a crash deletes the pod instead of sending SIGKILL. */
   readonly killers: Killers | undefined;
   /** Whether a crash may delete a pod that cannot be killed. */
   readonly mayDelete: boolean;
@@ -30,11 +30,11 @@ const SHORTEST_GRACE_SECONDS = 1;
 const DEFAULT_GRACE_SECONDS = 30;
 /** Time for the kubelet to report an end. */
 const REPORT_MS = 30_000;
-/** The kubelet delays the restart of a container whose restarted life was shorter than this. */
+/** The kubelet delays a restart if the container had already restarted, and then ran for less than this. */
 const BACK_OFF_RESET_MS = 600_000;
 const LONGEST_BACK_OFF_MS = 300_000;
 
-/** The latest end that a fault caused. */
+/** The latest exit that a fault caused. */
 interface Blow {
   readonly life: Life;
   readonly failedStarts: number;
@@ -46,7 +46,7 @@ interface Blow {
 export class MemberControl {
   readonly #options: MemberControlOptions;
   #blow: Blow | undefined;
-  /** Number of calls of `restart` that wait. */
+  /** Number of `restart` calls that are waiting. */
   #waits = 0;
 
   constructor(options: MemberControlOptions) {
@@ -110,7 +110,7 @@ export class MemberControl {
     throw new InterruptedStartError(`${member.id} was ended again before it was ready`);
   }
 
-  /** The member and what holds it up, in a few words, while `restart` waits. */
+  /** While `restart` waits: the member's name, and in a few words why it is not ready. */
   get awaited(): string | undefined {
     if (this.#waits === 0) return undefined;
     const { id, pod, running, life } = this.#options.member;
@@ -122,12 +122,12 @@ export class MemberControl {
     return `${id} (${pod === undefined ? 'no new pod' : state})`;
   }
 
-  /** What was seen of the latest end that a fault caused. */
+  /** Observations of the latest exit that a fault caused. */
   get seenOfEnd(): readonly string[] {
     return this.#blow?.seen ?? [];
   }
 
-  /** Completes the member's name: where it came back, and with which volumes. */
+  /** Describes where the member came back, and with which volumes. The text follows the member's name. */
   get seenOfReturn(): string {
     const [before, after] = [this.#blow?.life, this.#options.member.life];
     if (before === undefined || after === undefined) return 'is ready';
@@ -151,7 +151,7 @@ export class MemberControl {
     return member.running;
   }
 
-  /** Without `kill`, the pod is to be deleted. @throws LaunchError if that is not possible either */
+  /** Prepares a crash. If the result has no `kill`, the pod must be deleted. @throws LaunchError if neither is possible */
   async #aimAt(life: Life): Promise<{ readonly kill?: () => Promise<number>; readonly obstacle?: string }> {
     const { member, killers, mayDelete } = this.#options;
     const { restartPolicy = 'Always' } = life.pod.spec ?? {};
@@ -175,7 +175,7 @@ export class MemberControl {
     try {
       await act(blow);
     } catch (error) {
-      // A request without an answer may still take effect.
+      // A request without a response may still take effect.
       life.isEndExpected = error instanceof KubernetesError && !isRefusal(error.cause);
       throw error;
     }
@@ -193,8 +193,8 @@ export class MemberControl {
   }
 
   /**
-   * Our own crashes make the kubelet wait longer each time. A new pod is spared that, so the pod is
-   * replaced if no data ends with it. Returns how long the kubelet may still wait.
+   * Returns how long the kubelet may still delay the restart. Each crash makes that delay longer. A new pod has no delay, so the
+   * pod is replaced if that loses no data.
    */
   async #backOffMs(): Promise<number> {
     const { member, access } = this.#options;

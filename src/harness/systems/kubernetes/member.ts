@@ -28,17 +28,17 @@ export interface PodMemberOptions {
   readonly onNote: (note: string) => void;
 }
 
-/** One start of the member's container. */
+/** One run of the member's container, from start to exit. */
 export interface Life {
-  /** As it was when the life began. */
+  /** The pod as it was when the container started. */
   readonly pod: V1Pod;
   readonly container: string;
   readonly state: ContainerState;
-  /** Whether it has been ready. */
+  /** Whether the container has become ready in this life. */
   isReady: boolean;
-  /** Set before the run ends it. */
+  /** Set before the harness stops the container. */
   isEndExpected: boolean;
-  /** How it ended, once it has. */
+  /** How the container exited. Undefined while it runs. */
   how?: string;
   readonly ended: PromiseWithResolvers<string>;
 }
@@ -58,7 +58,7 @@ export class PodMember implements SeenMember {
   readonly usage = undefined;
   /** The latest life, which may have ended. */
   life: Life | undefined;
-  /** Number of lives that ended by themselves before they were ready. */
+  /** Number of times that the container exited by itself before it was ready. */
   failedStarts = 0;
   readonly #options: PodMemberOptions;
   readonly #log: LogFile;
@@ -66,7 +66,7 @@ export class PodMember implements SeenMember {
   #home: Home | undefined;
   #outputTail = new LastLines();
   #hasServed = false;
-  /** An event waits for the lines that were printed before it. */
+  /** Queue of events. Each event waits for the log lines that were printed before it. */
   #told: Promise<void> = Promise.resolve();
 
   constructor(options: PodMemberOptions) {
@@ -81,17 +81,17 @@ export class PodMember implements SeenMember {
     this.#log = new LogFile(options.logFile, { onCut });
   }
 
-  /** Undefined while it waits for another pod. */
+  /** The member's pod. Undefined while the member waits for a new one. */
   get pod(): V1Pod | undefined {
     return this.#home?.pod;
   }
 
-  /** The life that runs now. */
+  /** The current life, if the container is running. */
   get running(): Life | undefined {
     return this.life?.how === undefined ? this.life : undefined;
   }
 
-  /** Resolves when the events of all that is known have been reported. */
+  /** Resolves when all pending events have been reported. */
   get told(): Promise<void> {
     return this.#told;
   }
@@ -120,7 +120,7 @@ export class PodMember implements SeenMember {
     this.see(pod, false);
   }
 
-  /** Receives every state of its pod. */
+  /** Receives every state of the member's pod. */
   see(pod: V1Pod, isGone: boolean): void {
     const home = known(this.#home, 'only the member of a pod sees it');
     this.#noteSidecars(home, pod);
@@ -148,7 +148,7 @@ export class PodMember implements SeenMember {
     });
   }
 
-  /** Call it when no more states arrive. */
+  /** Finishes and closes the log. Call this when no more pod states will arrive. */
   async close(): Promise<void> {
     await this.#told;
     if (this.running) await this.#home?.log?.finish('latest');
@@ -168,18 +168,18 @@ export class PodMember implements SeenMember {
     this.#tell(() => ({ type: 'started' }));
   }
 
-  /** @param logged which log of the pod is that of this life, if any still is */
+  /** @param logged which of the pod's logs belongs to this life, if one still does */
   #end(home: Home, end: ContainerEnd | undefined, logged?: 'latest' | 'previous'): void {
     const { pod, container, log } = home;
     const life = this.running ?? this.#begin(home, stateOf(pod, container));
-    // A rollout or `kubectl delete` is not the member's doing. An eviction may be.
+    // An exit by a rollout or `kubectl delete` is not blamed on the member. An eviction may be.
     const isDeleted =
       (pod.metadata?.deletionTimestamp !== undefined || end?.reason === 'Gone') && pod.status?.reason !== 'Evicted';
     const expected = life.isEndExpected || isDeleted;
     const how = (life.how = wordsFor(end, expected));
     life.ended.resolve(how);
     if (logged) this.#told = this.#told.then(() => log?.finish(logged));
-    // What happens before the run has found the member ready is no finding.
+    // Exits before the run has first seen the member ready are not findings.
     if (!this.#hasServed) return;
     if (isDeleted && !life.isEndExpected)
       this.#options.onNote(`the pod ${nameOf(pod)} of ${this.id} was deleted by something other than a fault on it (${how})`);
@@ -213,7 +213,7 @@ const REMARKS: Readonly<Record<string, string>> = {
 
 function wordsFor(end: ContainerEnd | undefined, isExpected: boolean): string {
   const ended = end?.exitCode === undefined ? { code: null, signal: null } : endOfExitCode(end.exitCode);
-  // Many programs do not handle the signal.
+  // Counts as a clean shutdown, because many programs do not handle SIGTERM.
   if (isExpected && ended.signal === 'SIGTERM') return 'in good order, by SIGTERM';
   const remark = REMARKS[end?.reason ?? ''];
   return endingOf({ ...ended, ...(remark !== undefined && { remark }) });

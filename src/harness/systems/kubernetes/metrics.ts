@@ -9,7 +9,7 @@ import { nameOf } from './api/pod-watch.ts';
 
 const PORT_ANNOTATION = 'prometheus.io/port';
 
-/** Undefined if the pod has no port called `wanted`, or says nothing about its ports. */
+/** Returns the port of a pod's metrics. Undefined if the pod has no port called `wanted`, or declares no ports. */
 export function metricsPortOf(pod: V1Pod, own: V1Container, wanted: number | string | undefined): number | undefined {
   if (typeof wanted === 'number') return wanted;
   const ports = [own, ...lastingContainers(pod)].flatMap((container) => container.ports ?? []);
@@ -25,7 +25,7 @@ export async function getFromPod(
   headers: Readonly<Record<string, string>>,
   signal: AbortSignal,
 ): Promise<Response> {
-  // Resolved by itself, so that '..' cannot lead to another part of the API.
+  // The path is normalized separately, so that '..' cannot lead to another part of the API.
   const { pathname, search } = new URL(`http://pod${path}`);
   const answer = await ask(access, {
     path: `${podsPath(access)}/${nameOf(pod)}:${port}/proxy${pathname}${search}`,

@@ -1,4 +1,4 @@
-// What a scenario needs of a cluster.
+// Works out which permissions a scenario needs in a cluster.
 
 import type { Permission } from './api/permissions.ts';
 import type { Member } from '../running-system.ts';
@@ -7,7 +7,7 @@ import type { ValidKubernetes } from './options.ts';
 
 export const LOGS: Permission = { verb: 'get', resource: 'pods/log', purpose: "the members' logs" };
 
-/** Those without which the scenario cannot run. */
+/** Returns the permissions without which the scenario cannot run. */
 export function permissionsFor({ services }: ValidKubernetes, faults: readonly IntendedFault[]): Permission[] {
   const each = (verbs: readonly string[], resource: string, purposes: readonly string[], group = ''): Permission[] =>
     purposes.length === 0 ? [] : verbs.map((verb) => ({ verb, resource, group, purpose: [...new Set(purposes)].join(' and ') }));

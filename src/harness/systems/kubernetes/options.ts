@@ -22,7 +22,7 @@ export interface KubernetesService {
   readonly container?: string;
   /** Time that a member has to become ready, before the load and after a fault. Default '3m'. */
   readonly readyWithin?: Duration;
-  /** Path of Prometheus metrics, such as '/metrics'. Each pod is asked through the API server. */
+  /** Path of Prometheus metrics, such as '/metrics'. Each pod is scraped through the API server. */
   readonly metrics?: string;
   /**
    * Number or name of the pod's port for `metrics`. Default: the annotation prometheus.io/port, or

@@ -1,4 +1,4 @@
-// The pods of one service: gives each to a member, and lets others wait for their changes.
+// Assigns the pods of one service to its members, and lets callers wait for pod changes.
 
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
 import { type Clock, every } from '../../../runtime/clock.ts';
@@ -88,8 +88,8 @@ export class PodService {
   }
 
   /**
-   * Resolves with false if `holds` is still not so after `limitMs`.
-   * @throws KubernetesError if the cluster does not say; LaunchError if the run is interrupted
+   * Resolves with false if `holds` is still false after `limitMs`.
+   * @throws KubernetesError if the pods cannot be listed; LaunchError if the run is interrupted
    */
   async until(holds: () => boolean, limitMs: number): Promise<boolean> {
     const { name, clock, signal } = this.#options;
@@ -100,7 +100,7 @@ export class PodService {
     await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: limitMs }, () => holds() || signal.aborted);
     stop();
     if (!holds() && signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
-    // No member is blamed for a watch that has lost its connection.
+    // Lists the pods again, so that no member is blamed for a watch that has lost its connection.
     if (!holds()) await this.#watch.refresh();
     return holds();
   }
@@ -141,7 +141,7 @@ export class PodService {
     await Promise.all(members.map((member) => member.close()));
   }
 
-  /** @throws LaunchError if the options name what the pod does not have */
+  /** @throws LaunchError if the pod lacks the container or metrics port that the options name */
   #check(pod: V1Pod): void {
     const { name, settings } = this.#options;
     const { container = '', metrics, metricsPort } = settings;
@@ -166,7 +166,7 @@ export class PodService {
   #changed(pod: V1Pod, isGone: boolean): void {
     if (!this.#isFound) return;
     this.members.find((member) => member.pod && uidOf(member.pod) === uidOf(pod))?.see(pod, isGone);
-    // In a rollout, the pod that took the place of one that has ended is the one that is ready.
+    // Ready pods come first, because in a rollout the ready pod is the one that replaced the deleted pod.
     this.#assign(this.#freePods().toSorted((a, b) => Number(isReady(b)) - Number(isReady(a))));
   }
 

@@ -1,10 +1,10 @@
-// Which of a container's volumes outlast its restart, or its pod.
+// Finds which of a container's volumes survive its restart, or the deletion of its pod.
 
 import type { V1Pod, V1Volume } from '@kubernetes/client-node';
 import { lastingContainers } from './api/container-state.ts';
 import { uidOf } from './api/pod-watch.ts';
 
-/** The container cannot write to these. */
+/** Volume types that a container cannot write to. */
 const NOT_DATA = ['configMap', 'secret', 'projected', 'downwardAPI', 'image'];
 
 /** Names the volumes that the container could write to in `before`, and has again in `after`. */

@@ -13,7 +13,7 @@ export interface Way {
 /** Where a connection goes, and the directions that it carries. */
 export interface Route {
   readonly upstream: Address;
-  /** From the end that dialled. */
+  /** The direction from the end that opened the connection. */
   readonly forward: Way;
   readonly backward: Way;
 }
@@ -69,7 +69,7 @@ export class Connection implements Resettable {
       counters.connectionsTotal++;
       counters.connectionsOpen++;
     }
-    // If the dialler gives up before there is another end, only its own socket must be closed.
+    // If the dialler closes before the member is connected, only the dialler's socket must be closed.
     this.#join(dialler, this.#forward, this.#backward, () => this.#upstream === undefined && resetSocket(dialler));
     this.reconsider();
     dialler.resume();
@@ -77,7 +77,7 @@ export class Connection implements Resettable {
 
   /**
    * Connects to the member as soon as neither direction is blocked, because TCP's handshake needs
-   * both. The dialler is already connected to the link, and waits for an answer.
+   * both. The dialler is already connected to the link, and waits for a response.
    */
   reconsider(): void {
     const { upstream, forward, backward } = this.#options;
@@ -90,7 +90,7 @@ export class Connection implements Resettable {
     this.#join(socket, this.#backward, this.#forward, () => {});
   }
 
-  /** Resets both ends. With `closeDelayMs`, only the dialling end; the other learns of it later. */
+  /** Resets both ends. With `closeDelayMs`, resets only the end that opened the connection; the other end notices later. */
   reset(): void {
     resetSocket(this.#dialler);
     if (this.#upstream && this.#options.forward.state.rule.closeDelayMs === undefined) resetSocket(this.#upstream);
@@ -106,7 +106,10 @@ export class Connection implements Resettable {
     return [this.#options.forward, this.#options.backward];
   }
 
-  /** @param outgoing takes what the socket reads @param incoming is written to the socket */
+  /**
+   * @param outgoing receives the bytes that the socket reads
+   * @param incoming supplies the bytes to write to the socket
+   */
   #join(socket: Socket, outgoing: Pipe, incoming: Pipe, onEnd: () => void): void {
     socket.on('data', (bytes: Buffer) => outgoing.push(bytes));
     socket.on('drain', () => incoming.sinkReady());
@@ -114,7 +117,7 @@ export class Connection implements Resettable {
       outgoing.end();
       onEnd();
     });
-    // 'close' follows.
+    // Errors are ignored, because a 'close' event follows.
     socket.on('error', () => {});
     socket.on('close', () => {
       incoming.destroy();
@@ -126,7 +129,7 @@ export class Connection implements Resettable {
 
   #closed(): void {
     if (--this.#open > 0) return;
-    // Nobody is left to receive what the pipes hold.
+    // Both sockets are closed, so the queued data has no receiver.
     this.#forward.destroy();
     this.#backward.destroy();
     for (const { state, counters } of this.#ways) {
@@ -138,10 +141,7 @@ export class Connection implements Resettable {
   }
 }
 
-/**
- * Resets a connection. libuv refuses this for a half-closed one, which Node would then leave open
- * for ever. So that one is closed.
- */
+/** Resets a connection. A half-closed one is closed instead: libuv refuses to reset it, and Node would then leave it open. */
 export function resetSocket(socket: Socket): void {
   if (socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();

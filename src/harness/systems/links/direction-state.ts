@@ -18,7 +18,7 @@ export interface Resettable extends RuleFollower {
 /** Payload of a packet in Ethernet. Each packet may be lost. */
 const PACKET_BYTES = 1_460;
 
-/** TCP would soon give up too. */
+/** Limit on retransmissions of one packet. Real TCP would soon give up too. */
 const MAX_RETRANSMISSIONS = 8;
 
 /** Transmission time of one piece. Short, so that throttled traffic flows evenly. */
@@ -36,7 +36,7 @@ export class DirectionState {
   readonly #connections = new Set<Resettable>();
   #rule: LinkRule = {};
   #idle = true;
-  /** End of the last reservation. */
+  /** Time at which the last bandwidth reservation ends. */
   #takenUntilMs = 0;
   #bandwidthEpoch = 0;
   #cancelReset: Cancel | undefined;
@@ -57,7 +57,7 @@ export class DirectionState {
     return this.#idle;
   }
 
-  /** Changes with the bandwidth, which cancels earlier reservations. */
+  /** A counter that changes with the bandwidth limit. A change cancels earlier reservations. */
   get bandwidthEpoch(): number {
     return this.#bandwidthEpoch;
   }
@@ -106,7 +106,7 @@ export class DirectionState {
     return delayMs + jitter + lost;
   }
 
-  /** The most bytes for one reservation. */
+  /** Maximum number of bytes in one bandwidth reservation. */
   get pieceBytes(): number {
     const perPiece = ((this.#rule.bytesPerSecond ?? Number.POSITIVE_INFINITY) * PIECE_MS) / 1_000;
     return Math.max(1, Math.min(LARGEST_PIECE_BYTES, Math.floor(perPiece)));

@@ -11,9 +11,9 @@ import { type Direction, type DirectedRule, type DirectionCounters, directionKey
 import { acceptSocks } from './socks.ts';
 
 export interface LinkPlan {
-  /** The end that dials. */
+  /** The end that opens the connections. */
   readonly from: string;
-  /** The member that is dialled. */
+  /** The member that accepts them. */
   readonly to: string;
   /** host:port to listen on. Port 0 chooses a free one. */
   readonly listen: string;
@@ -23,14 +23,14 @@ export interface LinkPlan {
 
 /** All links from one end, as one SOCKS 5 proxy. For programs with one address for each member. */
 export interface SocksPlan {
-  /** The end that dials. */
+  /** The end that opens the connections. */
   readonly from: string;
   /** host:port to listen on. Port 0 chooses a free one. */
   readonly listen: string;
   readonly routes: readonly {
-    /** The member that is dialled. */
+    /** The member that accepts the connections. */
     readonly to: string;
-    /** The member's host:port as the dialler knows it. It need not exist. */
+    /** The member's host:port as the connecting end knows it. The address need not exist. */
     readonly address: string;
     /** host:port of the member. */
     readonly upstream: string;

@@ -9,7 +9,7 @@ export interface PipeSource {
 }
 
 export interface PipeSink {
-  /** Takes the bytes. False means that the next ones must wait for `Pipe.sinkReady`. */
+  /** Writes the bytes. Returns false if further writes must wait for `Pipe.sinkReady`. */
   write(bytes: Uint8Array): boolean;
   /** Ends this direction. The other one may go on. */
   end(): void;
@@ -21,9 +21,9 @@ type Item =
   | { readonly kind: 'bytes'; bytes: Uint8Array; readonly dueMs: number }
   | { readonly kind: 'end' | 'abort'; readonly dueMs: number };
 
-/** The most bytes that rules may hold, enough for 100 ms at 80 Mbit/s. */
+/** Maximum number of bytes that rules may hold back, enough for 100 ms at 80 Mbit/s. */
 const MAX_HELD_BYTES = 1 << 20;
-/** The most bytes that wait for a slow receiver without rules. Its socket holds as many again. */
+/** Maximum number of bytes queued for a slow receiver while no rule applies. Its socket buffers as many again. */
 const MAX_UNREAD_BYTES = 1 << 16;
 
 /**

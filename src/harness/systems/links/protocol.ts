@@ -1,16 +1,16 @@
-// Controls links from another process or host: one JSON object a line, answers in any order.
+// The protocol that controls links from another process or host: one JSON object per line, with responses in any order.
 
 import type { LinkPlan, SocksPlan } from './link-table.ts';
 import type { DirectedRule, Direction, DirectionCounters } from './rule.ts';
 
-/** Requests and answers by command. */
+/** Request and response types, by command. */
 export type Commands<All> = { readonly [name in keyof All]: { readonly ask: object; readonly answer: unknown } };
 
 export interface LinkCommands extends NetworkCommands {
   readonly open: { readonly ask: { readonly links: readonly (LinkPlan | SocksPlan)[] }; readonly answer: readonly string[] };
 }
 
-/** What every network in another process takes. */
+/** The commands that every network in another process accepts. */
 export interface NetworkCommands {
   readonly apply: { readonly ask: { readonly name: string; readonly rules: readonly DirectedRule[] }; readonly answer: null };
   readonly lift: { readonly ask: { readonly name: string }; readonly answer: null };

@@ -9,14 +9,18 @@ interface Pending {
   readonly reject: (error: LinkError) => void;
 }
 
-/** A network in another process. Methods reject with LinkError if they fail or it is gone. */
+/** A network in another process. Methods reject with LinkError if the command fails or the process is gone. */
 export class RemoteNetwork<More extends Commands<More>> {
   readonly #output: Writable;
   readonly #pending = new Map<number, Pending>();
   #lastId = 0;
   #ended: string | undefined;
 
-  /** @param input from the other process @param output to it @param name of it, for messages */
+  /**
+   * @param input stream from the other process
+   * @param output stream to the other process
+   * @param name name of that process in messages
+   */
   constructor(input: Readable, output: Writable, name = 'the process of the links') {
     this.#output = output;
     output.on('error', (error) => this.#end(error.message));

@@ -1,11 +1,11 @@
 import { sum } from '../../../runtime/sum.ts';
 
-/** Stands for all clients. Members go by their ids. */
+/** The name of the end that stands for all clients. Members use their IDs. */
 export const CLIENT = 'client';
 
 /**
- * The bytes from one end to another, requests and replies alike. A TCP connection carries both
- * directions between its ends, whoever dialled.
+ * The bytes from one end to another, requests and replies alike. A TCP connection carries both directions between its ends, no
+ * matter which end opened it.
  */
 export interface Direction {
   readonly from: string;
@@ -14,7 +14,7 @@ export interface Direction {
 
 /** A rule for the bytes of one direction. No rule drops bytes of a stream that stays open. */
 export interface LinkRule {
-  /** `hold`: connections stay, bytes wait, new connections get no answer. `cut`: all are reset. */
+  /** `hold`: connections stay, bytes wait, new connections get no response. `cut`: all are reset. */
   readonly block?: 'hold' | 'cut';
   /** Delay of every chunk, in order. Milliseconds >= 0. */
   readonly delayMs?: number;
@@ -83,9 +83,9 @@ export interface PacketCounters {
   readonly overflowedQueue: number;
   /** Packets lost because the relay that delays them was too slow, in all directions together. */
   readonly overflowedRelay: number;
-  /** Bytes that the present bandwidth limit lets pass at once after a pause. */
+  /** Bytes that the current bandwidth limit lets pass in one burst after an idle period. */
   readonly burstBytes: number;
-  /** The kernel was read at some moment within this time before `atMs`. */
+  /** Uncertainty of `atMs`: the kernel's counters were read at most this long before it. */
   readonly readingMs: number;
 }
 

@@ -5,7 +5,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import type { LinkTable } from './link-table.ts';
 import type { Commands, LinkCommands, LinkResponse, RequestOf } from './protocol.ts';
 
-/** Carries out commands until the input ends. A failed command is answered with its error. */
+/** Executes commands until the input ends. The response to a failed command is its error. */
 export function serveLinks(table: LinkTable, input: Readable, output: Writable): Promise<void> {
   return serveRequests<LinkCommands>((request) => carryOut(table, request), input, output);
 }

@@ -15,9 +15,9 @@ const COMMAND_NOT_SUPPORTED = 7;
 const ADDRESS_TYPE_NOT_SUPPORTED = 8;
 
 /**
- * Asks a dialler for its destination. Says that it is connected before the member is, as other links
- * do, and calls `carry`. Refuses unsupported requests and unknown addresses.
- * @param dialler not read before
+ * Reads the client's destination, and calls `carry`. Like other links, it reports success before the member is connected. Refuses
+ * unsupported requests and unknown addresses.
+ * @param dialler a socket that has not been read yet
  * @param find returns the route to an address, host:port
  */
 export function acceptSocks<Route>(

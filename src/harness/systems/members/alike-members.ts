@@ -5,7 +5,7 @@ import type { RunningSystem } from '../running-system.ts';
 import type { LaunchContext, Launched, Offers, SystemAddresses, SystemData, SystemFacts } from '../system-kind.ts';
 
 export interface AlikeMembers extends SystemData {
-  /** 1 to 9. */
+  /** Number of members, 1 to 9. */
   readonly nodes: number;
   readonly links: boolean;
 }

@@ -1,12 +1,12 @@
-// Finds programs as a shell does, and also where distributions hide some.
+// Finds programs as a shell does, and also in folders that distributions keep off PATH.
 
 import { accessSync, constants, globSync, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 
-/** Debian hides several versions of PostgreSQL here. Servers are often only on the PATH of root. */
+/** Folders that are often not on PATH: Debian's versions of PostgreSQL, and servers that only root has on its PATH. */
 const HIDDEN = ['/usr/lib/postgresql/*/bin', '/usr/sbin', '/usr/local/sbin', '/sbin'];
 
-/** Appends folders in which distributions hide programs, newest versions first. */
+/** Appends the `HIDDEN` folders to a PATH, newest versions first. */
 export function widened(path = ''): string {
   const hidden = HIDDEN.flatMap((pattern) => globSync(pattern).sort((a, b) => b.localeCompare(a, 'en', { numeric: true })));
   return [path, ...hidden].filter((each) => each !== '').join(delimiter);

@@ -1,6 +1,5 @@
-// Runs beside the harness. When its standard input closes, for whatever reason, it kills what the
-// harness started and removes what it made in the Docker engine. Other programs do not notice
-// that the harness is gone.
+// The guard process, which runs beside the harness. When its standard input closes, for whatever reason, it kills what the
+// harness started and removes what it created in the Docker engine. Those programs would not notice that the harness is gone.
 
 import { createInterface } from 'node:readline';
 import { startTimeOf } from '../../../runtime/process-identity.ts';
@@ -22,7 +21,7 @@ export type Guarded =
   /** The harness is exiting cleanly, so only process families may be left. */
   | { readonly closed: true };
 
-// The harness handles Ctrl-C and the end of a session.
+// Ignores these signals, because the harness handles Ctrl-C and a closed terminal.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
 let families: GuardedFamily[] = [];
@@ -42,7 +41,7 @@ for (const { root, mark, startTime } of families) {
   const isOther = now !== undefined && now !== startTime;
   killFamily({ root: isOther ? undefined : root, mark });
 }
-// Whatever else is left in the run's namespaces would keep its network and its mounts.
+// Kills all other processes in the run's namespaces, because they would keep its network and mounts alive.
 if (!isClosed) for (const pid of othersInside()) signal(pid, 'SIGKILL');
 if (harness !== undefined && !isClosed) {
   const { dockerEngine, madeBy } = await import('../docker/docker-engine.ts');

@@ -26,7 +26,7 @@ export interface LocalSystemOptions {
   readonly links?: { readonly seed: number } | undefined;
 }
 
-/** Links take free ports, and hold them as long as they run. */
+/** Links listen on free ports, and keep them as long as they run. */
 export const LINKS_LISTEN = '127.0.0.1:0';
 
 /** Runs `start` and returns the system. If `start` rejects, stops the system and rethrows. */
@@ -155,7 +155,7 @@ function isPortTaken(error: unknown): boolean {
   );
 }
 
-/** Another program may take a free port before our member does, or have it on a remote engine. */
+/** Limit on launch attempts. Another program may take a free port before the member does, or use it on a remote engine. */
 const MAX_TRIES = 5;
 
 /**

@@ -1,5 +1,5 @@
-// The log of a program. It never throws and never grows without end: it is cut, with a note.
-// Secrets are hidden, because logs lie beside results that people share.
+// The log file of a program. Writing never throws. A log that grows too large is cut, with a note. Secrets are hidden, because
+// logs are stored with results that people share.
 
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -15,13 +15,13 @@ export interface LogFileOptions {
   readonly replaces?: boolean;
 }
 
-/** Also bounds the memory of lines that wait for a slow disk. */
+/** Default size limit of a log. It also bounds the memory of lines that wait for a slow disk. */
 const MAX_BYTES = 100 << 20;
-/** Characters of the latest lines that follow the cut. They say why a program ended. */
+/** Number of characters kept from the end of a cut log, because the last lines say why a program exited. */
 const KEPT_END = 65_536;
-/** Bytes that a log gives back to a full disk, so that the result of the run finds room. */
+/** Bytes that a log frees on a full disk, to make room for the result of the run. */
 const ROOM_BYTES = 16 << 20;
-/** Longer than any line that `readLines` passes on. */
+/** Size of one read. It must exceed the longest line that `readLines` passes on. */
 const CHUNK_BYTES = 1 << 20;
 
 export function sayCut(note: string): void {
@@ -33,7 +33,7 @@ export class LogFile {
   readonly #onCut: (note: string) => void;
   readonly #mostBytes: number;
   #file: FileHandle | undefined;
-  /** Size of the file when it was opened. Those bytes are never given back. */
+  /** Size of the file when it was opened. Those bytes are never truncated. */
   #foundBytes = 0;
   #acceptedBytes = 0;
   #waiting = '';
@@ -132,7 +132,7 @@ async function hideLateSecrets(path: string, fromByte: number): Promise<void> {
       const lines = buffer.subarray(0, buffer.lastIndexOf('\n', bytesRead - 1) + 1 || bytesRead);
       const text = lines.toString();
       const hidden = hideLoadSecrets(text);
-      // A character that a cut has torn apart would grow by decoding.
+      // Decoding could enlarge a character that a cut has split, so the output is capped at the input's length.
       const bytes = hidden === text ? lines : Buffer.from(hidden).subarray(0, lines.length);
       if (bytes !== lines || writeAt !== readAt) await file.write(bytes, 0, bytes.length, writeAt);
       readAt += lines.length;

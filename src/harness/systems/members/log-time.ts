@@ -3,7 +3,7 @@
 const STAMPED = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z /;
 const LENGTH = 24;
 
-/** A busy member prints many lines in one millisecond. */
+/** Caches the last timestamp, because a busy member prints many lines in one millisecond. */
 let last = { wallMs: NaN, text: '' };
 
 export function stamped(line: string, wallMs: number): string {
@@ -12,7 +12,7 @@ export function stamped(line: string, wallMs: number): string {
   return `${last.text} ${line}`;
 }
 
-/** Undefined for a line without a time, such as the note that a log is cut. */
+/** Splits a log line into time and text. Undefined for a line without a time, such as the note that a log is cut. */
 export function unstamped(line: string): { readonly time: string; readonly text: string } | undefined {
   return STAMPED.test(line) ? { time: line.slice(0, LENGTH), text: line.slice(LENGTH + 1) } : undefined;
 }

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { StringDecoder } from 'node:string_decoder';
 
-/** Characters. */
+/** Default maximum length of a line, in characters. */
 export const LONGEST_LINE = 65_536;
 
 /**
@@ -45,10 +45,10 @@ export async function readLines(
 }
 
 const LAST_LINES = 10;
-/** Characters. */
+/** Maximum length of a line in `LastLines`, in characters. */
 const LONGEST_LAST_LINE = 2_000;
 
-/** Stack frames would push out the error that they belong to. */
+/** Whether a line is blank or a stack frame. Stack frames would push their error message out of the last lines. */
 function saysNothing(line: string): boolean {
   return line.trim() === '' || (/^\s+at /.test(line) && /(:\d+:\d+|<anonymous>)\)?( \{)?$/.test(line.slice(-40)));
 }

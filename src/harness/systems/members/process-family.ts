@@ -35,7 +35,7 @@ export function membersOfFamily({ root, mark }: Family): number[] {
     found.add(pid);
     for (const child of all) if (child.parent === pid) add(child.pid);
   };
-  // Kernel processes have group 0. In a container, so do processes from outside.
+  // A root of 0 would match too much: kernel processes have group 0, and in a container so do processes from outside.
   assert(root === undefined || root > 1, `a family begins with a process of ours, not with ${root}`);
   for (const { pid, group } of all)
     if (pid === root || group === root || (mark !== undefined && !found.has(pid) && carries(pid, mark))) add(pid);
@@ -132,7 +132,7 @@ function isWhole(environment: string, pid: number): boolean {
   const [memoryBytes, codeStart, environmentBytes] = [field(23), field(26), field(51) - field(50)];
   // Kernel threads and zombies have no memory.
   if (memoryBytes === 0) return true;
-  // A new program gets the address of its code after its environment.
+  // During execve(2), the kernel sets the code address only after the environment.
   if (environment === '' && codeStart === 0) return false;
   return environment.length >= environmentBytes;
 }

@@ -40,9 +40,9 @@ export interface ChildCommand {
   readonly program: string;
   readonly args: readonly string[];
   readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** Default: that of this process. */
+  /** Working directory. Default: that of this process. */
   readonly folder?: string | undefined;
-  /** Default: that of this process. */
+  /** User to run as. Default: that of this process. */
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
   /**
    * Value of `MARK` in the environment. Then pauses and SIGKILL also reach all descendants, and
@@ -121,8 +121,8 @@ export class ChildHandle implements ProcessHandle {
 }
 
 /**
- * @param environment added to our own
- * @param program bin/windtunnel.js, perhaps of another checkout
+ * @param environment variables to add to the environment of this process
+ * @param program path of bin/windtunnel.js, perhaps of another checkout
  */
 export function spawnWindtunnel(
   args: readonly string[],

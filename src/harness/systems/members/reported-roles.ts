@@ -5,7 +5,7 @@ import { SystemWatch } from '../watch.ts';
 import type { EventLog } from './event-log.ts';
 
 export interface ReportedRolesOptions extends Pick<Roles, 'elects'> {
-  /** For systems in which each service has a leader. Default: all members have one together. */
+  /** Maps members to services, if each service has its own leader. Default: the whole system has one leader. */
   readonly serviceOf?: (member: string) => string | undefined;
 }
 
@@ -16,7 +16,7 @@ interface Claim {
 
 /** The part `roles` of a system whose events report them. Call it before any member starts. */
 export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects, serviceOf }: ReportedRolesOptions): Roles {
-  /** Who says that it leads, newest last. By service, and under undefined for the whole system. */
+  /** The members that claim to be leader, newest last. Keyed by service, and by undefined for the whole system. */
   const claims = new Map<string | undefined, readonly Claim[]>();
   const leaderOf = (group: string | undefined) => claims.get(group)?.at(-1)?.member;
   log.on((event) => {
@@ -25,8 +25,8 @@ export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects
       const before = claims.get(group) ?? [];
       const others = before.filter(({ member }) => member !== event.member);
       const leads = event.type === 'role' && event.role === 'leader' && event.term >= (before.at(-1)?.term ?? 0);
-      // An election deposes the earlier leaders. A mere claim does not: a primary that returns may
-      // call itself leader until it learns of its successor.
+      // An election replaces earlier leaders. Without elections, earlier claims are kept, because a primary that returns may call
+      // itself leader until it learns of its successor.
       claims.set(group, leads ? [...(elects ? [] : others), event] : others);
     }
   });

@@ -1,15 +1,15 @@
-// What a run can see of a member from outside: what it uses, and what it prints.
+// A member as the run observes it from outside: its resource usage and its output.
 
 import type { Family } from './process-family.ts';
 
-/** One reading. Totals grow from any starting value. What a source does not know is absent. */
+/** One reading of resource usage. Totals may start at any value. Fields that the source does not know are absent. */
 export interface Usage {
   /** Time of the reading by the source's own clock. Default: when it arrives. */
   readonly takenMs?: number | undefined;
   readonly cpuSeconds?: number | undefined;
   readonly diskReadBytes?: number | undefined;
   readonly diskWrittenBytes?: number | undefined;
-  /** Periods of the scheduler, and those in which a CPU limit was reached. */
+  /** Number of scheduler periods, and the number in which the CPU limit was reached. */
   readonly periods?: number | undefined;
   readonly throttledPeriods?: number | undefined;
   /** Seconds that the busiest thread of each interval ran, and that it waited for a core. */
@@ -33,10 +33,10 @@ export type UsageStream = (onUsage: (usage: Usage) => void, signal: AbortSignal)
 
 export interface SeenMember {
   readonly id: string;
-  /** Each of its lines begins with the time at which it arrived. */
+  /** Path of the member's log. Each line begins with the time at which it arrived. */
   readonly logFile: string;
-  /** Defined while it runs as processes of this machine. */
+  /** The member's processes. Defined while it runs on this machine. */
   readonly family: Family | undefined;
-  /** Defined while it runs as a container. Each life has another one. */
+  /** The member's resource usage. Defined while it runs as a container. Each restart has a new stream. */
   readonly usage: UsageStream | undefined;
 }

@@ -1,4 +1,4 @@
-// Environment variables for tracing in a system's processes, without the harness's own name.
+// Environment variables for tracing in a system's processes. They do not inherit the harness's service name.
 
 import { NODE_SERVICE } from '../../../telemetry/resource.ts';
 
@@ -15,14 +15,14 @@ function identityOf(service: string): Readonly<Record<string, string>> {
   return { OTEL_SERVICE_NAME: service, ...(attributes !== undefined && { OTEL_RESOURCE_ATTRIBUTES: attributes }) };
 }
 
-/** Our nodes get everything else as arguments. */
+/** Returns the tracing variables of a Windtunnel node. It gets all other tracing settings as arguments. */
 export function nodeEnvironment(): Readonly<Record<string, string>> {
   return identityOf(NODE_SERVICE);
 }
 
 /**
- * For any OpenTelemetry SDK. All requests are recorded, because a slow one shows only at its end.
- * The load asks for few of them. The short delay is for traces that are assembled during the load.
+ * Returns the tracing variables for any OpenTelemetry SDK. Every request is recorded, because any of them may turn out to be
+ * slow. The load asks for only a few traces. The export delay is short, so that traces can be assembled during the load.
  */
 export function tracingEnvironment(service: string, receiver: string): Readonly<Record<string, string>> {
   return {
@@ -32,7 +32,7 @@ export function tracingEnvironment(service: string, receiver: string): Readonly<
     OTEL_EXPORTER_OTLP_PROTOCOL: 'http/protobuf',
     OTEL_TRACES_SAMPLER: 'always_on',
     OTEL_BSP_SCHEDULE_DELAY: '500',
-    // The default drops spans silently when a request makes many.
+    // The default queue silently drops spans when a request creates many.
     OTEL_BSP_MAX_QUEUE_SIZE: '16384',
     OTEL_METRICS_EXPORTER: 'otlp',
     OTEL_METRIC_EXPORT_INTERVAL: '1000',
@@ -43,10 +43,10 @@ export function tracingEnvironment(service: string, receiver: string): Readonly<
   };
 }
 
-/** Resource attribute that says which member sends. */
+/** Resource attribute that names the sending member. */
 export const MEMBER_ATTRIBUTE = 'windtunnel.member';
 
-/** Adds the member's name to its resource attributes. @param variables ours and the service's own */
+/** Adds the member's name to its resource attributes. @param variables the harness's variables and the service's own */
 export function withMemberName<Variables extends Readonly<Record<string, string | undefined>>>(
   variables: Variables,
   member: string,
@@ -57,8 +57,8 @@ export function withMemberName<Variables extends Readonly<Record<string, string 
 }
 
 /**
- * Variables that override ours, or would keep spans from our receiver. Headers are among them,
- * because they hold the credentials of another collector.
+ * Variables that would override the harness's, or keep spans from its receiver. They include headers, which hold the credentials
+ * of another collector.
  */
 const MISDIRECTING =
   /^OTEL_(SDK_DISABLED$|(EXPERIMENTAL_)?CONFIG_FILE$|PROPAGATORS$|TRACES_|BSP_|EXPORTER_(JAEGER|ZIPKIN|OTLP(?!_METRICS_|_LOGS_))_)/;

@@ -28,14 +28,14 @@ export async function addHosts(hosts: readonly Host[]): Promise<() => Promise<vo
   return async () => void (await runTool([tool('umount'), '-n', '--lazy', HOSTS]));
 }
 
-/** The copy lies in a file system of its own, which goes with the namespace. */
+/** The copy is stored in its own tmpfs, which disappears with the namespace. */
 const MOUNT = `mount -n -t tmpfs tmpfs "$1"
 trap 'umount -n "$1"' EXIT
 cat > "$1/hosts"
 chmod 644 "$1/hosts"
 mount -n --bind "$1/hosts" "$2"`;
 
-/** A name may be on the machine's list too, and a resolver would return both addresses. */
+/** Adds `hosts` to the text of a hosts file. Removes older entries for those names, or a resolver would return both addresses. */
 export function withHosts(text: string, hosts: readonly Host[]): string {
   const names = new Set(hosts.map(({ name }) => name.toLowerCase()));
   const others = text.split('\n').flatMap((line) => {

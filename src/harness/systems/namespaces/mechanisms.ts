@@ -7,7 +7,7 @@ import { widened } from '../members/find-program.ts';
 import { inNamespaces, isRoot, type Need, withoutCapabilities } from './namespaces.ts';
 
 export interface Mechanism {
-  /** Such as 'bridge and veth'. */
+  /** Name in messages, such as 'bridge and veth'. */
   readonly name: string;
   /** The namespaces in which the mechanism is used. */
   readonly need: Need;
@@ -75,7 +75,10 @@ export async function tryMechanisms(others: readonly Mechanism[]): Promise<Trial
   return [first, ...(await Promise.all([...new Set(others)].filter((each) => each !== NAMESPACES).map(tryOne)))];
 }
 
-/** @param who such as 'the scenario failover' @throws ConfigurationError with each remedy */
+/**
+ * @param who the subject of the error message, such as 'the scenario failover'
+ * @throws ConfigurationError with each remedy
+ */
 export async function requireMechanisms(who: string, mechanisms: readonly Mechanism[]): Promise<void> {
   const missing = (await tryMechanisms(mechanisms)).filter(({ problem }) => problem !== undefined);
   if (missing.length === 0) return;

@@ -1,5 +1,5 @@
-// Linux namespaces of a run's own. Inside them it may make networks and mounts, without root and
-// without touching those of the machine. The kernel removes them with their last process.
+// Linux namespaces for one run. Inside them the run can create networks and mounts, without root and without affecting the
+// machine. The kernel removes the namespaces when their last process exits.
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import type { SystemUser } from '../members/system-user.ts';
 /** A kind of namespace that a run needs for itself. 'network' includes 'mounts'. */
 export type Need = 'network' | 'mounts';
 
-/** Names the namespaces that `inNamespaces` made, as /proc/self/ns does. */
+/** Environment variable that lists the namespaces that `inNamespaces` created, in the format of /proc/self/ns. */
 export const INSIDE = 'WINDTUNNEL_NAMESPACES';
 
 const FILES: Readonly<Record<Need, string>> = { network: '/proc/self/ns/net', mounts: '/proc/self/ns/mnt' };
@@ -26,7 +26,7 @@ export function isInside(need: Need): boolean {
 export function othersInside(): number[] {
   if (!isInside('mounts')) return [];
   const own = readlinkSync(FILES.mounts);
-  // The caller kills them, so the variable alone is not believed. Only the machine maps all users.
+  // The caller kills these processes, so the variable alone is not trusted. Only the machine's namespace maps all users.
   const isMachine = isRoot()
     ? (attempt(() => readlinkSync('/proc/1/ns/mnt')) ?? own) === own
     : readFileSync('/proc/self/uid_map', 'latin1').includes('4294967295');
@@ -46,7 +46,7 @@ export function inNamespaces(needs: readonly Need[], args: readonly string[]): [
   const script = [
     'set -e',
     ...(hasNetwork ? [`(PATH="$PATH:/usr/sbin:/sbin"; ip link set lo up)`] : []),
-    // A killed PostgreSQL leaves its shared memory behind.
+    // Uses a private /dev/shm, because a killed PostgreSQL leaves its shared memory behind.
     ...(keepsFilesInSharedMemory(args) ? [] : [`[ ! -d ${SHARED_MEMORY} ] || mount -n -t tmpfs tmpfs ${SHARED_MEMORY}`]),
     `export ${INSIDE}="${files.map((file) => `$(readlink ${file})`).join(' ')}"`,
     'exec "$@"',

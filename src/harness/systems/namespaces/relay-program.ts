@@ -1,5 +1,5 @@
-// Stays in the machine's network when the run leaves it. It listens and connects there on the run's
-// behalf, and ends with the run.
+// The relay process. It stays in the machine's network when the run enters its namespaces, listens and connects there on the
+// run's behalf, and exits with the run.
 
 import { createSocket } from 'node:dgram';
 import { rmSync } from 'node:fs';

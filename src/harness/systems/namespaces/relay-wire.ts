@@ -1,5 +1,5 @@
-// What the run and its relay say to each other. Unix sockets carry it, because a path in the file
-// system is reachable from every network namespace. Each connection begins with a line of JSON.
+// The protocol between the run and its relay. It uses Unix sockets, because a path in the file system is reachable from every
+// network namespace. Each connection begins with a line of JSON.
 
 import { openSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -33,7 +33,7 @@ export function writeLine(socket: Socket, message: RelayRequest | ListenAnswer):
   socket.write(`${JSON.stringify(message)}\n`);
 }
 
-/** Leaves what follows the line in the socket. */
+/** Reads one line of JSON. Any bytes after it stay in the socket. */
 export function readLine<Message>(socket: Socket): Promise<Message> {
   return new Promise<string>((resolve, reject) => {
     let bytes = Buffer.alloc(0);

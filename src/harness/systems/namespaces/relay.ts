@@ -54,7 +54,7 @@ export async function startRelay(): Promise<Record<string, string>> {
 export class Relay {
   readonly #pathOf: (name: string) => string;
   #servers = 0;
-  /** Address inside of each outside host, and the addresses with ports that lead outside. */
+  /** The address inside the namespaces for each outside host. `#reached` has the addresses and ports that are forwarded. */
   readonly #standIns = new Map<string, string>();
   readonly #reached = new Set<string>();
 

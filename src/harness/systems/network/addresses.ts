@@ -1,8 +1,8 @@
 // The addresses of a private network. They are the same in every run.
 //
-// The load and the harness share one namespace, yet a fault that cuts off the load must not blind
-// the harness. So each member has a second, direct address, which only the harness dials. Packets
-// to it come from `HARNESS_ADDRESS`, and are rewritten on their way: the member sees only its own.
+// The load and the harness share one namespace, but a fault that cuts off the load must not cut off the harness. So each member
+// has a second, direct address, which only the harness uses. Packets to it come from `HARNESS_ADDRESS`, and are rewritten in
+// transit, so the member sees only its normal address.
 
 export const LOAD_ADDRESS = '10.77.0.1';
 /** Where `ready`, `role` and scrapes come from, and where members send their spans. */
@@ -19,7 +19,7 @@ export function directAddressAt(index: number): string {
   return `10.77.1.${FIRST_MEMBER + index}`;
 }
 
-/** A locally administered hardware address. A direct address has that of its twin. */
+/** Returns a locally administered MAC address. A member's direct address has the same one as its normal address. */
 export function macOf(address: string): string {
   return `02:00:0a:4d:00:${Number(address.split('.')[3]).toString(16).padStart(2, '0')}`;
 }

@@ -7,7 +7,7 @@ import { type Connection, connectionsOf, destroyConnections } from './packet-soc
 /** Returns the keys of the connections that carry a path. */
 export type Listing = (path: Path) => ReadonlySet<string>;
 
-/** A connection can also end without a packet, when TCP gives up. */
+/** Maximum age of a cached listing, because a connection can also end without a packet when TCP gives up. */
 const LISTING_LASTS_MS = 10_000;
 
 export class PacketConnections {
@@ -25,15 +25,15 @@ export class PacketConnections {
     this.#clock = clock;
   }
 
-  /** Every connection has a member at one end, so the load is not asked. */
+  /** Lists the open connections. Every connection has a member at one end, so the load's sockets are not read. */
   async list(): Promise<Listing> {
     const found = await Promise.all(this.#members.map(async (end) => [end, await connectionsOf(this.#run, end)] as const));
     return listingOf(found);
   }
 
   /**
-   * Lists them only if they may have changed, because that starts a program for each member.
-   * @param changes number of all packets so far that began or ended a connection
+   * Lists the connections only if they may have changed, because listing starts a program for each member.
+   * @param changes number of packets so far that opened or closed a connection
    */
   async listIfChanged(changes: number): Promise<Listing> {
     const atMs = this.#clock.now();
@@ -58,7 +58,7 @@ export class PacketConnections {
     return listingOf([...ofMembers, ofLoad]);
   }
 
-  /** A connection counts once, for the first of the paths that it carries. Returns their number. */
+  /** Counts each broken connection once, for the first of the paths that it carries. Returns the number of connections. */
   countResets(paths: readonly Path[], broken: Listing): number {
     const counted = new Set<string>();
     for (const path of paths) {

@@ -17,7 +17,7 @@ import { PacketRelay } from './packet-relay.ts';
 export interface PacketControlOptions {
   /** The members on the bridge, at least one. */
   readonly members: readonly End[];
-  /** The load is on a port of the bridge too. Other addresses on that port meet no fault. */
+  /** The load's port on the bridge. Faults do not affect other addresses on that port. */
   readonly load: Omit<End, 'id'>;
   readonly clock: Clock;
   /** Seed for jitter. The kernel draws the lost packets, without a seed. */
@@ -36,7 +36,7 @@ export async function packetControl(options: PacketControlOptions): Promise<Pack
 /** The rules of one call of `apply`. */
 type Layer = readonly (readonly [Path, LinkRule])[];
 
-/** The most packets that Linux lets TCP hand to a device in one piece. */
+/** Maximum number of packets that Linux lets TCP hand to a device in one piece. */
 const MAX_SEGMENTS = 65_535;
 
 export class PacketControl implements NetworkControl {
@@ -151,7 +151,7 @@ export class PacketControl implements NetworkControl {
     return to === undefined ? [] : this.#probes.probe(path, to, messages, timeoutMs);
   }
 
-  /** Gives ends other addresses or namespaces. Their rules and counters go on. */
+  /** Moves ends to other addresses or namespaces. Their rules and counters are kept. */
   async move(places: ReadonlyMap<End, Pick<End, 'addresses' | 'namespace'>>): Promise<void> {
     await this.#inTurn(async () => {
       for (const [end, place] of places) {
@@ -178,7 +178,7 @@ export class PacketControl implements NetworkControl {
     return [...this.#paths.values()].filter((path) => this.#ruleOf(path).block !== undefined);
   }
 
-  /** Removes the rules. Queues go with their devices. Never rejects. */
+  /** Removes the rules. Queues disappear with their devices. Never rejects. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -208,7 +208,7 @@ export class PacketControl implements NetworkControl {
     }
   }
 
-  /** Brings the kernel in line with all layers, on the paths of the one that came or went. */
+  /** Applies the combined rules of all layers to the kernel, for the paths of the layer that was added or removed. */
   async #enforce(changed: Layer): Promise<void> {
     const rules = changed.map(([path]) => [path, this.#ruleOf(path)] as const);
     const sets = (...names: (keyof LinkRule)[]) => changed.some(([, rule]) => names.some((name) => rule[name]));
@@ -259,7 +259,7 @@ export class PacketControl implements NetworkControl {
     };
     const nextMs = this.#clock.now() + everyMs;
     await this.#reset(paths);
-    // A reset that fails ends the series, and the counters show how many there were.
+    // A failed reset ends the series. The counters show how many resets happened.
     const cancel = this.#clock.scheduleBackground(Math.max(0, nextMs - this.#clock.now()), () => {
       this.#inTurn(again).catch(() => {});
     });
@@ -289,7 +289,7 @@ export class PacketControl implements NetworkControl {
     throw new LaunchError(`the network does not carry ${directionKey(direction)}; its ends are ${ends}`);
   }
 
-  /** Runs one change after another, because each is computed from the layers of its moment. */
+  /** Runs changes one at a time, because each is computed from the current layers. */
   async #inTurn<T>(change: () => Promise<T>): Promise<T> {
     this.#assertOpen();
     const done = this.#lastChange.then(change);

@@ -22,7 +22,7 @@ export interface End {
 export interface Path extends Direction {
   readonly sender: End;
   readonly receiver: End;
-  /** Counts from 1, and names the path's chain, counters and queue in the kernel. */
+  /** Path number, from 1. The names of the path's chain, counters and queue in the kernel contain it. */
   readonly number: number;
 }
 

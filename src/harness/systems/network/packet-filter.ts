@@ -1,16 +1,15 @@
-// The scripts for nftables. Each path has a chain, which a table finds with one look-up. Without a
-// fault, the chain only counts.
+// Scripts for nftables. Each path has a chain, which a map finds with one lookup. Without a fault, the chain only counts.
 
 import type { LinkRule } from '../links/rule.ts';
 import type { Command, End, Path } from './packet-ends.ts';
 
 const TABLE = 'bridge windtunnel';
-/** Only the hooks of a single device can answer a packet, or send it elsewhere. */
+/** A netdev table is needed, because only the hooks of a single device can reject a packet or redirect it. */
 export const PORT_TABLE = 'netdev windtunnel';
 
-/** UDP port at both ends of a probe. Linux gives out no port above 60999 by itself. */
+/** UDP port at both ends of a probe. Linux assigns no ephemeral port above 60999 by default. */
 export const PROBE_PORT = 61_999;
-/** Packets with this mark take the way through the relay. */
+/** Packets with this mark are routed through the relay. */
 export const DELAY_MARK = 0x77;
 
 /** Without root, a transaction must fit into a socket's buffer, which is often 208 KiB. */
@@ -40,7 +39,7 @@ export function transactions(groups: readonly (readonly string[])[]): Command[] 
   return packed.map(nft);
 }
 
-/** Packets from or to other addresses meet no rule. */
+/** Returns the commands that create the filter. Packets from or to other addresses match no rule. */
 export function openFilter(paths: readonly Path[]): Command[] {
   return transactions([
     [
@@ -56,7 +55,7 @@ export function openFilter(paths: readonly Path[]): Command[] {
   ]);
 }
 
-/** Leads the packets of the ends' present addresses to their paths, and no others. */
+/** Returns the commands that map the ends' current addresses to their paths, and drop all older mappings. */
 export function readdressedFilter(paths: readonly Path[]): string[] {
   return [`flush map ${TABLE} unicast`, `flush map ${TABLE} copies`, ...paths.flatMap(pathElements)];
 }
@@ -72,7 +71,7 @@ export function closeFilter(hasPortTable: boolean): Command {
   return nft([`delete table ${TABLE}`, ...(hasPortTable ? [`add table ${PORT_TABLE}`, `delete table ${PORT_TABLE}`] : [])]);
 }
 
-/** Replaces the rules of a path. Its counters go on. */
+/** Replaces the rules of a path. Its counters are kept. */
 export function pathRules({ number }: Path, { block, lossProbability, delayMs, jitterMs, closeDelayMs }: LinkRule): string[] {
   const counters: string[] = [];
   const count = (counter: Counter) => {
@@ -82,7 +81,7 @@ export function pathRules({ number }: Path, { block, lossProbability, delayMs, j
   const delay = `meta mark set ${DELAY_MARK}`;
   const isDelayed = delayMs !== undefined || jitterMs !== undefined;
   const rules = [
-    // Probes meet the faults, but are no evidence of the system's traffic.
+    // Faults apply to probes too, but probes are not counted as the system's traffic.
     ...(block || isDelayed ? [`${PROBE} ${block ? 'drop' : delay}`] : []),
     `${PROBE} accept`,
     `tcp flags & (syn | fin | rst) != 0 ${count('changes')}`,
@@ -97,8 +96,8 @@ export function pathRules({ number }: Path, { block, lossProbability, delayMs, j
 }
 
 /**
- * Replaces the rules that answer an end's TCP packets with a reset. A connection needs both
- * directions, so a cut refuses it whoever dials.
+ * Replaces the rules that reject an end's TCP packets with a reset. A connection needs both directions, so a cut refuses it no
+ * matter which end opens it.
  * @param cut all paths that are cut
  */
 export function refusalRules(end: End, cut: readonly Path[]): string[] {

@@ -1,4 +1,4 @@
-// What the relay reads and writes in an IPv4 packet (RFC 791, 768 and 9293).
+// Reads and writes the fields of an IPv4 packet that the relay needs (RFC 791, 768 and 9293).
 
 const [TCP, UDP] = [6, 17];
 const FIN_OR_RST = 0b101;

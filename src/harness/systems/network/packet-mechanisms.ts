@@ -1,4 +1,4 @@
-// What the kernel must be able to do for each fault on packets. The probes run the real rules.
+// The kernel features that each packet fault needs. The probes run the real rules.
 
 import { CLIENT, type LinkRule } from '../links/rule.ts';
 import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';
@@ -65,7 +65,7 @@ export const PACKET_QUEUES: Mechanism = {
   remedy: 'install iproute2, and load the kernel modules sch_htb, sch_tbf and cls_u32',
 };
 
-/** ss says nothing if the kernel cannot destroy a socket, so the probe looks whether one goes. */
+/** ss reports no error if the kernel cannot destroy a socket, so the probe checks that a socket really disappears. */
 const DESTROY_A_SOCKET = `
   const { execFileSync } = require('node:child_process');
   const server = require('node:net').createServer().listen(0, '127.0.0.1', () => {

@@ -21,7 +21,7 @@ export class PacketProbes {
   readonly #sockets = new Map<End, Promise<Socket>>();
   /** Sockets in namespaces that their ends have left. A probe may still use one. */
   readonly #former: Promise<Socket>[] = [];
-  /** Callbacks for the probes under way, by the text of their messages. */
+  /** Callbacks for the probes in transit, by the text of their messages. */
   readonly #awaited = new Map<string, () => void>();
   readonly #giveUps = new Set<() => void>();
   #sent = 0;
@@ -30,7 +30,7 @@ export class PacketProbes {
     this.#clock = clock;
   }
 
-  /** See `NetworkControl.probe`. @param address of the receiver, one that the sender can reach */
+  /** See `NetworkControl.probe`. @param address an address of the receiver that the sender can reach */
   async probe({ sender, receiver }: Path, address: string, messages: number, timeoutMs: number): Promise<number[]> {
     const [socket] = await Promise.all([this.#socketAt(sender), this.#socketAt(receiver)]);
     const untilMs = this.#clock.now() + timeoutMs;

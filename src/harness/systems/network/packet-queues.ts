@@ -9,7 +9,7 @@ const BURST_MS = 10;
 /** The queue holds the traffic of this time, and at least what TCP sends at once. */
 const QUEUE_MS = 250;
 const MIN_QUEUE_BYTES = 128 * 1_024;
-/** 100 Gbit/s. */
+/** Rate that stands for no limit: 100 Gbit/s, in bytes per second. */
 const UNLIMITED = 12_500_000_000;
 /** Handle of each port's root, in hex. It only sorts packets into the paths' buckets. */
 const ROOT = 'fff0';
@@ -42,12 +42,12 @@ export class PacketQueues {
     this.#load = load;
   }
 
-  /** A queue stays when its limit is lifted, because deleting it would lose what waits there. */
+  /** Sets or lifts limits. A queue stays when its limit is lifted, because deleting it would lose the queued packets. */
   async limit(limits: readonly (readonly [Path, bytesPerSecond: number | undefined])[]): Promise<void> {
     const needed = limits.filter(([path, rate]) => rate !== undefined || this.#paths.has(path));
     if (needed.length === 0) return;
     const ports = new Set(needed.map(([{ receiver }]) => receiver).filter((port) => !this.#ports.has(port)));
-    // A bucket never shrinks under a limit, or a large packet that already waits would never fit.
+    // A bucket never shrinks while a limit applies, or a large packet that is already queued would never fit.
     for (const [path, rate] of needed)
       if (rate === undefined) this.#bursts.delete(path);
       else this.#bursts.set(path, Math.max(this.burstOf(path), burstBytes(rate)));

@@ -1,5 +1,5 @@
-// The far end of the VXLAN devices: sends each frame back when its delay is over. It runs in a
-// network namespace of its own, because the kernel does not send VXLAN to a local socket.
+// The relay process, at the far end of the VXLAN devices. It sends each frame back when its delay is over. It runs in its own
+// network namespace, because the kernel does not send VXLAN to a local socket.
 
 import { createSocket } from 'node:dgram';
 import { systemClock as clock } from '../../../runtime/clock.ts';

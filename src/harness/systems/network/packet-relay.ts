@@ -1,5 +1,5 @@
-// Delays packets. Many kernels lack netem, so marked packets leave their receiver's port through a
-// VXLAN device, wait in a process of ours, and come back to the same port. Others are not touched.
+// Delays packets. Many kernels lack netem, so marked packets leave their receiver's port through a VXLAN device, wait in a relay
+// process, and return to the same port. Unmarked packets are not affected.
 
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -42,7 +42,7 @@ export class PacketRelay {
     this.#helper = new Helper('the relay that delays packets', [tool('unshare'), '--net', ...args]);
   }
 
-  /** Packets that already wait keep their time. */
+  /** Sets the delay rules. Packets that are already waiting keep their delay. */
   async delay(rules: readonly (readonly [Path, LinkRule])[]): Promise<void> {
     const message = rules.flatMap(([{ sender, receiver }, rule]) =>
       sender.addresses.map((address): RelayRule => ({ port: this.#ends.indexOf(receiver) + 1, sender: address, rule })),
@@ -80,7 +80,7 @@ function tunnelsOf(ends: readonly End[]): { device: string; id: number; tunnel: 
   return ends.map(({ device }, at) => ({ device, id: at + 1, tunnel: `${DEVICE}${at + 1}` }));
 }
 
-/** Commands for ip. @param pid of the relay */
+/** Returns the `ip` commands that create the relay's devices. @param pid process ID of the relay */
 export function relayDevices(ends: readonly End[], pid: number | 'self'): string[] {
   const vxlan = `remote ${FAR} dstport ${VXLAN_PORT} dev ${DEVICE} nolearning`;
   return [

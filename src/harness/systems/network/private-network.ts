@@ -59,10 +59,7 @@ export class PrivateNetwork {
   readonly #cleanup = new AsyncDisposableStack();
   #machines: readonly Machine[] = [];
 
-  /**
-   * A namespace has room for one network at a time.
-   * @throws LaunchError; then nothing is left
-   */
+  /** Creates the network. A namespace can hold only one at a time. @throws LaunchError; then nothing is left */
   static async open(ids: readonly string[]): Promise<PrivateNetwork> {
     if (!isInside('network'))
       throw new LaunchError("network: 'private' needs the namespaces that the commands run and gate enter by themselves");
@@ -115,7 +112,7 @@ export class PrivateNetwork {
   async #build(ids: readonly string[]): Promise<void> {
     const addresses = ids.map((_, at) => addressAt(at));
     await ip([`link add ${BRIDGE} group 1 arp off type bridge mcast_snooping 0`]);
-    // The kernel would remove the veth pairs too late for the next network. A group goes at once.
+    // The kernel would remove the veth pairs too late for the next network. Deleting their group removes them at once.
     this.#cleanup.defer(async () => void (await ip(['link delete group 1'])));
     const made = await Promise.allSettled(ids.map((id, at) => this.#makeMachine(id, at, addresses)));
     this.#machines = made.map((each) => {
@@ -197,8 +194,8 @@ export function bringUp(device: string): string[] {
 }
 
 /**
- * Fixed neighbours need no ARP. So a member that is cut off stays silent, is back at once, and
- * takes no room in the kernel's table, which all namespaces share.
+ * Returns commands for fixed neighbour entries, which need no ARP. A member that is cut off then stays silent, is reachable again
+ * at once, and takes no room in the kernel's ARP table, which all namespaces share.
  */
 function neighbours(addresses: readonly string[], device: string): string[] {
   return addresses.map((address) => `neighbour add ${address} lladdr ${macOf(address)} dev ${device} nud permanent`);

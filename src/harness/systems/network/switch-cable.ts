@@ -11,7 +11,7 @@ import { ENTRANCE_ADDRESS, type NetworkAddress } from './switch-protocol.ts';
 
 /** The cable's name in the container. */
 const DEVICE = 'windtunnel0';
-/** A routing table of ours, so that `ip route` in the container shows what it showed. */
+/** A separate routing table, so that the output of `ip route` in the container does not change. */
 const ROUTES = 'table 77';
 const TABLE = 'ip windtunnel';
 const ELSEWHERE = `iifname != "lo" iifname != "${DEVICE}"`;
@@ -59,16 +59,16 @@ export class Cable {
     this.#loose = `loose${number}`;
   }
 
-  /** Commands for ip in the switch. */
+  /** Returns the `ip` commands that create the cable in the switch. */
   making(bridge: string): string[] {
     const { device } = this.end;
     return [`link add ${device} master ${bridge} type veth peer name ${this.#loose}`, ...bringUp(device)];
   }
 
   /**
-   * Moves the cable to a container that has started. Its port in the switch stays, with its rules
-   * and queues. Nothing passes before `route`.
-   * @param namespace the cable keeps or closes it
+   * Moves the cable to a container that has started. Its port in the switch stays, with its rules and queues. Nothing passes
+   * before `route` is called.
+   * @param namespace the cable takes ownership of it
    * @returns the path of the namespace that has the cable
    */
   async plugInto(namespace: HeldNamespace): Promise<string> {
@@ -84,7 +84,7 @@ export class Cable {
     return namespace.path;
   }
 
-  /** @param others addresses that are reached as before */
+  /** Routes the container's subnets through the cable. @param others addresses that keep their normal route */
   async route(addresses: readonly NetworkAddress[], others: readonly string[]): Promise<void> {
     const gone = this.#others.filter((address) => !others.includes(address));
     this.#others = others;
@@ -103,10 +103,10 @@ export class Cable {
   }
 
   /**
-   * Drops what other members send past the switch. A member does that from its start until it has
-   * its cable. Broadcasts and multicasts always do, so they are dropped only where they are blocked.
+   * Drops packets from other members that bypass the switch, as they do from a member's start until it has its cable. Broadcasts
+   * and multicasts always bypass it, so they are dropped only from blocked senders.
    * @param members addresses of all members
-   * @param blocked those that must not reach this one
+   * @param blocked addresses that must not reach this member
    */
   async closeOtherWays(members: readonly string[], blocked: readonly string[]): Promise<void> {
     const from = (addresses: readonly string[], what: string): string[] =>

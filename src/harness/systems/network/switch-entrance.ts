@@ -6,7 +6,7 @@ import type { Entrance } from './switch-protocol.ts';
 
 const OPTIONS = { allowHalfOpen: true, noDelay: true };
 
-/** @param addressOf the member's address. Undefined while it does not run */
+/** @param addressOf returns the member's address, or undefined while the member is not running */
 export async function openEntrance({ listens, port }: Entrance, addressOf: () => string | undefined): Promise<void> {
   const server = createServer(OPTIONS, (load) => {
     const host = addressOf();

@@ -1,20 +1,20 @@
-// What the run says to the switch that carries the packets of containers.
+// Commands from the run to the switch that carries the packets of containers.
 
 import type { NetworkCommands } from '../links/protocol.ts';
 
 export interface SwitchCommands extends NetworkCommands {
   /** The first command. It fails if the kernel lacks one of the mechanisms. */
   readonly start: { readonly ask: SwitchPlan; readonly answer: null };
-  /** Brings the cables in line with what runs now. It may be repeated. */
+  /** Updates the cables to match the containers that run now. It may be repeated. */
   readonly wire: { readonly ask: Wiring; readonly answer: null };
 }
 
 export interface SwitchPlan {
   readonly members: readonly string[];
   readonly entrances: readonly Entrance[];
-  /** Names of those that the faults need. */
+  /** Names of the kernel features that the faults need. */
   readonly mechanisms: readonly string[];
-  /** For jitter. */
+  /** Seed for jitter. */
   readonly seed: number;
 }
 
@@ -34,15 +34,15 @@ export interface Wiring {
 
 export interface RunningContainer {
   readonly member: string;
-  /** On the engine's machine. */
+  /** Process ID on the engine's machine. */
   readonly pid: number;
-  /** One for each of its networks. */
+  /** One address for each of the container's networks. */
   readonly addresses: readonly NetworkAddress[];
 }
 
 export interface NetworkAddress {
   readonly address: string;
-  /** Such as '172.18.0.0/16'. */
+  /** Subnet in CIDR notation, such as '172.18.0.0/16'. */
   readonly subnet: string;
 }
 

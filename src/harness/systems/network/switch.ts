@@ -49,7 +49,7 @@ export class Switch {
     return this.#inTurn(async () => {
       const taken = new Set([...others, ...running.flatMap(({ addresses }) => addresses.map(({ address }) => address))]);
       const places = new Map<End, Pick<End, 'addresses' | 'namespace'>>();
-      // A member that is down keeps its addresses until others get them, so its faults go on.
+      // A member that is down keeps its addresses until others get them, so that its faults stay in effect.
       for (const { end } of this.#cables.values())
         places.set(end, { addresses: end.addresses.filter((address) => !taken.has(address)), namespace: end.namespace });
       const plugged: (readonly [Cable, RunningContainer])[] = [];
@@ -70,7 +70,7 @@ export class Switch {
       await Promise.all(plugged.map(([cable, container]) => cable.route(container.addresses, others)));
       this.#running = new Map(plugged.map(([, container]) => [container.member, container]));
       await this.#closeOtherWays();
-      // Only before the load: later it would keep a member that has started again waiting.
+      // Prepared only before the load. Later, this would delay a member that has restarted.
       if (this.#isDelayDue) await this.control.prepareDelay();
       this.#isDelayDue = false;
     });

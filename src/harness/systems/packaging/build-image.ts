@@ -20,7 +20,7 @@ export interface ImageOptions {
   readonly tag?: string | undefined;
   /** Image with Node. Default: WINDTUNNEL_BASE_IMAGE, or that of the Dockerfile. */
   readonly base?: string | undefined;
-  /** Such as 'linux/amd64'. Default: the engine's. */
+  /** Platform of the image, such as 'linux/amd64'. Default: the engine's. */
   readonly platform?: string | undefined;
   /** Called when a build begins, which takes a minute. */
   readonly onBuild?: (image: string) => void;
@@ -69,7 +69,10 @@ export function plainImageName(): string {
   return nameOf(imageContent([]), {});
 }
 
-/** `doctor --clean` removes old images named 'windtunnel'. It cannot know which agents need. */
+/**
+ * Returns an image's name. Agent images have their own, because `doctor --clean` removes old images named 'windtunnel', and
+ * cannot know which ones agents still need.
+ */
 function nameOf({ hash }: ImageContent, options: ImageOptions): string {
   const all = createHash('sha256').update([hash, baseOf(options), options.platform].join('\n'));
   return `${options.packages?.length ? 'windtunnel-agent' : 'windtunnel'}:${all.digest('hex').slice(0, 12)}`;
@@ -80,7 +83,7 @@ function baseOf({ base }: ImageOptions): string {
   return base ?? (process.env['WINDTUNNEL_BASE_IMAGE'] || known(usual, 'the Dockerfile names its base'));
 }
 
-/** Removes an untagged image of ours. The image stays if a container or another image still needs it. */
+/** Removes an untagged Windtunnel image. The image stays if a container or another image still needs it. */
 async function removeIfNameless(builder: ImageBuilder, id: string | undefined, patienceMs: number): Promise<void> {
   const image = id === undefined ? undefined : await builder.inspect(id);
   if (image?.Config?.Labels?.[LABEL] === undefined || image.RepoTags?.length) return;
@@ -92,7 +95,7 @@ async function whyNot(builder: ImageBuilder, base: string, log: string): Promise
     .trim()
     .split(/[\r\n]+/)
     .map((line) => hideSecrets(line));
-  // BuildKit puts the step and the time first. It also repeats commands, in which this would be quoted.
+  // BuildKit prefixes lines with the step and the time. It also echoes commands, where the same text appears in quotes.
   const [, ours] = /^(?:#\d+ [\d.]+ )?windtunnel: (.+)$/m.exec(lines.join('\n')) ?? [];
   if (ours !== undefined) return `: ${ours}`;
   const shown = lines

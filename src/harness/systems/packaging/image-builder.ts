@@ -33,11 +33,11 @@ export interface ImageBuilder {
   inspect(image: string): Promise<ImageFacts | undefined>;
   /** Builds an image. The build steps have no network, and leave no container. */
   build(build: Build): Promise<{ readonly isBuilt: boolean; readonly log: string }>;
-  /** Resolves with whether the engine has removed it. */
+  /** Removes an image. Resolves with whether the engine removed it. */
   remove(id: string): Promise<boolean>;
 }
 
-/** Resolves with undefined if the command `docker` is not installed. @throws PackagingError if no engine answers it */
+/** Resolves with undefined if the command `docker` is not installed. @throws PackagingError if no engine responds */
 export async function commandBuilder(): Promise<ImageBuilder | undefined> {
   const { code, log } = await docker(['version', '--format', '{{.Server.Os}}']);
   if (code === 'ENOENT') return undefined;

@@ -1,5 +1,5 @@
-// What an image holds: Windtunnel as it is installed or checked out, and the packages of scenarios.
-// Everything comes from this machine's disk, so a build asks no registry for packages.
+// The content of an image: Windtunnel as it is installed or checked out, and the packages of scenarios. Everything comes from
+// this machine's disk, so a build downloads no packages.
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ export interface ImageContent {
 /** Folder of Windtunnel, in the context and in the image. */
 export const APP = 'app';
 
-/** It is as large as all other packages together, and neither agents nor nodes use it. */
+/** This package is left out: it is as large as all others together, and neither agents nor nodes use it. */
 const LEFT_OUT = '@kubernetes/client-node';
 
 const NEVER_LOADED = /\.(map|d\.[cm]?ts)$|(^|\/)(readme|changelog)\.md$/i;
@@ -39,10 +39,10 @@ export function imageContent(wanted: readonly WantedPackage[]): ImageContent {
   const ours = store.add(needed, join(APP, 'node_modules'));
   const theirs = store.add(wanted, 'node_modules');
   const files = [...placed(us, ourFiles(us.folder)), ...theirs.flatMap((each) => placed(each, filesOf(each)))];
-  // They come last, so that a build with other packages finds all other steps in its cache.
+  // The scenarios' packages come last, so that a build with other packages finds all other steps in its cache.
   const steps = wanted.length === 0 ? [] : ['COPY node_modules /node_modules', ...addonCheck(wanted, theirs)];
   const dockerfile = [readFileSync(join(us.folder, 'Dockerfile'), 'utf8'), ...steps, ''].join('\n');
-  // The links name every version. Reading our dependencies' files too would delay each run.
+  // The links contain every package version. Hashing the dependencies' files too would delay each run.
   const hash = createHash('sha256').update(JSON.stringify([dockerfile, [...store.links]]));
   for (const [path, source] of files) hash.update(`\n${path}\n`).update(readFileSync(source));
   return {
@@ -59,7 +59,7 @@ export function ourFolder(): string {
   return dirname(known(findPackageJSON(import.meta.url), 'Windtunnel has a package.json'));
 }
 
-/** A checkout runs its sources, as in bin/windtunnel.js, and a package what was built of them. */
+/** Returns Windtunnel's files: the sources of a checkout, as in bin/windtunnel.js, or dist/ of an installed package. */
 function ourFiles(root: string): string[] {
   const folders = existsSync(join(root, 'src/cli/main.ts')) ? ['bin', 'src', 'bench', 'scenarios'] : ['bin', 'dist'];
   const files = folders.flatMap((folder) => filesBelow(join(root, folder)).map((path) => join(folder, path)));

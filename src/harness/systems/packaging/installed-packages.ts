@@ -28,11 +28,11 @@ export interface InstalledPackage {
   /** Name under which it is imported. With an alias, its package.json has another one. */
   readonly name: string;
   readonly version: string;
-  /** Where its importer finds it: FOLDER/node_modules/NAME, which may be a link. */
+  /** Path at which the importer finds the package: FOLDER/node_modules/NAME, which may be a symbolic link. */
   readonly foundAt: string;
-  /** Its folder, without links. */
+  /** The package's real folder, with symbolic links resolved. */
   readonly folder: string;
-  /** Whether it is a folder of the user's, such as a workspace, to which node_modules only links. */
+  /** Whether the package is one of the user's folders, such as a workspace, to which node_modules only links. */
   readonly isLinked: boolean;
   readonly manifest: Manifest;
 }
@@ -47,7 +47,7 @@ export function foldersUp(folder: string): string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...foldersUp(dirname(folder))];
 }
 
-/** The package that modules in the folder `from` get by this name. @throws PackagingError */
+/** Resolves a package name as a module in the folder `from` would. @throws PackagingError */
 export function findPackage(name: string, from: string): InstalledPackage | undefined {
   const foundAt = foldersUp(from)
     .map((folder) => join(folder, 'node_modules', name))
@@ -72,13 +72,15 @@ function manifestIn(folder: string): Manifest {
   }
 }
 
-/** 'a' of 'a/b', and '@scope/a' of '@scope/a/b'. Undefined for paths, URLs and '#name'. */
+/**
+ * Returns 'a' for 'a/b', and '@scope/a' for '@scope/a/b'. Undefined for paths, URLs and '#name'.
+ */
 export function packageNameOf(specifier: string): string | undefined {
   return /^(@[^/:*]+\/)?[^./#@:*][^/:*]*(?=\/|$)/.exec(specifier)?.[0];
 }
 
 /**
- * Its dependencies, and those of its peers and optional dependencies that are installed.
+ * Returns a package's dependencies, plus its installed peer and optional dependencies.
  * @throws PackagingError if a dependency is missing
  */
 export function dependenciesOf({ name: owner, folder, manifest }: InstalledPackage): InstalledPackage[] {
@@ -94,8 +96,8 @@ export function dependenciesOf({ name: owner, folder, manifest }: InstalledPacka
 }
 
 /**
- * Paths of its files, relative to its folder. A linked folder may hold anything, so only its code
- * and what it would publish count.
+ * Returns the paths of a package's files, relative to its folder. A linked folder may hold anything, so only its code and the
+ * files that it would publish count.
  */
 export function filesOf(found: InstalledPackage): string[] {
   if (!found.isLinked) return filesBelow(found.folder);
@@ -103,7 +105,7 @@ export function filesOf(found: InstalledPackage): string[] {
   return [...new Set([...code, ...publishedFiles(found)])];
 }
 
-/** What `files` in its package.json names, relative to its folder. */
+/** Returns the paths that `files` in a package's package.json matches, relative to its folder. */
 export function publishedFiles({ folder, manifest: { files = [] } }: InstalledPackage): string[] {
   const matching = (patterns: readonly string[]) => {
     const inside = patterns.map((pattern) => pattern.replace(/^!?\/?/, ''));
@@ -120,7 +122,7 @@ export function publishedFiles({ folder, manifest: { files = [] } }: InstalledPa
   return filesBelow(folder).filter((path) => named.has(path) && !excluded.has(path));
 }
 
-/** Relative paths, sorted. Without the folder's own node_modules, and links that lead out of it. */
+/** Returns the sorted relative paths of all files. Skips the folder's own node_modules, and links that lead out of it. */
 export function filesBelow(root: string): string[] {
   const walk = (folder: string): string[] =>
     readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {

@@ -13,14 +13,14 @@ import { dependenciesOf, findPackage, foldersUp, type InstalledPackage, packageA
 const STORE = '.windtunnel';
 
 export interface StoredPackage extends InstalledPackage {
-  /** Its folder in the image, relative to the root. */
+  /** The package's folder in the image, relative to the root. */
   readonly place: string;
 }
 
 export class PackageStore {
   /** Targets of links, by their paths. Both are relative to the root of the image. */
   readonly links = new Map<string, string>();
-  /** By their folders on this machine. */
+  /** The stored packages, by their folders on this machine. */
   readonly #stored = new Map<string, StoredPackage>();
   readonly #places = new Set<string>();
 
@@ -30,8 +30,8 @@ export class PackageStore {
   }
 
   /**
-   * Adds packages and all that they need. One that is stored already is shared, so modules that
-   * were one instance on this machine are one in the image.
+   * Adds packages and all their dependencies. A package that is already stored is shared, so a module that was one instance on
+   * this machine is also one in the image.
    * @param nodeModules folder in the image
    * @returns the packages that were new
    * @throws PackagingError
@@ -42,7 +42,7 @@ export class PackageStore {
       const stored = this.#stored.get(found.folder) ?? { ...found, place: this.#newPlace(found, nodeModules) };
       if (!this.#stored.has(found.folder)) added.push(stored);
       this.#stored.set(found.folder, stored);
-      // Also for dependencies, because some packages import what they do not declare.
+      // Dependencies get a top-level link too, because some packages import what they do not declare.
       const top = join(nodeModules, found.name);
       if (!this.links.has(top)) this.links.set(top, stored.place);
       return stored.place;

@@ -11,18 +11,18 @@ import { findPackage, type InstalledPackage, OUR_NAME, packageNameOf } from './i
 import { type WrittenImport, writtenImports } from './written-imports.ts';
 
 export interface ImportedPackage extends InstalledPackage {
-  /** The first module that imports it. */
+  /** The first module that imports the package. */
   readonly importer: string;
-  /** The ways in which it is imported: 'pg', 'lodash/fp.js'. */
+  /** The specifiers by which the package is imported: 'pg', 'lodash/fp.js'. */
   readonly specifiers: readonly string[];
-  /** Whether static imports lead to it. If not, it may never be needed. */
+  /** Whether static imports lead to the package. If not, it may never be needed. */
   readonly isEager: boolean;
 }
 
 /** An import that cannot be followed. */
 export interface LooseEnd {
   readonly importer: string;
-  /** Follows the importer's name: "imports 'pg', which is not installed". */
+  /** Text that follows the importer's name: "imports 'pg', which is not installed". */
   readonly problem: string;
   /** Whether the scenario cannot be loaded because of it. */
   readonly isFatal: boolean;
@@ -70,7 +70,7 @@ export function userImports(entries: readonly string[]): UserImports {
       note({ importer: path, problem: `cannot be read: ${errorMessage(error)}`, isFatal: false });
     }
     for (const each of written) follow(path, each, isEager && each.kind === 'static');
-    // What has run shows the values of computed imports.
+    // Imports that have already run reveal the values of computed imports.
     for (const [specifier, kind] of specifiersImportedBy(path)) follow(path, { specifier, kind, isComputed: false }, false);
   };
 
@@ -85,7 +85,7 @@ function importsIn(path: string): WrittenImport[] {
   return writtenImports(path.endsWith('ts') ? compileTypeScript(text, path, true).code : text);
 }
 
-/** The modules that a computed import such as './steps/*.js' may mean. It must have an ending. */
+/** Returns the modules that a computed import such as './steps/*.js' may match. The pattern must have a file extension. */
 function filesLike(pattern: string, importer: string): string[] {
   if (!/^\.\.?\/.*\.([cm]?[jt]s|json)$/.test(pattern) || /^(\.\.?\/)+\*\.json$/.test(pattern)) return [];
   const withSources = pattern.replaceAll(/\*+/g, '*').replace(/\.([cm]?)js$/, '.$1[jt]s');

@@ -1,9 +1,9 @@
-// Reads what a module imports from its text, so that imports count which have not run yet.
+// Reads a module's imports from its source text, so that imports that have not run yet are found too.
 
 import { type AnyNode, parse } from 'acorn';
 
 export interface WrittenImport {
-  /** Of a computed import: a pattern with '*' for what is not known, such as './steps/*.ts'. */
+  /** The imported name. For a computed import, a pattern with '*' for the unknown parts, such as './steps/*.ts'. */
   readonly specifier: string;
   /** A static import runs whenever its module does. The others may never run. */
   readonly kind: 'static' | 'dynamic' | 'require';
@@ -43,7 +43,7 @@ function importOf(node: AnyNode): WrittenImport | undefined {
   return /^(_*require|(\w+\.)?createRequire\(\))(\.resolve)?$/.test(callee) ? named(node.arguments[0], 'require') : undefined;
 }
 
-/** Such as 'require.resolve' or 'createRequire()'. */
+/** Returns the name of an expression, such as 'require.resolve' or 'createRequire()'. */
 function nameOf(node: AnyNode): string {
   if (node.type === 'Identifier') return node.name;
   if (node.type === 'MetaProperty') return 'import.meta';

@@ -25,7 +25,7 @@ export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environmen
   readonly tracing?: TraceReceiverAddresses | undefined;
 }
 
-/** On a private network every port is free. Those that a service leaves open start here. */
+/** First port for services that name none. On a private network, every port is free. */
 const FIRST_PRIVATE_PORT = 8_000;
 
 /** Resolves when every member is ready. @throws LaunchError; then nothing is left running */

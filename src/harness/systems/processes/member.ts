@@ -65,7 +65,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     await disk?.starting(member.data);
     if (this.#isPrepared) return;
     mkdirSync(member.data, { recursive: true, mode: 0o700 });
-    // An attempt on ports that were taken may have left data.
+    // Deletes data that an earlier launch attempt may have left before it failed on a taken port.
     await this.deleteData();
     if (this.#user) chownSync(member.data, this.#user.uid, this.#user.gid);
     const args = await service.prepare?.(member);
@@ -163,7 +163,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const program = findProgram(args[0] as string, variables['PATH'] ?? '', folder);
     if (program === undefined) throw new LaunchError(this.#noProgram(args[0] as string, folder));
     this.log(`$ ${this.noted(args).join(' ')}`);
-    // Entering takes capabilities, so the user changes only after that.
+    // Entering the namespaces needs capabilities, so the user is switched only afterwards.
     const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
     const command = { program: '/bin/sh', args: ['-c', WHEN_GUARDED, ...before, program, ...args.slice(1)] };
     const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };

@@ -20,7 +20,7 @@ import { MAX_MEMBERS } from '../network/addresses.ts';
 
 /** A process on this machine. Its environment contains its port as PORT. */
 export interface ProcessMember extends Member {
-  /** Path of a folder of its own, empty at first. It survives a crash. */
+  /** Path of the member's data folder, empty at first. It survives a crash. */
   readonly data: string;
   /** IP address to listen on: 127.0.0.1, or its own on a private network. */
   readonly host: string;
@@ -39,7 +39,7 @@ export interface Service extends CommonService<ProcessMember> {
   readonly prepare?: Step;
   /**
    * Runs once for the service's first member, when all services have started and before the load,
-   * to form a cluster. May return a program to run. It has `readyWithin`.
+   * to form a cluster. May return a program to run. Its time limit is `readyWithin`.
    */
   readonly setup?: Step;
   /** How many of the `count` members, the last ones, start only with the fault `join`. Default 0. */
@@ -50,7 +50,7 @@ export interface Service extends CommonService<ProcessMember> {
   readonly leave?: Step;
   /** Working directory, relative to the folder of the scenario file. Default: that folder. */
   readonly cwd?: ForMember<string, ProcessMember>;
-  /** User to run as, since PostgreSQL for one refuses root. Ignored unless the harness is root. */
+  /** User to run as, for programs such as PostgreSQL that refuse to run as root. Ignored unless the harness is root. */
   readonly user?: string;
   /**
    * Port of a program that has a fixed one. Several members can have the same only on a private
@@ -124,10 +124,10 @@ export type ServiceDefinition = z.output<typeof service>;
 
 export interface ValidProcesses {
   readonly kind: 'processes';
-  /** Undefined for links. */
+  /** Undefined means 'links'. */
   readonly network?: 'links' | 'private' | undefined;
   readonly diskModel?: ProcessesSettings['diskModel'] | undefined;
-  /** At least one. */
+  /** The services. There is at least one. */
   readonly services: readonly ValidService<ServiceDefinition>[];
 }
 

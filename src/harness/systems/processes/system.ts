@@ -15,13 +15,13 @@ import { directEndpointsOf, ownAddress, type Place, ServiceSystem } from '../ser
 export interface ProcessSystemOptions extends LocalSystemOptions {
   /** Base folder for the scenario's relative paths. */
   readonly folder: string;
-  /** By service. */
+  /** Returns the environment variables that the harness sets for a service. */
   readonly environment: (service: string) => Readonly<Record<string, string>>;
   /** See `LaunchContext`. */
   readonly profiling?: ((member: string) => string) | undefined;
-  /** Has a machine for each member. The system closes it when it stops. */
+  /** The private network, with a namespace for each member. The system closes it when it stops. */
   readonly privateNetwork?: PrivateNetwork | undefined;
-  /** Carries the faults of that network, and is closed with it. */
+  /** Applies the faults of the private network, and is closed with it. */
   readonly packets?: PacketControl | undefined;
   /** If given, each data folder lies on a simulated disk. */
   readonly diskModel?: DiskModel | undefined;

@@ -1,4 +1,4 @@
-// Starts a cluster of our nodes as processes on this machine, on loopback.
+// Starts a cluster of Windtunnel nodes as processes on this machine, on loopback.
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ export interface ProcessClusterOptions extends NodeClusterOptions {
   readonly dataFolder: string;
   /** gRPC port of the first node. The others and the HTTP ports follow it. Default: free ports. */
   readonly firstPort?: number;
-  /** Path of the bin/windtunnel.js that starts the nodes. Default: ours. */
+  /** Path of the bin/windtunnel.js that starts the nodes. Default: that of this installation. */
   readonly program?: string | undefined;
   /** See `LaunchContext`. */
   readonly profiling?: ((member: string) => string) | undefined;
@@ -32,7 +32,7 @@ export async function launchProcesses(options: ProcessClusterOptions): Promise<N
 }
 
 /**
- * Our nodes need SQLite's authorizer and limits, which Node has since 24.15. Everything else runs
+ * Windtunnel nodes need SQLite's authorizer and limits, which Node has since 24.15. Everything else runs
  * on older releases.
  * @param version such as '22.19.0'
  * @throws LaunchError

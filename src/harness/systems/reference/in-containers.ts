@@ -1,4 +1,4 @@
-// Starts a cluster of our nodes with Testcontainers. Each node has a container and a volume, and
+// Starts a cluster of Windtunnel nodes with Testcontainers. Each node has a container and a volume, and
 // the links have a container. This process and the generators reach the nodes at published ports.
 // Containers reach one another by name.
 

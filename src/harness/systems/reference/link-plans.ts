@@ -4,7 +4,7 @@
 import { CLIENT } from '../links/rule.ts';
 import type { LinkPlan } from '../links/link-table.ts';
 
-/** host:port each. */
+/** A node's gRPC and HTTP addresses, each as host:port. */
 interface Addresses {
   readonly grpc: string;
   readonly http: string;

@@ -1,4 +1,4 @@
-// A cluster of our own nodes, in processes or containers.
+// A cluster of Windtunnel nodes, in processes or containers.
 
 import type { Injection } from '../../../reference/rpc/injection.ts';
 import { formatTraceDestination } from '../../../telemetry/trace-destination.ts';
@@ -16,7 +16,7 @@ import { type ClusterEvent, type NodeHome, NodeProcess } from './node-process.ts
 import { join } from 'node:path';
 
 export interface NodeClusterOptions extends LocalSystemOptions {
-  /** 1 to 9. */
+  /** Number of nodes, 1 to 9. */
   readonly nodes: number;
   /** Returns extra variables for a node. Tests select known-bad variants with them. */
   readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
@@ -54,7 +54,7 @@ export abstract class NodeCluster extends LocalSystem<NodeProcess> {
     super(options.clock);
     this.#options = options;
     this.#places = places;
-    // The harness does not follow who votes. If only some nodes do, it cannot expect an election.
+    // The harness does not track which nodes vote. If only some do, it cannot expect an election.
     this.roles = reportedRoles(this.log, this.clock, { elects: (options.voters ?? Infinity) >= places.length });
   }
 

@@ -1,4 +1,4 @@
-// One of our nodes, in a process or a container.
+// One Windtunnel node, in a process or a container.
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
@@ -9,7 +9,7 @@ import { type Happening, LaunchError, type SystemEvent } from '../running-system
 import { type ProcessEnd, endingOf, type ProcessHandle } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 
-/** The reports that only our nodes send. */
+/** The reports that only Windtunnel nodes send. */
 type NodeReport =
   /**
    * The node has applied everything up to `index`, or nothing if that is 0. `term` belongs to that
@@ -38,7 +38,7 @@ type NodeReport =
 export type ClusterEvent = SystemEvent<Happening | NodeReport>;
 
 export interface NodeProcessOptions extends ServerProcessOptions {
-  /** Receives every event, and what only our nodes report. */
+  /** Receives every event, and the reports that only Windtunnel nodes send. */
   readonly reports: EventLog<ClusterEvent>;
   /** Arguments after `windtunnel node`. */
   readonly arguments: readonly string[];
@@ -122,7 +122,7 @@ export class NodeProcess extends ServerProcess {
     return spawn(['node', ...args]);
   }
 
-  /** A signal would first make the node hand over its leadership, to a node that is ending too. */
+  /** Closes stdin. A signal would first make the node hand over its leadership, to a node that is stopping too. */
   protected override endWithAll({ stdin }: ProcessHandle): void {
     stdin.end();
   }

@@ -1,4 +1,4 @@
-// One of our nodes as a source of spans, whoever started it.
+// A Windtunnel node as a source of spans, whether or not the run started it.
 
 import { Client, type ServiceError, status } from '@grpc/grpc-js';
 import { type ClientAccess, metadataOf, secureChannel } from '../../../runtime/grpc-access.ts';
@@ -6,7 +6,7 @@ import { queryService, type WireSpans } from '../../../reference/rpc/contract.ts
 import { type AccessFiles, readAccess } from '../../../reference/rpc/access-files.ts';
 import type { KeptSpans } from '../running-system.ts';
 
-/** Without keepalive, because a paused node answers when it continues. */
+/** No keepalive, because a paused node responds when it resumes. */
 const CHANNEL_OPTIONS = {
   'grpc.max_receive_message_length': 16 << 20,
   'grpc.initial_reconnect_backoff_ms': 50,
@@ -38,7 +38,7 @@ export class NodeSpans implements KeptSpans {
     try {
       for await (const { otlp = [] } of call) yield Buffer.from(otlp);
     } catch (error) {
-      // Another gRPC server, or an older node.
+      // UNIMPLEMENTED means another gRPC server, or an older node.
       this.#isNode = (error as ServiceError).code !== status.UNIMPLEMENTED;
       throw error;
     }

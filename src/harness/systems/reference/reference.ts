@@ -119,7 +119,7 @@ function offersOf(system: ValidReference, place: Place): Offers {
   };
 }
 
-/** For nodes that something else has started. gRPC is loaded only when spans are wanted. */
+/** Connects to the spans of nodes that the run did not start. gRPC is loaded only when spans are wanted. */
 export async function spansOfNodes({ endpoints, access }: SystemAddresses): Promise<readonly KeptSpans[]> {
   return (await import('./node-spans.ts')).nodeSpansAt(endpoints, access);
 }

@@ -2,7 +2,7 @@
 
 import type { Released } from '../../result/options/released.ts';
 
-/** Fields that members have gained since 36c25bba. */
+/** Fields of a member that earlier releases did not have. */
 type Added = 'endpoints' | 'host' | 'onStop';
 
 /** `Service`, whose functions get the full type of a member, and can be called with one that lacks what was added. */

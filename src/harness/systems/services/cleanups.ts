@@ -5,7 +5,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 
-/** A driver may wait for a member that a fault has paused or killed. */
+/** Time limit for cleanups, because a driver may wait for a member that a fault has paused or killed. */
 const CLEANUP_TIMEOUT_MS = 5_000;
 
 export class Cleanups {

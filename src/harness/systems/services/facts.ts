@@ -6,9 +6,9 @@ import { type LaunchContext, type Launched, type Offers, type SystemFacts } from
 
 interface ValidSystem {
   readonly kind: string;
-  /** False after `--links off`. */
+  /** Set to false by `--links off`. */
   readonly links?: false;
-  /** At least one. */
+  /** The services. There is at least one. */
   readonly services: readonly Pick<ValidService<unknown>, 'name' | 'members' | 'hasRoles' | 'metrics'>[];
 }
 
@@ -40,7 +40,7 @@ export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolde
 }
 
 export function launchedServices(system: RunningSystem, { services }: ValidSystem): Launched {
-  // Clients learn of members that join from the system, if at all.
+  // Absent members are left out. Clients learn of members that join later from the system, if at all.
   const present = (members: readonly string[]) =>
     members.filter((member) => !system.membership?.absent().some(({ id }) => id === member));
   const running = (member: string) =>

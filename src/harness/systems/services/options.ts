@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
 import { aFunction, duration, integer, matching, oneOf, options, text } from '../../result/options/options.ts';
 
-/** What a service's functions receive. */
+/** The member that a service's functions receive. */
 export interface Member {
   /** 'postgres' if its service has one member; 'api-1', 'api-2' if it has several. */
   readonly name: string;
@@ -16,7 +16,7 @@ export interface Member {
   readonly ports: Readonly<Record<string, number>>;
   /** Direct host:port for `ready` and `role`. It bypasses the links, so no fault interferes. */
   readonly endpoint: string;
-  /** The same for its further ports, by name. */
+  /** Direct host:port of the member's further ports, by name. */
   readonly endpoints: Readonly<Record<string, string>>;
   /**
    * host:port at which this member reaches another one: a link that faults can cut, or the other's
@@ -41,9 +41,9 @@ export type Readiness<M = Member> =
   | 'tcp'
   | 'started'
   | {
-      /** Path of a GET request that the member must answer. */
+      /** Path to poll with GET requests. */
       readonly http: string;
-      /** Status of that answer. Default: 200 to 299. */
+      /** Expected status of the response. Default: 200 to 299. */
       readonly status?: number;
     }
   | {
@@ -133,7 +133,7 @@ export type CommonDefinition<M = Member> = z.output<z.ZodObject<ReturnType<typeo
  */
 export const definition: unique symbol = Symbol('definition');
 
-/** Data that can be sent and written, and the full definition. */
+/** A validated service: serializable data, and the full definition under a symbol key. */
 export interface ValidService<Definition> {
   readonly name: string;
   readonly members: readonly string[];

@@ -7,7 +7,7 @@ import { poll } from '../../../runtime/wait.ts';
 import type { CommonDefinition, Member } from './options.ts';
 
 const ASK_AGAIN_MS = 50;
-/** A member that accepts a connection but does not answer is asked again. */
+/** Timeout of one readiness request. A member that accepts a connection but does not respond is polled again. */
 const ANSWER_TIMEOUT_MS = 2_000;
 
 export class Readiness<M extends Pick<Member, 'endpoint'>> {
@@ -65,7 +65,7 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
   }
 }
 
-/** Docker accepts connections to ports where nobody listens, and closes them at once. */
+/** Time that a connection must stay open. Docker accepts connections to ports where nothing listens, then closes them at once. */
 const KEPT_MS = 50;
 
 /** Resolves when `address` (host:port) accepts a connection and keeps it. */

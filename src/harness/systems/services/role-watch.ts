@@ -48,7 +48,7 @@ export class RoleWatch {
     await repeatUntilAborted(this.#options.clock, ASK_EVERY_MS, signal, async () => {
       this.#ended.delete(member);
       const role = this.#options.isUp(member) ? await ask().catch(() => undefined) : undefined;
-      // The member or the system may have stopped before the answer came.
+      // The member or the system may have stopped before `role` returned.
       if (!signal.aborted && !this.#ended.has(member) && (role === 'leader' || role === 'follower')) this.#hear(member, role);
     });
   }

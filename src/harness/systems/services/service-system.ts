@@ -23,7 +23,7 @@ export interface Place<M, D extends Definition<M> = Definition<M>> {
   readonly index: number;
   readonly service: string;
   readonly definition: D;
-  /** Its own addresses on a private network. No fault acts on the direct one. Default 127.0.0.1. */
+  /** The member's addresses on a private network. No fault acts on the direct one. Default 127.0.0.1. */
   readonly host?: { readonly address: string; readonly directAddress: string } | undefined;
   /** Ports on its host, by name. A member that does not listen has no `MAIN_PORT`. */
   readonly ports: Readonly<Record<string, number>>;
@@ -88,8 +88,8 @@ export abstract class ServiceSystem<
   }
 
   /**
-   * Opens what carries the traffic, if anything does.
-   * @returns the addresses to dial instead of the members' own, by `linkKey`
+   * Opens the links or the switch, if the system has them.
+   * @returns the addresses to use instead of the members' own, by `linkKey`
    */
   protected openNetwork(): Promise<ReadonlyMap<string, string>> {
     return this.#openLinks();

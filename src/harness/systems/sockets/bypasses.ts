@@ -1,4 +1,4 @@
-// Decides which sockets join two ends that a fault has parted.
+// Finds sockets that connect two ends that a fault has separated.
 
 import { CLIENT, type Direction } from '../links/rule.ts';
 import { type End, formatEnd, type IpSocket } from './socket-tables.ts';
@@ -7,11 +7,11 @@ import { isLoopback } from '../../../runtime/loopback.ts';
 export interface OwnedSocket extends IpSocket {
   /** A member, or `CLIENT` for the process that makes the load. */
   readonly owner: string;
-  /** Its network namespace. Between two of them, packets pass the network that the fault cuts. */
+  /** The socket's network namespace. Packets between two namespaces pass through the network that the fault cuts. */
   readonly network: string;
 }
 
-/** `from` has dialled `to`. */
+/** A Unix socket connection that `from` opened to `to`. */
 export interface UnixConnection extends Direction {
   /** Inode of the socket that dialled. */
   readonly inode: number;
@@ -41,7 +41,7 @@ export interface Bypass {
 /** A socket carries both directions, so it is enough that one of them is blocked. */
 export function bypassesOf(sockets: Sockets, blocked: readonly Direction[], links: readonly LinkPort[]): Bypass[] {
   const pairs = new Set(blocked.flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]));
-  // Members dial the harness only to send it their spans.
+  // Members connect to the harness only to send it their spans.
   const areParted = (from: string, to: string) => to !== CLIENT && pairs.has(`${from} ${to}`);
   const byPort = Map.groupBy(sockets.ip, ({ local }) => local.port);
   const openLinks = Map.groupBy(
@@ -64,7 +64,7 @@ export function bypassesOf(sockets: Sockets, blocked: readonly Direction[], link
       return udpServers
         .filter(reaches)
         .map((to) => `has a UDP socket that can reach ${to.owner} at ${formatEnd(to.local)}, and links carry no UDP`);
-    // Both ends of a connection are listed. The one that dialled names it.
+    // Both ends of a connection are listed. It is reported for the end that opened it.
     const direct = (byPort.get(remote.port) ?? []).find(
       (other) => reaches(other) && (listens(other) || !listens(socket)) && receives(other, socket, remote),
     );
@@ -85,7 +85,7 @@ export function bypassesOf(sockets: Sockets, blocked: readonly Direction[], link
   ];
 }
 
-/** Whether `other` gets what `sender` sends to `remote`, whose port it has. */
+/** Whether `other` receives what `sender` sends to `remote`. The caller has checked that the ports match. */
 function receives(other: IpSocket, sender: IpSocket, remote: End): boolean {
   const { host } = other.local;
   if (other.remote) return host === remote.host && formatEnd(other.remote) === formatEnd(sender.local);

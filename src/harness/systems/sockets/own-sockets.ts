@@ -1,13 +1,13 @@
-// The load's threads share a process with the harness, which dials members directly: for `ready`,
-// `role`, metrics and faults. This tells the harness's sockets from those of the load.
+// Tells the harness's sockets from the load's. The load's threads share a process with the harness, which connects to members
+// directly for `ready`, `role`, metrics and faults.
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { fstatSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-/** Each thread has channels of its own. */
+/** Each thread has its own diagnostics channels, so this one reports none of the load's sockets. */
 const CHANNEL = 'net.client.socket';
-/** A look at the sockets may still report one that has just been closed. */
+/** Number of closed sockets to remember, because a sample may still contain one that has just been closed. */
 const CLOSED_KEPT = 10_000;
 
 /** The sockets that this thread dials, from now until `close`. */
@@ -38,7 +38,7 @@ export class OwnSockets {
       inodes.add(ino);
       this.#open.add(ino);
     };
-    // The descriptor is made right after each of these moments.
+    // Node creates the descriptor right after each of these events.
     process.nextTick(note);
     socket.on('connectionAttempt', () => process.nextTick(note));
     socket.once('close', () => {

@@ -103,7 +103,7 @@ function tableOf(pid: number, table: string): string {
   }
 }
 
-/** /proc does not name the peer of a Unix socket. `ss` is asked only if a member has a path. */
+/** Finds Unix socket connections with `ss`, because /proc does not name peers. Runs `ss` only if a member's socket has a path. */
 function unixConnections(owners: ReadonlyMap<number, string>, networks: ReadonlyMap<string, number>): UnixConnection[] {
   const named = [...networks.values()].flatMap((pid) => unixPaths(tableOf(pid, 'unix')));
   const paths = new Map(named.filter(([inode]) => (owners.get(inode) ?? CLIENT) !== CLIENT));

@@ -13,7 +13,7 @@ export interface IpSocket {
   readonly inode: number;
   readonly protocol: 'TCP' | 'UDP';
   readonly local: End;
-  /** Undefined if the socket listens, or sends datagrams to anybody. */
+  /** Undefined if the socket listens, or is an unconnected UDP socket. */
   readonly remote: End | undefined;
 }
 

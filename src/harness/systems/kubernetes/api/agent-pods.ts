@@ -87,7 +87,7 @@ export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPo
   return {
     agents,
     async [Symbol.asyncDispose]() {
-      // The cluster may know more by now, and a run that had not begun its load has not asked.
+      // Checks once more for lost pods: the cluster may know more by now, and a run whose load never began has not checked.
       const pods = await view.pods().catch(() => undefined);
       for (const loss of names.flatMap((name) => (pods && lossOf(name, pods)) ?? [])) onStep(loss);
       await rest.disposeAsync();

@@ -22,17 +22,17 @@ export interface Place {
 }
 
 export interface Patience {
-  /** When it is aborted, as by Ctrl-C, the server gets only a moment for each answer. */
+  /** After this signal is aborted, as by Ctrl-C, the server gets only a short time for each response. */
   readonly interrupt?: AbortSignal | undefined;
   readonly clock?: Clock;
 }
 
-/** Time for the API server to answer one request. */
+/** Time for the API server to respond to one request. */
 export const ANSWER_MS = 15_000;
-/** A run that is interrupted still removes what it has made. */
+/** Time for each response after an interruption. It is not 0, because the run still removes what it has created. */
 const LAST_ANSWER_MS = 2_000;
 
-/** The client has no time limits of its own. */
+/** A KubeConfig that adds time limits, because the Kubernetes client has none. */
 class LimitedConfig extends KubeConfig {
   readonly #patience: Patience;
 
@@ -41,7 +41,7 @@ class LimitedConfig extends KubeConfig {
     this.#patience = patience;
   }
 
-  /** Returns a signal that is aborted when an answer is overdue. `met` withdraws the limit. */
+  /** Returns a signal that is aborted when a response is overdue. Call `met` to cancel the deadline. */
   deadline(): { readonly signal: AbortSignal; readonly met: () => void } {
     const { interrupt, clock = systemClock } = this.#patience;
     const [overdue, over] = [new AbortController(), new AbortController()];
@@ -54,7 +54,7 @@ class LimitedConfig extends KubeConfig {
       over.signal.addEventListener('abort', cancel);
     };
     limit(interrupt?.aborted === true ? LAST_ANSWER_MS : ANSWER_MS);
-    // A signal of its own, because Node warns of many listeners on one.
+    // Derives a new signal, because Node warns if one signal has many listeners.
     if (interrupt) AbortSignal.any([interrupt]).addEventListener('abort', () => limit(LAST_ANSWER_MS), { signal: over.signal });
     return { signal: overdue.signal, met };
   }
@@ -72,7 +72,7 @@ class LimitedConfig extends KubeConfig {
 }
 
 export interface ApiAccess {
-  /** Every request of its clients has a time limit. */
+  /** Every request of the clients made from this config has a time limit. */
   readonly config: LimitedConfig;
   readonly context: string;
   readonly namespace: string;
@@ -105,7 +105,11 @@ export function apiAccess({ context: wanted, namespace }: Place, patience: Patie
   return { config, context, namespace: namespace ?? found.namespace ?? 'default' };
 }
 
-/** Returns the API server's answer. @param what completes 'cannot ...' @throws KubernetesError */
+/**
+ * Returns the API server's response.
+ * @param what completes 'cannot ...'
+ * @throws KubernetesError
+ */
 export async function answered<T>(access: ApiAccess, what: string, answer: Promise<T>): Promise<T> {
   try {
     return await answer;

@@ -1,4 +1,4 @@
-// Requests to the API server that can be ended at any moment. The client's own cannot while they
+// Requests to the API server that can be aborted at any moment. The Kubernetes client's requests cannot be aborted while they
 // connect, and its streams lose the server's reason for a refusal.
 
 import { type IncomingMessage, request as httpRequest } from 'node:http';
@@ -12,9 +12,9 @@ export interface ApiRequest {
   /** Default GET. */
   readonly method?: 'GET' | 'POST' | 'DELETE';
   readonly headers?: Readonly<Record<string, string>>;
-  /** It is sent as JSON. */
+  /** Request body, sent as JSON. */
   readonly body?: object;
-  /** Ends the request, and its stream. */
+  /** Aborts the request and its response stream. */
   readonly signal?: AbortSignal;
 }
 
@@ -22,7 +22,7 @@ export function podsPath({ namespace }: ApiAccess): string {
   return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`;
 }
 
-/** Resolves when the answer begins, whatever its status. Only that has a time limit. */
+/** Resolves when the response begins, whatever its status. The time limit does not cover the body. */
 export async function ask(
   { config }: ApiAccess,
   { path, method = 'GET', headers, body, signal }: ApiRequest,
@@ -41,7 +41,7 @@ export async function ask(
   }).finally(deadline.met);
 }
 
-/** Rejects as the client does if the server refuses. */
+/** Returns the response stream. If the server refuses, rejects with an ApiException, like the Kubernetes client. */
 export async function streamOf(access: ApiAccess, request: ApiRequest): Promise<IncomingMessage> {
   const answer = await ask(access, request);
   const { statusCode = 0 } = answer;
@@ -49,12 +49,12 @@ export async function streamOf(access: ApiAccess, request: ApiRequest): Promise<
   throw new ApiException(statusCode, 'refused', await wholeOf(access, answer), {});
 }
 
-/** Times in the answer stay texts. Rejects as the client does. */
+/** Returns the parsed response, with timestamps left as strings. Rejects like `streamOf`. */
 export async function jsonOf<T>(access: ApiAccess, request: ApiRequest): Promise<T> {
   return JSON.parse(await wholeOf(access, await streamOf(access, request))) as T;
 }
 
-/** Whether the server has answered, so that the request had no effect. */
+/** Whether the server refused the request with a status below 500, so that it had no effect. */
 export function isRefusal(error: unknown): boolean {
   return error instanceof ApiException && error.code < 500;
 }

@@ -1,4 +1,4 @@
-// Reads one container's state from its pod. Each start of a container in its pod is a life.
+// Reads one container's state from its pod. A "life" is one run of the container in that pod, from start to exit.
 
 import type { V1Container, V1ContainerStateTerminated, V1ContainerStatus, V1Pod } from '@kubernetes/client-node';
 
@@ -15,11 +15,11 @@ export interface ContainerState {
   readonly id: string | undefined;
   readonly isRunning: boolean;
   readonly isReady: boolean;
-  /** Wall-clock time at which it started, if it runs. */
+  /** Wall-clock time at which the container started, if it is running. */
   readonly startedMs: number | undefined;
   /** Set if the latest life has ended. */
   readonly end: ContainerEnd | undefined;
-  /** The end of the life before, while the status still has it. */
+  /** How the previous life ended, if the status still reports it. */
   readonly previousEnd: ContainerEnd | undefined;
 }
 
@@ -30,7 +30,7 @@ export function lastingContainers({ spec }: V1Pod): V1Container[] {
   return [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always')];
 }
 
-/** The container that is a service's own. Undefined if the pod has none called `wanted`. */
+/** Returns a service's main container. Undefined if the pod has none called `wanted`. */
 export function containerOf(pod: V1Pod, service: string, wanted: string | undefined): V1Container | undefined {
   const all = lastingContainers(pod);
   const called = (name: string | undefined) => all.find((each) => each.name === name);

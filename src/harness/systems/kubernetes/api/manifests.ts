@@ -5,7 +5,7 @@ import type { V1Container, V1Job, V1Secret, V1Toleration } from '@kubernetes/cli
 export interface AgentJob {
   /** Name of the job and of everything that belongs to it. */
   readonly name: string;
-  /** Undefined: chosen by the user who applies the manifests. */
+  /** Namespace of the job. Undefined leaves the choice to the user who applies the manifests. */
   readonly namespace: string | undefined;
   /** Windtunnel image, of the same version as the run. */
   readonly image: string;
@@ -19,7 +19,7 @@ export interface AgentJob {
   readonly memory: string;
   /** Labels that the nodes must have. */
   readonly nodeSelector: Readonly<Record<string, string>>;
-  /** Taints of nodes that the agents may run on all the same. */
+  /** Node taints that the agents tolerate. */
   readonly tolerations: readonly V1Toleration[];
   /** Names of secrets in the namespace, with logins for the image's registry. */
   readonly pullSecrets: readonly string[];
@@ -36,7 +36,7 @@ export interface AgentJob {
 /** Agents listen here on their pod's loopback, which only the API server can reach. */
 export const AGENT_PORT = 7_480;
 
-/** Agents end if no run has come this long after the start limit. The first wait for the last. */
+/** Agents exit if no run has connected this long after the start limit. The first agents must wait for the last to start. */
 const SPARE_IDLE_MS = 60_000;
 /** Time after which the cluster deletes an ended job with its pods and its secret. */
 const TTL_SECONDS = 60;
@@ -70,7 +70,7 @@ export function jobOf(job: AgentJob): V1Job {
         spec: {
           restartPolicy: 'Never',
           terminationGracePeriodSeconds: 5,
-          // An account that the user has chosen says itself whether pods get its token.
+          // If the user chose a service account, its own setting decides whether pods get its token.
           ...(serviceAccount === undefined ? { automountServiceAccountToken: false } : { serviceAccountName: serviceAccount }),
           ...(pullSecrets.length > 0 && { imagePullSecrets: pullSecrets.map((secret) => ({ name: secret })) }),
           ...(tolerations.length > 0 && { tolerations: [...tolerations] }),
@@ -113,7 +113,7 @@ function containerOf({ image, cpu, memory, startLimitMs }: AgentJob): V1Containe
       '--idle-limit',
       `${Math.ceil((startLimitMs + SPARE_IDLE_MS) / 1_000)}s`,
     ],
-    // Equal, so that no agent is faster because its neighbours are idle.
+    // Requests equal limits, so that no agent is faster because its neighbours are idle.
     resources: { requests: resources, limits: resources },
     startupProbe: {
       exec: { command: ['node', '-e', PROBE] },

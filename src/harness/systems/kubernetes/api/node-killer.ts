@@ -1,7 +1,6 @@
-// Sends SIGKILL to containers, from a pod on their node. No request of the API does that: a deleted
-// pod gets SIGTERM first, even with a grace period of 0. And process 1 of a container ignores
-// SIGKILL from inside it, so from `exec` and from ephemeral containers. Only a process that sees
-// the node's processes (hostPID) can.
+// Sends SIGKILL to containers, from a pod on their node. The Kubernetes API cannot do that: a deleted pod gets SIGTERM first,
+// even with a grace period of 0. Process 1 of a container also ignores SIGKILL from inside, which rules out `exec` and ephemeral
+// containers. Only a process that sees the node's processes (hostPID) can kill it.
 
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
@@ -46,7 +45,7 @@ done 2>/dev/null`;
 const CONTAINER = 'killer';
 const START_MS = 60_000;
 const POLL_INTERVAL_MS = 200;
-/** Load balancers close idle connections. */
+/** Keep-alive interval, because load balancers close idle connections. */
 const KEEP_ALIVE_MS = 20_000;
 /** Deadline for a pod whose run was killed before it connected. Any other pod ends when its input closes. */
 const LONGEST_LIFE_SECONDS = 3_600;
@@ -92,7 +91,7 @@ export function killerPodOf({ node, image, ofNode, pullSecrets }: KillerPlan): V
   };
 }
 
-/** The killer's container did not run. Another shell may. */
+/** The killer's container did not run. It may run with another `Shell`. */
 export class NoShellError extends KubernetesError {}
 
 export class NodeKiller {
@@ -129,7 +128,7 @@ export class NodeKiller {
   }
 
   /**
-   * Resolves with the number of the container's processes that got the signal. '0' only tries.
+   * Resolves with the number of the container's processes that got the signal. Signal '0' only tests that they can be reached.
    * @throws KubernetesError; then the signal may have been sent
    */
   signal(signal: 'KILL' | '0', containerId: string): Promise<number> {
@@ -174,7 +173,7 @@ export class NodeKiller {
     };
     socket.on('close', () => this.#disconnect?.());
     createInterface(output).on('line', (line) => this.#asked.shift()?.resolve(Number(line)));
-    // A shell that cannot load its libraries runs for a moment.
+    // Sends a test command, because a shell that cannot load its libraries still runs for a moment.
     await this.#ask('0').catch((error: Error) => Promise.reject(new NoShellError(error.message)));
   }
 

@@ -6,11 +6,11 @@ import { jsonOf } from './api-stream.ts';
 
 export interface Permission {
   readonly verb: string;
-  /** Such as 'pods' or 'pods/log'. */
+  /** Kubernetes resource, such as 'pods' or 'pods/log'. */
   readonly resource: string;
-  /** Default: the core group. */
+  /** API group. Default: the core group. */
   readonly group?: string;
-  /** Completes 'for ...'. */
+  /** Why the permission is needed. Messages put it after 'for'. */
   readonly purpose: string;
 }
 
@@ -30,7 +30,10 @@ export async function lackOfPermissions(access: ApiAccess, wanted: readonly Perm
   return `the user of the context '${access.context}' may not ${missing.join(', ')} in the namespace ${access.namespace}`;
 }
 
-/** @param guide the page that has the Role @throws KubernetesError that names all that are missing */
+/**
+ * @param guide the page in docs/guides that shows the Role
+ * @throws KubernetesError that names all missing permissions
+ */
 export async function requirePermissions(
   access: ApiAccess,
   wanted: readonly Permission[],

@@ -14,7 +14,7 @@ export async function deletePod(access: ApiAccess, pod: V1Pod, gracePeriodSecond
   await answered(access, `delete the pod ${nameOf(pod)}`, deleted);
 }
 
-/** Whether nothing would make the pod again. Only a whole record shows that a pod has no owner. */
+/** Whether no controller would recreate the pod. A partial record cannot show that a pod has no owner. */
 export function isBare({ metadata }: V1Pod): boolean {
   return metadata?.creationTimestamp !== undefined && (metadata.ownerReferences ?? []).length === 0;
 }

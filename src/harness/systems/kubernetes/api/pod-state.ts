@@ -9,7 +9,7 @@ export interface Obstacle {
   readonly isFinal: boolean;
 }
 
-/** Reasons for a waiting container that may pass: a registry is busy, or a push is under way. */
+/** Image pull problems that may be temporary: a registry is busy, or a push is in progress. */
 const PULL_PROBLEMS = ['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable', 'ImageInspectError'];
 /** Reasons that do not resolve on their own. */
 const IMAGE_PROBLEMS = ['InvalidImageName', 'ErrImageNeverPull', 'SignatureValidationFailed'];
@@ -20,7 +20,7 @@ export function isReady({ metadata, status }: V1Pod): boolean {
   return condition?.status === 'True' && metadata?.deletionTimestamp === undefined;
 }
 
-/** What prevents a pod from being ready. Undefined if it only needs time. */
+/** Returns the reason why a pod is not ready. Undefined if it only needs more time. */
 export function obstacleTo({ metadata, spec, status }: V1Pod): Obstacle | undefined {
   const name = metadata?.name;
   const unscheduled = status?.conditions?.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False');
@@ -40,7 +40,7 @@ export function obstacleTo({ metadata, spec, status }: V1Pod): Obstacle | undefi
   return status?.phase === 'Failed' ? { reason: `${name} failed: ${status.message ?? status.reason}`, isFinal: true } : undefined;
 }
 
-/** 'OOMKilled, exit code 137', followed by the last output of a failed program. */
+/** Describes an exit, such as 'OOMKilled, exit code 137', followed by the last output of a failed program. */
 function endingOf({ reason, exitCode, message }: V1ContainerStateTerminated): string {
   const why = reason === undefined || reason === 'Error' || reason === 'Completed' ? '' : `${reason}, `;
   return `${why}exit code ${exitCode}${message === undefined ? '' : `\n${message.trimEnd()}`}`;

@@ -11,8 +11,8 @@ export interface PodTunnel extends Disposable {
 }
 
 /**
- * @param port where something listens in the pod, perhaps only on its loopback
- * @param onRefusal receives the reason if the API server opens no way for a connection
+ * @param port the port in the pod, which may be bound to its loopback only
+ * @param onRefusal receives the reason if the API server refuses to forward a connection
  */
 export async function openTunnel(
   { config, namespace }: ApiAccess,
@@ -34,7 +34,7 @@ export async function openTunnel(
         socket.on('close', () => way.close());
         if (socket.destroyed) way.close();
       },
-      // An event of the WebSocket, or an Error.
+      // The argument is a WebSocket error event, or an Error.
       ({ message }: { readonly message: string }) => {
         const hint = message.endsWith(' 403') ? ': the user needs get and create on pods/portforward' : '';
         onRefusal(`cannot forward a port to ${pod} (${message})${hint}`);

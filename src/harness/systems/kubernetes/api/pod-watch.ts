@@ -13,7 +13,7 @@ export interface PodWatchOptions {
   readonly access: ApiAccess;
   readonly labelSelector: string;
   readonly clock: Clock;
-  /** Times in a pod are texts, whatever their type says. A pod that is gone is in its last state. */
+  /** Timestamps in `pod` are strings, although their type says Date. A deleted pod is passed in its last state. */
   readonly onChange: (pod: V1Pod, isGone: boolean) => void;
   /** Receives the reason whenever the pods cannot be listed. The watch keeps trying. */
   readonly onProblem: (problem: string) => void;
@@ -104,7 +104,7 @@ export class PodWatch {
     return answered(access, `watch pods with the labels ${labelSelector}`, answer);
   }
 
-  /** Resolves when the server ends the watch in good order. */
+  /** Resolves when the server ends the watch normally. */
   async #readChanges(signal: AbortSignal): Promise<void> {
     const answer = await this.#watch(signal);
     const cancel = this.#options.clock.scheduleBackground(WATCH_MS + ANSWER_MS, () => answer.destroy(new Error('it is silent')));

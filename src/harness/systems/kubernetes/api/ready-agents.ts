@@ -1,4 +1,4 @@
-// Waits until the pods of all agents are ready, and says what holds them up.
+// Waits until the pods of all agents are ready, and reports what delays them.
 
 import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
 import type { Clock } from '../../../../runtime/clock.ts';
@@ -25,7 +25,7 @@ export interface JobView {
 
 const POLL_INTERVAL_MS = 1_000;
 
-/** Warnings that only repeat a pod's status, or that hold nothing up. */
+/** Warnings that only repeat a pod's status, or that delay nothing. */
 const NO_NEWS = /^(Error: (ErrImagePull|ImagePullBackOff)|Startup probe failed|MountVolume.SetUp failed for volume "token")/;
 
 /** Resolves with the pods, sorted by index, when all are ready. @throws KubernetesError, or the reason of the signal */
