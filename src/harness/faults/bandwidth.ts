@@ -10,7 +10,7 @@ import { isOnPackets, throttledPackets } from './packet-evidence.ts';
 export const bandwidth = defineNetworkFault({
   kind: 'bandwidth',
   summary: 'only `bytesPerSecond` pass in each direction',
-  provenBy: 'what went through, and what had to wait for it',
+  provenBy: 'the throughput, and the traffic that had to wait',
   befalls: 'links',
   impact: 'slower',
   options: {

@@ -53,7 +53,7 @@ function effectOf(disturbance: Disturbance, mode: 'hold' | 'cut'): Evidence[] {
   return [
     demandBefore(readings),
     evidence(leaked === 0, 'not one byte passed the links during it', `${plural(leaked, 'byte')} passed during it`),
-    evidence(pressure.length > 0, pressure.join(', '), 'nobody tried to get through during it'),
+    evidence(pressure.length > 0, pressure.join(', '), 'no traffic was attempted during it'),
     ...(mode === 'cut'
       ? [evidence(broken > 0, `${plural(broken, 'connection')} broke`, 'no connection broke when it was cut')]
       : []),

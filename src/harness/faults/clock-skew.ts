@@ -24,7 +24,7 @@ const RIGHT_MS = 1_000;
 export const clockSkew = defineFault({
   kind: 'clock-skew',
   summary: "the clock jumps by `offset`, then runs `drift` times as fast as it should, and the member's timers with it",
-  provenBy: "the member's clock beside ours, during the fault and afterwards",
+  provenBy: "the member's clock compared with the harness's, during the fault and afterwards",
   befalls: 'members',
   needs: ['clocks'],
   options: {
@@ -92,7 +92,7 @@ function driftSeen(member: string, first: Compared, last: Compared, { drift }: S
   const rate = (last.monotonicMs - first.monotonicMs) / Math.max(1, last.oursMs - first.oursMs);
   return {
     holds: Math.sign(rate - 1) === Math.sign(drift - 1) && Math.abs(rate - 1) >= Math.abs(drift - 1) / 2,
-    text: `the clock of ${member} ran ${rate.toFixed(2)} times as fast as ours`,
+    text: `the clock of ${member} ran ${rate.toFixed(2)} times as fast as the harness's`,
   };
 }
 

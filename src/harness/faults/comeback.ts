@@ -7,7 +7,7 @@ import { AbandonedStartError } from './giving-up.ts';
 const OUTCOME_TEXTS = {
   ready: 'came back on its data',
   failed: 'did not start again',
-  interrupted: 'met another fault while it started',
+  interrupted: 'was hit by another fault while it started',
   abandoned: 'was still starting when the run was interrupted',
 } as const;
 

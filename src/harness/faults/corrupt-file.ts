@@ -13,8 +13,8 @@ const MAX_FILES = 8;
 
 export const corruptFile = defineFault({
   kind: 'corrupt-file',
-  summary: 'SIGKILL, and files of the data folder get flipped bits or lose their end. Started again on them afterwards',
-  provenBy: 'the files and the places in them',
+  summary: 'SIGKILL, and files of the data folder get flipped bits or are truncated. The member restarts on them afterwards',
+  provenBy: 'the damaged files, and the offsets in them',
   befalls: 'members',
   needs: ['processes', 'files'],
   impact: 'out',

@@ -7,7 +7,7 @@ import { without } from './leaders.ts';
 export const crash = defineFault({
   kind: 'crash',
   summary: 'SIGKILL. Started again on its data afterwards, with all that it wrote and did not sync',
-  provenBy: 'how the process ended, and its return',
+  provenBy: 'how the process ended, and its restart',
   befalls: 'members',
   needs: ['processes'],
   impact: 'out',

@@ -6,7 +6,7 @@ import { without } from './leaders.ts';
 export const disconnect = defineFault({
   kind: 'disconnect',
   summary: 'the member is taken off its network, and put back',
-  provenBy: 'what the kernel, the Docker engine or Chaos Mesh says of it, at both ends of the fault',
+  provenBy: 'the state that the kernel, the Docker engine or Chaos Mesh reports at the start and the end of the fault',
   befalls: 'members',
   needs: ['disconnecting'],
   impact: 'out',

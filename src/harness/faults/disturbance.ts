@@ -59,7 +59,11 @@ export async function disturb(network: NetworkControl, rules: readonly DirectedR
 /** Evidence that there was traffic to disturb. */
 export function demandBefore(readings: readonly DirectionReading[]): Evidence {
   const bytes = totalBefore(readings, 'bytesForwarded');
-  return evidence(bytes > 0, `${plural(bytes, 'byte')} had gone there before`, 'nothing had gone there before');
+  return evidence(
+    bytes > 0,
+    `${plural(bytes, 'byte')} had been sent that way before the fault`,
+    'nothing had been sent that way before the fault',
+  );
 }
 
 /** Keeps one direction of each pair, because a connection carries both. */

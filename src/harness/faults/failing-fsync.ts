@@ -6,7 +6,7 @@ export const failingFsync = defineFault({
   kind: 'failing-fsync',
   summary:
     'an fsync of new data fails with EIO, and no later one saves that data. A member that ends is started again afterwards',
-  provenBy: 'the fsyncs that failed, of which there must be some',
+  provenBy: 'at least one fsync that failed',
   befalls: 'members',
   needs: ['processes', 'simulatedDisks'],
   impact: 'out',

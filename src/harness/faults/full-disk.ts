@@ -13,7 +13,7 @@ const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
 export const fullDisk = defineFault({
   kind: 'full-disk',
   summary: 'writes that need more room fail with ENOSPC. A member that ends is started again afterwards, with room on its disk',
-  provenBy: 'the writes that were refused; of a Windtunnel node, the reason that it gave for its end, and its return',
+  provenBy: 'the writes that were refused; for a Windtunnel node, the reason that it gave for its exit, and its restart',
   befalls: 'members',
   needs: ['processes', 'disks'],
   impact: 'out',

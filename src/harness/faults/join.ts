@@ -7,7 +7,7 @@ import { memberSelector } from './traffic-options.ts';
 export const join = defineFault({
   kind: 'join',
   summary: "a `spare` member, or one that has left, starts with no data, and its service's `join` runs. It stays",
-  provenBy: 'that it did not run before, became ready, and the step succeeded',
+  provenBy: 'the member being stopped before, becoming ready, and `join` succeeding',
   needs: ['membership'],
   options: {
     /** The member to add. A service name means the first of its members that is not running. */
@@ -20,7 +20,7 @@ export const join = defineFault({
   },
   obstacle: ({ target }, { system }) =>
     newcomer(target, system.membership) === undefined
-      ? `${target} has nobody who could join: that takes a \`spare\` member, or one that has left`
+      ? `${target} has no member that could join: join requires a \`spare\` member, or one that has left`
       : undefined,
   async begin({ options, system: { membership } }) {
     const member = known(newcomer(options.target, membership), 'there was no obstacle');

@@ -21,7 +21,7 @@ const NOTHING_MEASURED: Evidence = {
 export const latency = defineNetworkFault({
   kind: 'latency',
   summary: 'everything takes `delay` longer on its way, and up to `jitter` more',
-  provenBy: 'messages sent the same way before and during it',
+  provenBy: 'probe messages on the same path before and during the fault',
   befalls: 'links',
   impact: 'slower',
   options: {
@@ -64,7 +64,7 @@ export const latency = defineNetworkFault({
 export const delayPackets = defineAlias(latency, {
   kind: 'delay-packets',
   summary: 'for pods: Chaos Mesh delays every packet that leaves the pod by `delay`, and by up to `jitter` more',
-  provenBy: 'what Chaos Mesh says of it, at both ends of the fault',
+  provenBy: 'the state that Chaos Mesh reports at the start and the end of the fault',
   needs: ['packetDelay'],
   impact: 'slower',
   options: {
@@ -92,7 +92,11 @@ export const delayPackets = defineAlias(latency, {
 
 function delayedChunks(readings: readonly DirectionReading[]): Evidence {
   const delayed = rise(readings, 'chunksDelayed', 'inForce');
-  return evidence(delayed > 0, `${plural(delayed, 'chunk')} of the system's own came later`, 'nothing of the system was delayed');
+  return evidence(
+    delayed > 0,
+    `${plural(delayed, 'chunk')} of the system's traffic arrived late`,
+    'no traffic of the system was delayed',
+  );
 }
 
 /** Returns the shortest time of a few probes for each direction. The slower probes are noise. */

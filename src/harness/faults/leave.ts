@@ -4,7 +4,7 @@ import { defineFault } from './fault-kind.ts';
 export const leave = defineFault({
   kind: 'leave',
   summary: "its service's `leave` runs, the member is stopped, and its data is deleted. Only `join` brings it back",
-  provenBy: 'that it ran before, the step succeeded, and its process ended',
+  provenBy: 'the member running before, `leave` succeeding, and its process ending',
   befalls: 'member',
   needs: ['membership'],
   impact: 'out',

@@ -57,19 +57,24 @@ describe('a partition', () => {
       observations: [
         '10 operations had succeeded before',
         'n1 cut off from n2, n3',
-        '400 bytes had gone there before',
+        '400 bytes had been sent that way before the fault',
         'not one byte passed the links during it',
         '42 bytes waited, 1 connection was tried',
         'a new leader in term 4, after term 3',
-        'other ways between them were not looked for: the run sees sockets only of members that are programs on Linux',
+        'bypassing connections were not checked: the run can inspect sockets only if members are processes on Linux',
       ],
     });
   });
 
   test.each([
-    [[], [], true, /^no socket went around it, in 7 looks/],
-    [[], ['the sockets of n2'], true, /^not looked at: the sockets of n2$/],
-    [['n1 has a TCP connection to n2'], [], false, /^they had another way: n1 has a TCP connection to n2\. .*network: 'private'/],
+    [[], [], true, /^no socket bypassed the fault, in 7 samples/],
+    [[], ['the sockets of n2'], true, /^not inspected: the sockets of n2$/],
+    [
+      ['n1 has a TCP connection to n2'],
+      [],
+      false,
+      /^traffic could bypass the fault: n1 has a TCP connection to n2\. .*network: 'private'/,
+    ],
   ])('is proven only if no socket goes around it: %j %j', async (bypasses, unseen, proven, text) => {
     const { context, state, change } = world();
     const sockets = { watch: () => ({ stop: () => Promise.resolve({ looks: 7, bypasses, unseen }) }) };
@@ -98,7 +103,7 @@ describe('a partition', () => {
 
   test.each<[string, (change: ReturnType<typeof world>['change'], state: { term: number }) => void, string]>([
     ['a byte passed', (change) => change('n2->n1', { bytesForwarded: 101 }), '1 byte passed during it'],
-    ['nobody tried', (change) => change('n1->n2', { bytesHeld: 0 }), 'nobody tried to get through during it'],
+    ['nobody tried', (change) => change('n1->n2', { bytesHeld: 0 }), 'no traffic was attempted during it'],
     ['no leader came', (_, state) => (state.term = 3), 'no new leader after term 3'],
   ])('is not proven when %s', async (_name, spoil, observation) => {
     const { context, state, change } = world();
@@ -112,7 +117,7 @@ describe('a partition', () => {
   });
 
   test.each([
-    ['nothing had gone there before', { demand: 0 }],
+    ['nothing had been sent that way before the fault', { demand: 0 }],
     ['no operation had succeeded before, so nothing was disturbed', { succeeded: 0 }],
   ])('is not proven when %s', async (observation, options) => {
     const { context, state, change } = world(options);
@@ -182,7 +187,7 @@ describe('latency', () => {
     expect(links.calls[0]).toBe('apply n2->n1 {"delayMs":100,"jitterMs":50}');
     expect(proof.proven).toBe(true);
     expect(proof.observations).toContain('n3->n2 took 300us before and 110ms during it');
-    expect(proof.observations).toContain("5 chunks of the system's own came later");
+    expect(proof.observations).toContain("5 chunks of the system's traffic arrived late");
   });
 
   test('is not proven if no direction could be probed, although packets were delayed', async () => {

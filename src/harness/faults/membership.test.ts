@@ -36,7 +36,7 @@ test.each([
 });
 
 test.each([
-  ['join', 'n2', 'n2 has nobody who could join'],
+  ['join', 'n2', 'n2 has no member that could join'],
   ['leave', 'n3', 'n3 has not joined, or has left'],
 ])('a %s of %s would change nothing, and does not begin', async (kind, target, message) => {
   const { context, calls } = cluster();

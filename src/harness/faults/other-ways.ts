@@ -12,18 +12,20 @@ export function noOtherWay(findings: SocketFindings | undefined): Evidence[] {
     return [
       {
         holds: true,
-        text: 'other ways between them were not looked for: the run sees sockets only of members that are programs on Linux',
+        text: 'bypassing connections were not checked: the run can inspect sockets only if members are processes on Linux',
       },
     ];
   const { looks, bypasses, unseen } = findings;
-  const gaps = unseen.map((gap) => ({ holds: true, text: `not looked at: ${gap}` }));
+  const gaps = unseen.map((gap) => ({ holds: true, text: `not inspected: ${gap}` }));
   if (bypasses.length === 0)
     return looks === 0
       ? gaps
-      : [{ holds: true, text: `no socket went around it, in ${plural(looks, 'look')} at their processes` }, ...gaps];
+      : [{ holds: true, text: `no socket bypassed the fault, in ${plural(looks, 'sample')} of the members' sockets` }, ...gaps];
   const more = bypasses.length > MAX_NAMED ? [`and ${bypasses.length - MAX_NAMED} more`] : [];
   const remedy = bypasses.every((text) => text.includes('Unix socket'))
     ? "No fault cuts a Unix socket: use TCP, with address() or on processes({ ... }, { network: 'private' })"
     : "To cut members that use their own addresses, give them a private network: processes({ ... }, { network: 'private' })";
-  return [{ holds: false, text: `they had another way: ${[...bypasses.slice(0, MAX_NAMED), ...more].join('; ')}. ${remedy}` }];
+  return [
+    { holds: false, text: `traffic could bypass the fault: ${[...bypasses.slice(0, MAX_NAMED), ...more].join('; ')}. ${remedy}` },
+  ];
 }

@@ -54,7 +54,7 @@ test.each<[string, Rises, boolean, string]>([
   ['passed one of them', { 'n1->n2': { blocked: 9, passed: 1 } }, false, '1 packet passed during it'],
   ['passed one the other way', { 'n1->n2': { blocked: 9 }, 'n2->n1': { passed: 1 } }, false, '1 packet passed during it'],
   ['passed all packets', { 'n1->n2': { passed: 9 } }, false, '9 packets passed during it'],
-  ['met no packet', {}, false, 'nobody tried to get through during it: the kernel dropped no packet'],
+  ['met no packet', {}, false, 'no traffic was attempted during it: the kernel dropped no packet'],
 ])('a partition that %s', async (_, during, proven, observation) => {
   expect(await prove({ kind: 'partition', mode: 'hold' }, during)).toEqual(proofWith(proven, observation));
 });
@@ -86,7 +86,7 @@ test.each<[Counters, boolean, string]>([
 
 test.each<[Counters, boolean, string]>([
   [{ chunksDelayed: 1 }, true, 'the kernel sent 1 packet of the system through the delay'],
-  [{ passed: 4 }, false, 'nothing of the system was delayed'],
+  [{ passed: 4 }, false, 'no traffic of the system was delayed'],
   [{ chunksDelayed: 100, overflowedRelay: 1 }, true, '1 packet came faster than the relay could take them, and got lost'],
   [
     { chunksDelayed: 100, overflowedRelay: 2 },

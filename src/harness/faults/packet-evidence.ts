@@ -21,7 +21,7 @@ export function blockedPackets(readings: readonly DirectionReading[], mode: 'hol
   const passed = packetRise(readings, 'passed', 'inForce');
   const dropped = `the kernel ${mode === 'cut' ? 'refused or dropped' : 'dropped'} ${plural(stopped(readings), 'packet')}`;
   const broken = rise(readings, 'resets', 'before');
-  const silence = { holds: false, text: 'nobody tried to get through during it: the kernel dropped no packet' };
+  const silence = { holds: false, text: 'no traffic was attempted during it: the kernel dropped no packet' };
   return [
     passed === 0 && met.length === 0
       ? silence
@@ -55,7 +55,7 @@ export function delayedPackets(readings: readonly DirectionReading[]): Evidence[
     evidence(
       delayed > 0,
       `the kernel sent ${plural(delayed, 'packet')} of the system through the delay`,
-      'nothing of the system was delayed',
+      'no traffic of the system was delayed',
     ),
     ...(overflowed > 0 ? [evidence(overflowed <= delayed * MAX_OVERFLOW, lost, `${lost}: lower the load`)] : []),
   ];

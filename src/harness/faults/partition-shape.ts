@@ -103,7 +103,7 @@ function ring({ members, random }: PartitionRequest): PartitionPlan {
   const distance = (a: number, b: number) => Math.min(Math.abs(a - b), circle.length - Math.abs(a - b));
   const blocked = circle.flatMap((from, a) => circle.flatMap((to, b) => (distance(a, b) > reach ? [{ from, to }] : [])));
   return {
-    description: `in the circle ${circle.join(', ')} everybody reaches ${reach === 1 ? 'the next one' : `the next ${reach}`} to either side only`,
+    description: `in the circle ${circle.join(', ')} each member reaches only ${reach === 1 ? 'the next one' : `the next ${reach}`} on either side`,
     members,
     blocked,
   };

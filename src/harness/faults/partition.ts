@@ -14,8 +14,8 @@ const OF_THE_LEADER = ['majority', 'minority', 'isolate-leader'];
 
 export const partition = defineNetworkFault({
   kind: 'partition',
-  summary: 'links are taken away `between` two sides, or in one of the shapes of Jepsen, and given back',
-  provenBy: 'traffic before, not one byte or packet during it, and no socket that goes around it',
+  summary: 'traffic is blocked `between` two sides, or in one of the shapes of Jepsen, and then restored',
+  provenBy: 'traffic before the fault, none during it, and no socket that bypasses it',
   options: {
     /** The two sides to separate, instead of `shape`. Each is a member, a service or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),
@@ -48,7 +48,9 @@ export const partition = defineNetworkFault({
     if (between !== undefined) {
       const others = { shape, service, target, clients: clients || undefined };
       const without = Object.entries(others).flatMap(([option, value]) =>
-        value === undefined ? [] : [`${path}.${option} has no meaning beside \`between\`, which already decides who is cut off`],
+        value === undefined
+          ? []
+          : [`${path}.${option} cannot be combined with \`between\`, which already decides who is cut off`],
       );
       return [...without, ...sideProblems(`${path}.between`, between, everybody)];
     }

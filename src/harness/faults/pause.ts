@@ -6,8 +6,8 @@ import { without } from './leaders.ts';
 /** A paused member receives and sends nothing, and does not notice that time has passed. */
 export const pause = defineFault({
   kind: 'pause',
-  summary: 'SIGSTOP, then SIGCONT: the process stands still, its connections stay open',
-  provenBy: 'the state of the process at both ends of the fault',
+  summary: 'SIGSTOP, then SIGCONT: the process is frozen, and its connections stay open',
+  provenBy: 'the state of the process at the start and the end of the fault',
   befalls: 'members',
   needs: ['pausing'],
   impact: 'out',

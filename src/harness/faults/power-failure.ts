@@ -15,7 +15,7 @@ const MAX_FILES = 5;
 
 export const powerFailure = defineFault({
   kind: 'power-failure',
-  summary: 'members go silent at one instant, and lose what they had not synced. Started again on the rest afterwards',
+  summary: 'members go silent at one instant, and lose what they had not synced. They restart on the remaining data afterwards',
   provenBy: 'how the processes ended, and the bytes that each file lost, which may be none',
   befalls: 'members',
   needs: ['processes', 'simulatedDisks'],

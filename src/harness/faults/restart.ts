@@ -7,7 +7,7 @@ import { without } from './leaders.ts';
 export const restart = defineFault({
   kind: 'restart',
   summary: 'a planned restart: SIGTERM, a clean shutdown, and a start on the same data when the fault is over',
-  provenBy: 'how the process ended, and its return',
+  provenBy: 'how the process ended, and its restart',
   befalls: 'members',
   needs: ['processes'],
   impact: 'out',

@@ -125,7 +125,7 @@ test('an interrupt undoes what lasts and begins nothing more', async () => {
 test.each([
   [900, 1_000, undefined],
   [4_000, 10_000, undefined],
-  [4_000, 3_000, 'the fault took 4.0s to begin, so requests in that time may not have met it'],
+  [4_000, 3_000, 'the fault took 4.0s to begin, so requests in that time may not have been affected'],
 ])('a partition that needs %i ms to begin, and is to last %i, has the doubt: %s', async (applyMs, durationMs, doubt) => {
   const { clock, state, records } = schedule([{ kind: 'partition', between: ['n1', 'n2'], mode: 'hold', atMs: 100, durationMs }]);
   state.applyMs = applyMs;
@@ -197,8 +197,8 @@ describe('a fault of the nemesis is skipped, with the reason, and nothing else i
     state.leader = undefined;
     await clock.advanceAsync(1_000);
     expect(skipped()).toEqual([
-      { kind: 'crash', target: 'leader', atMs: 100, reason: 'nobody led at that moment' },
-      { kind: 'partition', target: 'isolate-leader', atMs: 300, reason: 'nobody led at that moment' },
+      { kind: 'crash', target: 'leader', atMs: 100, reason: 'there was no leader at that moment' },
+      { kind: 'partition', target: 'isolate-leader', atMs: 300, reason: 'there was no leader at that moment' },
     ]);
     // The load does not learn of faults that did not begin.
     expect(seen).toEqual(['start@500', 'crash n3@500', 'restart n3@600', 'end@600']);
@@ -256,7 +256,7 @@ describe('an optional fault', () => {
     const { clock, state, skipped } = schedule([optional(200, 'leader')]);
     state.leader = undefined;
     await clock.advanceAsync(1_000);
-    expect(skipped()).toMatchObject([{ reason: 'nobody led at that moment' }]);
+    expect(skipped()).toMatchObject([{ reason: 'there was no leader at that moment' }]);
   });
 });
 

@@ -145,7 +145,7 @@ function goneAlready(fault: ValidFault, victims: readonly string[], fallen: read
 /** Returns a reason to skip an optional fault. Roles are known only at the time when the fault begins. */
 function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen: readonly string[]): string | undefined {
   if (fallen.length > 0) return `${fallen.join(', ')} had not come back`;
-  return lacksLeader(fault, surroundings) ? 'nobody led at that moment' : obstacleTo(fault, surroundings);
+  return lacksLeader(fault, surroundings) ? 'there was no leader at that moment' : obstacleTo(fault, surroundings);
 }
 
 const FORCES = { slower: 0, disturbed: 1, out: 2 };
@@ -205,7 +205,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
  */
 function doubtAbout({ kind, durationMs }: ValidFault, beginningMs: number): string | undefined {
   if (!faultKind(kind).needs.includes('network') || beginningMs <= Math.max(SLOW_BEGINNING_MS, durationMs / 2)) return undefined;
-  return `the fault took ${formatDuration(beginningMs)} to begin, so requests in that time may not have met it`;
+  return `the fault took ${formatDuration(beginningMs)} to begin, so requests in that time may not have been affected`;
 }
 
 /** Returns false if the signal was aborted first. */

@@ -10,7 +10,7 @@ import { defineNetworkFault } from './network-fault.ts';
 export const slowClose = defineNetworkFault({
   kind: 'slow-close',
   summary: 'connections break, and the side that accepted them notices `delay` later',
-  provenBy: 'how many connections were reset, and how many ends came late',
+  provenBy: 'how many connections were reset, and how many closes were delayed',
   befalls: 'links',
   options: {
     /** Time until the accepting side sees that a connection has ended. */
@@ -33,7 +33,7 @@ export const slowClose = defineNetworkFault({
         const broken = rise(readings, 'resets', 'before');
         const late = rise(readings, 'closesDelayed', 'before');
         return [
-          evidence(broken > 0, `${plural(broken, 'connection')} broke at the end that had dialled`, 'no connection broke'),
+          evidence(broken > 0, `${plural(broken, 'connection')} broke at the connecting side`, 'no connection broke'),
           evidence(
             late > 0,
             `${plural(late, 'end')} came ${formatDuration(closeDelayMs)} late`,

@@ -12,7 +12,7 @@ const MAX_DELAY_MS = 30_000;
 export const slowDisk = defineFault({
   kind: 'slow-disk',
   summary: 'every fsync and fdatasync takes `delay` longer',
-  provenBy: 'the fsyncs that were slow, of which there must be some',
+  provenBy: 'at least one fsync that was delayed',
   befalls: 'members',
   needs: ['disks'],
   options: {
@@ -47,7 +47,7 @@ export const slowDisk = defineFault({
 });
 
 function slowWrites(member: string, measured: DiskState | undefined, delayMs: number): Evidence {
-  if (measured === undefined) return { holds: false, text: `${member} did not say what its disk did` };
+  if (measured === undefined) return { holds: false, text: `${member} did not report its disk activity` };
   const { syncs, shortestSyncMs, longestSyncMs } = measured;
   if (syncs === 0) return { holds: false, text: `${member} wrote nothing to its disk while it was slow` };
   return {

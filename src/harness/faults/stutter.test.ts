@@ -26,13 +26,13 @@ test('stands still and runs in turn, and runs in the end', async () => {
   expect(calls).toEqual(['pause n2', 'resume n2', 'pause n2', 'resume n2', 'pause n2', 'resume n2']);
   expect(await fault.proof()).toEqual({
     proven: true,
-    observations: ['10 operations had succeeded before', 'the process of n2 stood still 3 times', 'n2 runs again'],
+    observations: ['10 operations had succeeded before', 'the process of n2 was paused 3 times', 'n2 runs again'],
   });
 });
 
 test.each([
-  ['it lasted for one pause only', 300, {}, 'stood still 1 time only'],
-  ['the process never stood still', 1_100, { keepsRunning: true }, 'stood still 0 times only'],
+  ['it lasted for one pause only', 300, {}, 'was paused 1 time only'],
+  ['the process never stood still', 1_100, { keepsRunning: true }, 'was paused 0 times only'],
   ['it does not run again', 1_100, { staysStopped: true }, 'n2 does not run again'],
 ])('is not proven when %s', async (_name, forMs, options, observation) => {
   const { fault } = await stuttered(forMs, options);

@@ -8,8 +8,8 @@ import { defineFault } from './fault-kind.ts';
 /** Mimics garbage collection pauses. The process responds between pauses, so its peers do not consider it dead. */
 export const stutter = defineFault({
   kind: 'stutter',
-  summary: 'the process stands still for `pause` and goes on for `run`, again and again, as on an overcommitted machine',
-  provenBy: 'how often the process was seen to stand still, and that it runs afterwards',
+  summary: 'the process is frozen for `pause` and runs for `run`, repeatedly, as on an overcommitted machine',
+  provenBy: 'how often the process was seen frozen, and that it runs afterwards',
   befalls: 'members',
   needs: ['pausing'],
   options: {
@@ -62,8 +62,8 @@ export const stutter = defineFault({
           return [
             evidence(
               times > 1,
-              `the process of ${member} stood still ${plural(times, 'time')}`,
-              `the process of ${member} stood still ${plural(times, 'time')} only: the fault must last longer than \`pause\` and \`run\``,
+              `the process of ${member} was paused ${plural(times, 'time')}`,
+              `the process of ${member} was paused ${plural(times, 'time')} only: the fault must last longer than \`pause\` and \`run\``,
             ),
             evidence(running.has(member), `${member} runs again`, `${member} does not run again`),
           ];

@@ -31,7 +31,7 @@ export function trafficBetween([one, other]: readonly [string, string], surround
   const membersOf = (side: string) => (side === LOAD ? [CLIENT] : side === 'all' ? everybody : chooseMembers(side, surroundings));
   const first = membersOf(one);
   const second = membersOf(other).filter((member) => !first.includes(member));
-  assert(second.length > 0, `nobody is left of '${other}' beside '${one}'`);
+  assert(second.length > 0, `'${other}' has no member that is not also in '${one}'`);
   const describe = (side: readonly string[]) => side.map((member) => (member === CLIENT ? 'the load' : member)).join(', ');
   return {
     members: [...first, ...second].filter((member) => member !== CLIENT),

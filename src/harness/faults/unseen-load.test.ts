@@ -10,7 +10,7 @@ const proof = { proven: true, observations: ['it ended'] };
 const crash: FaultWindow = { kind: 'crash', target: 'api-1', nodes: ['api-1'], startMs: 1, endMs: 2, proof, errors: 0 };
 
 test('a fault on one of several pods that no request noticed stays proven, with a doubt', () => {
-  const doubt = expect.stringMatching(/^no request failed, but api-1 may have had none: .* pod of api .*connection: close/);
+  const doubt = expect.stringMatching(/^no request failed, but api-1 may have received none: .* pod of api .*connection: close/);
   expect(withUnseenLoad(crash, facts).proof).toEqual({
     proven: true,
     observations: ['it ended', doubt],

@@ -14,6 +14,6 @@ export function withUnseenLoad(fault: FaultWindow, facts: Pick<SystemFacts, 'mem
   const unseen = facts.members.filter(({ id, service }) => nodes.includes(id) && spared.has(service));
   if (unseen.length === 0) return fault;
   const [names, services] = [unseen.map(({ id }) => id), [...new Set(unseen.map(({ service }) => service))]];
-  const doubt = `no request failed, but ${names.join(', ')} may have had none: the run cannot see which pod of ${services.join(', ')} gets the load. ${ADVICE}`;
+  const doubt = `no request failed, but ${names.join(', ')} may have received none: the run cannot see which pod of ${services.join(', ')} gets the load. ${ADVICE}`;
   return { ...fault, proof: { ...proof, observations: [...proof.observations, doubt], doubt, doubtKind: 'unseen-load' } };
 }

@@ -9,8 +9,8 @@ const REJOIN_TIMEOUT_MS = 30_000;
 
 export const wipe = defineFault({
   kind: 'wipe',
-  summary: 'SIGKILL, and the data is deleted. Started with nothing afterwards',
-  provenBy: 'how the process ended, and its return; of a Windtunnel node, also that it has caught up',
+  summary: 'SIGKILL, and the data is deleted. The member restarts with no data afterwards',
+  provenBy: 'how the process ended, and its restart; a Windtunnel node must also catch up',
   // A system would not recover if several members lost their data.
   befalls: 'member',
   needs: ['processes', 'data'],
