@@ -26,7 +26,7 @@ test.each<[string, unknown, object[]]>([
   ['checks.stock must be a function of the history, or a model { init, step }, not 5', { stock: 5 }, [SET]],
   ['checks.stock.step is missing: it must be a function (state, operation) => state', { stock: { init: 5 } }, [SET]],
   ["checks.stock has no option 'stpe'; did you mean 'step'?", { stock: { init: 5, step, stpe: step } }, [SET]],
-  ['checks.stock.workload must say whose operations are meant: set or queue', { stock: { init: 5, step } }, [SET, QUEUE]],
+  ['checks.stock.workload must name the workload to check: set or queue', { stock: { init: 5, step } }, [SET, QUEUE]],
   ["checks.stock.workload must be set, not 'sets'; did you mean 'set'?", { stock: { workload: 'sets', init: 5, step } }, [SET]],
   ["checks.stock needs a history, and only checked workloads such as 'registers' have one", { stock: step }, [HTTP]],
   ["checks must be named with letters, digits, '-' and '_', beginning with a letter, not '../x'", { '../x': step }, [SET]],

@@ -35,7 +35,7 @@ export function checkProblems({ checks: all, loads }: Pick<ScenarioData, 'checks
     if (known.length === 0) return [`${path} needs a history, and only checked workloads such as 'registers' have one`];
     if (check.kind !== 'model') return [];
     if (check.workload === undefined)
-      return known.length === 1 ? [] : [`${path}.workload must say whose operations are meant: ${known.join(' or ')}`];
+      return known.length === 1 ? [] : [`${path}.workload must name the workload to check: ${known.join(' or ')}`];
     if (known.includes(check.workload)) return [];
     return [`${path}.workload must be ${known.join(' or ')}, not '${check.workload}'${didYouMean(check.workload, known)}`];
   });

@@ -176,7 +176,7 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
     const operations = ofLoads.flatMap(([, { workload }]) => operationNames(workload));
     const kinds = [...faults, ...(nemesis?.mix ?? [])].map(({ kind }) => kind);
     if (name === 'knee' && saturation === undefined)
-      return [`${option} needs the option saturation: { p99: '250ms' }, which says what a knee is`];
+      return [`${option} needs the option saturation: { p99: '250ms' }, which defines the knee`];
     if (isFaultMetric(name) && kinds.length === 0) return [`${option} measures faults, but the scenario has none`];
     return [
       ...unknownName(option, 'load', tags.load, Object.keys(loads)),

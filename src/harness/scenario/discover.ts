@@ -167,7 +167,7 @@ async function importScenario(
   if (typeof exported.basedOn !== 'string')
     throw new ScenarioError([`${origin}: basedOn must be the path of a scenario's module, such as './my.scenario.ts'`]);
   const own = await realpath(path);
-  if (variants.includes(own)) throw new ScenarioError([`${origin}: basedOn leads in a circle`]);
+  if (variants.includes(own)) throw new ScenarioError([`${origin}: basedOn is circular`]);
   const file = resolve(dirname(own), exported.basedOn);
   const base = await importScenario(file, `${origin}: basedOn ${exported.basedOn}`, [...variants, own]);
   return { exported: varied(base.exported as Scenario, exported, origin), basedOn: base.basedOn ?? file };

@@ -17,7 +17,7 @@ export function saturationProblems(scenario: ScenarioData): string[] {
   const found = rateStepsOf(load, scenario).length;
   if (found < 2)
     problems.push(
-      `loads.${saturation.load}.stages must have at least two steps of constant rate after the warmup, as steps() makes them, not ${found}: saturation looks for the highest one that holds`,
+      `loads.${saturation.load}.stages must have at least two steps of constant rate after the warmup, as steps() makes them, not ${found}: saturation looks for the highest rate that the system sustains`,
     );
   const operations = operationNames(load.workload);
   if (saturation.operation !== undefined && !operations.includes(saturation.operation))

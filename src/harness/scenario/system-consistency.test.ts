@@ -49,7 +49,7 @@ describe('etcd', () => {
   });
 
   test.each([
-    [{ kind: 'wipe' }, /^aimed: faults\[0\] \(wipe\) is not available with etcd: .*removed and another one added/],
+    [{ kind: 'wipe' }, /^aimed: faults\[0\] \(wipe\) is not available with etcd: .*removed and replaced/],
     [{ kind: 'clock-skew', offset: '1s' }, /\(clock-skew\).* needs a Windtunnel node/],
     [{ kind: 'slow-disk', delay: '1s' }, /\(slow-disk\).* needs a Windtunnel node/],
     [{ kind: 'full-disk' }, /\(full-disk\).* needs a Windtunnel node/],
@@ -77,10 +77,13 @@ describe('compose', () => {
   });
 
   test.each([
-    [{ kind: 'wipe' }, /\(wipe\) is not available with compose: .*launches \(--target process or docker\), which takes orders/],
-    [{ kind: 'clock-skew', offset: '1s' }, /\(clock-skew\).* takes orders/],
-    [{ kind: 'slow-disk', delay: '1s' }, /\(slow-disk\).* takes orders/],
-    [{ kind: 'full-disk' }, /\(full-disk\).* takes orders/],
+    [
+      { kind: 'wipe' },
+      /\(wipe\) is not available with compose: .*launches \(--target process or docker\), so that the run can control it/,
+    ],
+    [{ kind: 'clock-skew', offset: '1s' }, /\(clock-skew\).* the run can control it/],
+    [{ kind: 'slow-disk', delay: '1s' }, /\(slow-disk\).* the run can control it/],
+    [{ kind: 'full-disk' }, /\(full-disk\).* the run can control it/],
     [{ kind: 'latency', delay: '100ms' }, /\(latency\) is not available with compose: .*links .*launches/],
     [{ kind: 'partition', shape: 'halves' }, /\(partition\).* needs links/],
     [{ kind: 'disconnect' }, /\(disconnect\) needs nodes in containers \(--target docker\), not compose/],

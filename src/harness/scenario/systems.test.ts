@@ -114,7 +114,7 @@ describe('a system', () => {
     [processes({ api: { command, count: 2, port: 80 } }), '2 members cannot share the port 80'],
     [containers({ api: { port: 80 } }), 'system.services.api: needs either an image or a container'],
     [containers({ api: { image: 'redis:8' } }), 'system.services.api: needs the port that it listens on'],
-    [processes({ client: { command } }), 'the name has another meaning'],
+    [processes({ client: { command } }), 'the name is reserved for faults'],
     [{ kind: 'procesess' } as never, "system.kind must be 'processes' or 'containers' or "],
   ])('with a mistake is refused: %o', (system, problem) => {
     expect(problems(system)).toEqual([expect.stringContaining(problem)]);

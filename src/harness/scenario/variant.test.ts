@@ -60,7 +60,7 @@ test.for([
   ["basedOn: './gone.mjs'", 'basedOn ./gone.mjs: cannot be loaded: there is no such file'],
   ["basedOn: '../nothing.mjs'", 'basedOn must name a scenario with loads'],
   ['basedOn: 5', "basedOn must be the path of a scenario's module"],
-  ['system: {}', 'system cannot stand beside basedOn'],
+  ['system: {}', 'system cannot be combined with basedOn'],
   ['loads: { vote: {} }', 'loads.vote is not in ../base.mjs: it has votes, other'],
   ['loads: { votes: 2 }', 'loads.votes must be the options that change'],
   ['loads: { votes: { vus: 0 } }', 'loads.votes.vus'],
@@ -70,5 +70,5 @@ test.for([
 });
 
 test('a variant of itself is refused', async () => {
-  await expect(load("basedOn: './circle.mjs'", 'circle.mjs')).rejects.toThrow('basedOn leads in a circle');
+  await expect(load("basedOn: './circle.mjs'", 'circle.mjs')).rejects.toThrow('basedOn is circular');
 });

@@ -27,7 +27,7 @@ export function varied(base: Scenario<string, string>, variant: Variant<string>,
   };
   if (!isObject(base) || !isObject(base.loads)) refuse(`basedOn must name a scenario with loads, and ${basedOn} is none`);
   const system = ['system', 'target', 'cluster'].find((option) => option in own);
-  if (system !== undefined) refuse(`${system} cannot stand beside basedOn: the system is that of ${basedOn}`);
+  if (system !== undefined) refuse(`${system} cannot be combined with basedOn: the system is that of ${basedOn}`);
   if (loads !== undefined && !isObject(loads)) refuse('loads must be an object with a name for each load');
 
   const changed = ([name, changes]: [string, unknown]): [string, Options] => {
