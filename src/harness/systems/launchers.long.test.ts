@@ -98,7 +98,7 @@ async function engineHere(): Promise<ContainerRuntimeClient | undefined> {
 
 const engine = await engineHere();
 if (engine === undefined)
-  process.stderr.write('\n!!! SKIPPED: the launcher of containers was NOT tested: no Docker engine answers\n\n');
+  process.stderr.write('\n!!! SKIPPED: the launcher of containers was NOT tested: no Docker engine responds\n\n');
 else {
   const { dockerode } = engine.container;
   launcherContract('containers', {

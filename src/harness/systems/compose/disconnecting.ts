@@ -15,7 +15,7 @@ export function disconnectingOf(
   return {
     async disconnect(member) {
       const { Id: id, State: state, HostConfig: config, NetworkSettings: settings } = await containerOf(member).inspect();
-      if (!state.Running) throw new LaunchError(`${member} is not running, so nothing can be done to its network`);
+      if (!state.Running) throw new LaunchError(`${member} is not running, so its network cannot be changed`);
       if (/^(host$|none$|container:)/.test(config.NetworkMode ?? ''))
         throw new LaunchError(`${member} cannot be disconnected: its network_mode gives it no network of its own`);
       left.set(member, { ...left.get(member), ...settings.Networks });

@@ -35,7 +35,7 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
     ...volumes.flatMap(({ key, volume, isReadOnly }) => volumeProblems(key, volume, isReadOnly)),
   ];
   if (problems.length > 0)
-    throw new LaunchError(`the compose file could change what the run did not make:\n  ${problems.join('\n  ')}`);
+    throw new LaunchError(`the compose file could change resources that the run did not create:\n  ${problems.join('\n  ')}`);
 
   const { copies, labels } = isolation;
   // Missing files are left for Compose to report. Copying one would create an empty folder.

@@ -169,7 +169,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   /** Rejects with the reason why the member is not ready. */
   async #askReady(): Promise<void> {
-    if (this.#handle?.isDown === true) throw new Error('it ends again and again, and the engine restarts it');
+    if (this.#handle?.isDown === true) throw new Error('it keeps exiting, and the engine restarts it');
     if (hasHealthCheck(this.#container.created)) {
       const { status, last } = healthOf(await this.#container.inspect());
       // After a fault, an unhealthy member may still recover, for example when a dependency comes back.

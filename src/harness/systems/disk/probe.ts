@@ -53,7 +53,7 @@ export async function probeDisk(): Promise<DiskProblem | undefined> {
 export function probeDevice(): DiskProblem | undefined {
   if (process.platform !== 'linux' || endianness() !== 'LE')
     return {
-      problem: 'a simulated disk needs Linux on a little-endian processor',
+      problem: 'a simulated disk needs Linux on a little-endian CPU',
       remedy: `Run in a Linux container with \`${CONTAINER}\`.`,
     };
   try {

@@ -16,7 +16,7 @@ export async function removeMadeFor(engine: ContainerRuntimeClient, owner: strin
         .catch((error: unknown) => say(`the ${each.kind} ${each.name} could not be removed: ${errorMessage(error)}`));
   };
   const made = await madeFor(engine, owner).catch((error: unknown) => {
-    say(`what the run made in the Docker engine could not be listed: ${errorMessage(error)}`);
+    say(`the run's resources in the Docker engine could not be listed: ${errorMessage(error)}`);
     return [];
   });
   await remove(made.filter(({ kind }) => kind !== 'image'));

@@ -44,7 +44,7 @@ export async function dockerEngine(): Promise<ContainerRuntimeClient> {
     engine = await getContainerRuntimeClient();
   } catch (error) {
     throw new LaunchError(
-      'no Docker engine answers: start one (on Debian: apt-get install docker.io, then dockerd), or say where it is with DOCKER_HOST',
+      'no Docker engine responds: start one (on Debian: apt-get install docker.io, then dockerd), or say where it is with DOCKER_HOST',
       { cause: error },
     );
   }

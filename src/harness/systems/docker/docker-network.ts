@@ -53,7 +53,7 @@ export class ContainerNetwork {
   disconnecting(find: (member: string) => string | undefined): DisconnectControl {
     const container = (member: string) => {
       const id = find(member);
-      if (id === undefined) throw new LaunchError(`${member} is not running, so nothing can be done to its network`);
+      if (id === undefined) throw new LaunchError(`${member} is not running, so its network cannot be changed`);
       return id;
     };
     const network = () => this.#engine.container.dockerode.getNetwork(this.name);

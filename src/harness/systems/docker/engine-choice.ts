@@ -48,7 +48,7 @@ export async function chooseEngine(): Promise<void> {
     const advice = isTls
       ? '. With TLS, set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder of ca.pem, cert.pem and key.pem'
       : '';
-    throw new LaunchError(`no Docker engine answers at ${chosen}: ${errorMessage(error).trim()}${advice}`, { cause: error });
+    throw new LaunchError(`no Docker engine responds at ${chosen}: ${errorMessage(error).trim()}${advice}`, { cause: error });
   }
 }
 

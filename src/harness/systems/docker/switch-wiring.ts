@@ -81,9 +81,10 @@ export function wiringOf(
 function whyBeyond({ HostConfig: { NetworkMode: mode = '' }, NetworkSettings: settings }: ContainerFacts): string | undefined {
   if (mode === 'host') return "it uses the network of the engine's machine";
   if (mode === 'none') return 'it has no network';
-  if (mode.startsWith('container:')) return 'it uses the network of another container, and meets the faults of that one';
+  if (mode.startsWith('container:'))
+    return 'it uses the network of another container, so only faults on that container affect it';
   const hasIpv6 = Object.values(settings.Networks ?? {}).some(({ GlobalIPv6Address: address = '' }) => address !== '');
-  return hasIpv6 ? 'it has an IPv6 address, on which its packets would go around the fault' : undefined;
+  return hasIpv6 ? 'it has an IPv6 address, on which its packets would bypass the fault' : undefined;
 }
 
 function subnetOf(address: string, bits: number): string {

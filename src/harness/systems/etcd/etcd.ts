@@ -43,7 +43,7 @@ export const etcdKind: SystemKind<z.output<typeof schema>> = {
     offers: {
       ...offersOfAlike(system),
       ...offersOfLocalProcesses(),
-      data: 'is not available with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
+      data: 'is not available with etcd: an etcd member that lost its data cannot rejoin; it would have to be removed and replaced',
       clocks: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set',
       disks: 'is not available with etcd: it needs a Windtunnel node, whose log can be delayed or made to fail',
     },

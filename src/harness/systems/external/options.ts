@@ -122,7 +122,7 @@ export const externalSchema = options({
     for (const name of Object.keys(given).filter((each) => !names.includes(each)))
       refuse([option, name], `there is no such member: services has ${names.join(', ') || 'none'}`);
   for (const name of Object.keys(processes).filter((each) => Object.hasOwn(containers, each)))
-    refuse(['processes', name], 'is a container too: name it once');
+    refuse(['processes', name], 'is a container too: list it in either processes or containers');
   for (const name of Object.keys(start).filter((each) => !Object.hasOwn(processes, each)))
     refuse(['start', name], 'applies only to a member that is named in processes');
   for (const name of strangersIn(same.metrics, same.services)) refuse(['metrics', name], 'is not among the services');

@@ -82,7 +82,7 @@ test('one that something else starts again is found by its file, also when the r
 
 test('one that nobody would start again is not killed', async () => {
   const system = await attach({ processes: { api: await startService() } });
-  await expect(system.processes.crash('api')).rejects.toThrow('api is not killed, because nothing says how it starts again');
+  await expect(system.processes.crash('api')).rejects.toThrow('api is not killed, because the run cannot restart it');
   await expect(system.processes.shutDown('api')).rejects.toThrow('api is not killed');
   await serves();
   await system.stop();

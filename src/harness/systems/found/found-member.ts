@@ -51,7 +51,7 @@ export class FoundMember extends ServerProcess {
     const { control } = this.#options;
     if (control.kind === 'process' && typeof control.process === 'number' && control.start === undefined)
       throw new LaunchError(
-        `${this.id} is not killed, because nothing says how it starts again: name the file with its process id, or a program in \`start\``,
+        `${this.id} is not killed, because the run cannot restart it: name the file with its process id, or a program in \`start\``,
       );
     if (this.#isRemovedAtExit)
       throw new LaunchError(`${this.id} is not killed, because the engine would remove its container: start it without --rm`);

@@ -187,7 +187,7 @@ export class PodMember implements SeenMember {
     if (isFailedStart) this.failedStarts++;
     this.#tell(() => {
       const outputTail =
-        this.#outputTail.text || `no line of it was seen: kubectl logs --previous ${nameOf(pod)} -c ${container}`;
+        this.#outputTail.text || `no output was captured: try kubectl logs --previous ${nameOf(pod)} -c ${container}`;
       this.#outputTail = new LastLines();
       return { type: 'exited', expected, how, ...(isFailedStart && { failedStart: 'ended' }), ...(!expected && { outputTail }) };
     });

@@ -135,7 +135,7 @@ export class PodService {
     if (this.#isFound)
       await this.#watch
         .refresh()
-        .catch(() => onNote(`ends and restarts of ${name} may have been missed: the API server did not answer at the end`));
+        .catch(() => onNote(`ends and restarts of ${name} may have been missed: the API server did not respond at the end`));
     cancel();
     this.#watch.stop();
     await Promise.all(members.map((member) => member.close()));

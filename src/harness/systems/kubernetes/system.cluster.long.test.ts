@@ -108,7 +108,7 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     const { proofs, faults: windows = [], casualties = [], notes = [], log } = await running.result();
     expect(proofs, running.out()).toEqual([
       expect.stringMatching(
-        /^proven: the process of web-1 ended by SIGKILL; all 2 processes of the container nginx .* no SIGTERM; web-1 came back in its pod web-\S+, without the files that it wrote: no volume kept them(; no request failed, but web-1 may have had none: .*)?$/,
+        /^proven: the process of web-1 ended by SIGKILL; all 2 processes of the container nginx .* no SIGTERM; web-1 came back in its pod web-\S+, without the files that it wrote: no volume kept them(; no request failed, but web-1 may have received none: .*)?$/,
       ),
       expect.stringMatching(/^proven: web-2 ended in good order .*; web-2 came back in the new pod web-\S+, without the files/),
     ]);

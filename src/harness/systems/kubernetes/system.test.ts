@@ -123,7 +123,7 @@ test.each([
   await vi.waitFor(() => expect(api.unanswered).toBe(3), PATIENCE);
   if (isInterrupted) interrupt.abort();
   pass(limitMs);
-  await expect(attached).rejects.toThrow(`cannot ask for permissions: the API server did not answer within ${words}`);
+  await expect(attached).rejects.toThrow(`cannot ask for permissions: the API server did not respond within ${words}`);
 });
 
 test('a member that does not come back is blamed only if the server says so', async () => {

@@ -41,7 +41,7 @@ export async function pauseProcess(family: Family, clock: Clock): Promise<Paused
   const running = () => paused.filter((pid) => isRunning(pid, 0) && !isStopped(pid));
   const resume = async () => {
     await guard.resume();
-    await until(clock, () => !paused.some(isStopped), `process ${family.root} did not go on after SIGCONT`);
+    await until(clock, () => !paused.some(isStopped), `process ${family.root} did not resume after SIGCONT`);
   };
   try {
     await until(clock, () => running().length === 0, `process ${family.root} did not stop after SIGSTOP`);

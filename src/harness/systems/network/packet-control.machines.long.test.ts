@@ -132,12 +132,12 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
     const end = await begin('partition', [CLIENT, 'a'], { mode: 'cut' });
     expect(await ping(CLIENT, directAddressAt(0), 1)).toHaveLength(1);
     expect(await bulk(CLIENT, directAddressAt(0), 1_000)).toMatchObject({ isWhole: true });
-    expect(await end()).toEqual({ proven: false, text: expect.stringContaining('nobody tried to get through') });
+    expect(await end()).toEqual({ proven: false, text: expect.stringContaining('no traffic was attempted') });
   });
 
   test.each([
     ['loss', { probability: 0.5 }, 'no packet was lost'],
-    ['latency', { delay: 50, jitter: 0 }, 'nothing of the system was delayed'],
+    ['latency', { delay: 50, jitter: 0 }, 'no traffic of the system was delayed'],
     ['bandwidth', { bytesPerSecond: 1_000 }, 'nothing had to wait'],
     ['reset', {}, 'no connection was reset'],
   ])('%s without traffic is not proven', async (kind, options, text) => {

@@ -109,5 +109,5 @@ async function whyNot(builder: ImageBuilder, base: string, log: string): Promise
     .join('\n');
   const hasBegun = /^Step 3\/|^#\d+ \[2\/\d+\]/m.test(log);
   if (hasBegun || (await builder.inspect(base)) !== undefined) return `:\n${shown}`;
-  return `. Its base ${base} must be in the engine or in a registry that answers; --base-image or WINDTUNNEL_BASE_IMAGE names another:\n${shown}`;
+  return `. Its base ${base} must be in the engine or in a reachable registry; --base-image or WINDTUNNEL_BASE_IMAGE names another:\n${shown}`;
 }

@@ -41,7 +41,7 @@ export interface ImageBuilder {
 export async function commandBuilder(): Promise<ImageBuilder | undefined> {
   const { code, log } = await docker(['version', '--format', '{{.Server.Os}}']);
   if (code === 'ENOENT') return undefined;
-  if (code !== 0) throw new PackagingError(`no Docker engine answers: start one, or name it in DOCKER_HOST (${log.trim()})`);
+  if (code !== 0) throw new PackagingError(`no Docker engine responds: start one, or name it in DOCKER_HOST (${log.trim()})`);
   return {
     async inspect(image) {
       const { out } = await docker(['image', 'inspect', '--format', '{{json .}}', '--', image]);

@@ -60,7 +60,7 @@ test('a spare member joins, another leaves, and faults choose among those that a
   await expect(run({ kind: 'crash', target: 'db-2' })).rejects.toThrow('db-2 has not joined, or has left');
   await expect(run({ kind: 'leave', target: 'db-1' })).rejects.toThrow('db-1 is the last member of db');
   expect(await run({ kind: 'join', target: 'db' })).toEqual(['db-2']);
-  await expect(run({ kind: 'join', target: 'db' })).rejects.toThrow('db has nobody who could join');
+  await expect(run({ kind: 'join', target: 'db' })).rejects.toThrow('db has no member that could join');
   await expect(run({ kind: 'leave', target: 'db-2' })).rejects.toThrow('db-2: leave failed: false ended with exit code 1');
   expect(await run({ kind: 'leave', target: 'db-1' })).toEqual(['db-1']);
   expect(existsSync(join(folder, 'db-1', 'file'))).toBe(false);

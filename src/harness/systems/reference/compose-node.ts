@@ -82,7 +82,7 @@ export class ComposeNode extends NodeProcess {
       const response = await fetch(`http://${http}/readyz`, { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) });
       return (await response.json()) as { nodeId: string; role: Role; term: number; leaderId: string };
     } catch (error) {
-      throw new LaunchError(`${id} runs, but does not answer at http://${http}/readyz: ${errorMessage(error)}`, {
+      throw new LaunchError(`${id} runs, but does not respond at http://${http}/readyz: ${errorMessage(error)}`, {
         cause: error,
       });
     }

@@ -109,7 +109,7 @@ async function findNodes(engine: ContainerRuntimeClient, options: ComposeCluster
   return own.map((node) => {
     if (node.State === 'paused')
       throw new LaunchError(
-        `${node.id} of the compose project '${project}' is paused: 'docker compose unpause ${node.id}' lets it go on`,
+        `${node.id} of the compose project '${project}' is paused: 'docker compose unpause ${node.id}' resumes it`,
       );
     if (node.State !== 'running')
       throw new LaunchError(

@@ -103,7 +103,7 @@ export class NodeProcess extends ServerProcess {
     input.write(`${JSON.stringify({ request, ...injection })}\n`);
     try {
       const report = await withTimeout(this.clock, INJECT_TIMEOUT_MS, answer.promise, () => {
-        throw new LaunchError(`node ${this.id} did not answer to '${what}' within ${INJECT_TIMEOUT_MS} ms`);
+        throw new LaunchError(`node ${this.id} did not respond to '${what}' within ${INJECT_TIMEOUT_MS} ms`);
       });
       if (injection.inject === 'none' && injection.of === 'full-disk') this.exitExpected = false;
       return report;

@@ -99,7 +99,7 @@ function placeOf({ containers: inside, compose }: ValidReference): Place {
 
 const LAUNCHED = 'which a run puts there when it launches them (--target process or docker)';
 const NEEDS_ORDERS =
-  'is not available with compose: it needs a node that the run launches (--target process or docker), which takes orders from it';
+  'is not available with compose: it needs a node that the run launches (--target process or docker), so that the run can control it';
 
 function offersOf(system: ValidReference, place: Place): Offers {
   const { nodes, containers: inside } = system;

@@ -200,7 +200,7 @@ function problemsBetween(all: readonly (readonly [string, CommonDefinition<never
     ...(twice === undefined ? [] : [{ path: ['services'], message: `two members would be called '${twice}'` }]),
     ...members
       .filter((member) => RESERVED.includes(member))
-      .map((member) => ({ path: ['services', member], message: 'the name has another meaning for faults: choose another one' })),
+      .map((member) => ({ path: ['services', member], message: 'the name is reserved for faults: choose another one' })),
     ...all.flatMap(([each, { after }]) =>
       after
         .filter((other) => !names.includes(other) || other === each)

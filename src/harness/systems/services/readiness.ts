@@ -23,7 +23,7 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
     this.#ready = ready;
     this.#member = member;
     this.#clock = clock;
-    this.missing = 'it was not asked yet';
+    this.missing = 'it has not been polled yet';
   }
 
   hear(line: string): void {
@@ -97,7 +97,7 @@ async function answers(url: string, status: number | undefined, signal: AbortSig
   try {
     const response = await fetch(url, { signal: AbortSignal.any([signal, late.signal]), redirect: 'manual' }).catch(
       (error: Error & { cause?: { code?: string } }) => {
-        const reason = late.signal.aborted ? `no answer within ${ANSWER_TIMEOUT_MS} ms` : (error.cause?.code ?? error.message);
+        const reason = late.signal.aborted ? `no response within ${ANSWER_TIMEOUT_MS} ms` : (error.cause?.code ?? error.message);
         throw new Error(`GET ${url} fails: ${reason}`, { cause: error });
       },
     );

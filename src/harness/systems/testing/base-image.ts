@@ -12,7 +12,7 @@ export async function baseImage(): Promise<{ readonly name: string; readonly pro
   const [, base = ''] = /^ARG BASE_IMAGE=(.*)$/m.exec(readFileSync(DOCKERFILE, 'utf8')) ?? [];
   const name = process.env['WINDTUNNEL_BASE_IMAGE'] ?? base;
   const engine = await dockerEngine().catch(() => undefined);
-  if (engine === undefined) return { name, problem: 'no Docker engine answers' };
+  if (engine === undefined) return { name, problem: 'no Docker engine responds' };
   const isThere = await engine.image.exists(ImageName.fromString(name));
   return { name, problem: isThere ? undefined : `there is no image ${name}; .ci/base-image makes it` };
 }

@@ -59,8 +59,8 @@ describe.skipIf(!hasCluster)('agents that do not start', () => {
   });
 
   test.each<[Partial<AgentJob>, RegExp]>([
-    [{ cpu: '1000' }, /no node takes agents-\S+: .*Insufficient cpu/],
-    [{ nodeSelector: { disk: 'tape' } }, /no node takes agents-\S+: .*selector/],
+    [{ cpu: '1000' }, /no node can schedule agents-\S+: .*Insufficient cpu/],
+    [{ nodeSelector: { disk: 'tape' } }, /no node can schedule agents-\S+: .*selector/],
     [{ serviceAccount: 'nobody' }, /serviceaccount "nobody" not found/],
   ])('what holds up %j is named', async (job, until) => {
     expect(await failure(job, { until })).toMatch(/^interrupted at: 0 of 1 agents are ready/);

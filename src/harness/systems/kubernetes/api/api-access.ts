@@ -48,7 +48,7 @@ class LimitedConfig extends KubeConfig {
     const met = (): void => over.abort();
     const limit = (limitMs: number): void => {
       const cancel = clock.scheduleBackground(limitMs, () => {
-        overdue.abort(new Error(`the API server did not answer within ${formatDuration(limitMs)}`));
+        overdue.abort(new Error(`the API server did not respond within ${formatDuration(limitMs)}`));
         met();
       });
       over.signal.addEventListener('abort', cancel);

@@ -169,7 +169,7 @@ export class NodeKiller {
       this.#disconnect = undefined;
       stop();
       socket.terminate();
-      for (const { reject } of this.#asked.splice(0)) reject(new KubernetesError(`the pod ${name} did not answer`));
+      for (const { reject } of this.#asked.splice(0)) reject(new KubernetesError(`the pod ${name} did not respond`));
     };
     socket.on('close', () => this.#disconnect?.());
     createInterface(output).on('line', (line) => this.#asked.shift()?.resolve(Number(line)));

@@ -25,7 +25,7 @@ export function obstacleTo({ metadata, spec, status }: V1Pod): Obstacle | undefi
   const name = metadata?.name;
   const unscheduled = status?.conditions?.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False');
   if (unscheduled !== undefined)
-    return { reason: `no node takes ${name}: ${unscheduled.message ?? 'Kubernetes does not say why'}`, isFinal: false };
+    return { reason: `no node can schedule ${name}: ${unscheduled.message ?? 'Kubernetes does not say why'}`, isFinal: false };
   for (const { state, name: container } of status?.containerStatuses ?? []) {
     const { reason = '', message = '' } = state?.waiting ?? {};
     const isFinal = IMAGE_PROBLEMS.includes(reason);
