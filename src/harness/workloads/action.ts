@@ -1,6 +1,6 @@
 /**
- * One call of a client's function in a checked workload. Keys count from 0. Values are integers
- * that no other operation of the run has.
+ * One call of a client's function in a checked workload. Keys count from 0. Written values are integers that are unique in the
+ * run.
  */
 export interface Call {
   readonly kind: 'call';
@@ -22,7 +22,7 @@ export interface PlainAction {
   readonly kind?: undefined;
   /** Name in statistics. */
   readonly operation: string;
-  /** Whether it changes nothing. Default false. */
+  /** Whether the operation changes nothing. Default false. */
   readonly isRead?: boolean;
 }
 

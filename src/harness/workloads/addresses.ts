@@ -5,25 +5,28 @@ import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { ConfigurationError } from '../../runtime/exit-code.ts';
 import type { SharedContext } from './driver.ts';
 
-/** Returns a workload's servers. @param usual for workloads that name no service */
+/**
+ * Returns a workload's servers.
+ * @param usual the servers to use if the workload names no service
+ */
 export function serversOf(
   { service }: { readonly service?: string | undefined },
   usual: readonly string[],
   services: SharedContext['services'],
 ): readonly string[] {
   const servers = service === undefined ? usual : known(services?.[service], `the system has the service ${service}`);
-  // Only the launch shows whether an image has a port.
+  // This is checked here, because an image's ports are known only after the launch.
   if (servers.length === 0 && services !== undefined)
     throw new ConfigurationError(`requests go to ${service ?? 'a service'}, but no port is known for it: give it a \`port\``);
   return servers;
 }
 
-/** Returns the members by service, for users' functions. A system without services has one. */
+/** Returns the members by service, for users' functions. A system without services gets a single one, named 'system'. */
 export function servicesOf({ services, httpEndpoints, endpoints }: SharedContext): Readonly<Record<string, readonly string[]>> {
   return services ?? { system: httpEndpoints.length > 0 ? httpEndpoints : endpoints };
 }
 
-/** Returns the members of a service in turn. Default: those of the last service, as for paths. */
+/** Returns a function that gives the addresses of a service's members, round-robin. Default service: the last one. */
 export function addressBook(services: Readonly<Record<string, readonly string[]>>): (service?: string) => string {
   const names = Object.keys(services);
   const next = new Map(names.map((name) => [name, inTurn(services[name] ?? [])]));

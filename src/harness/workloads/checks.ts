@@ -14,8 +14,8 @@ export interface CheckedOperation extends RecordedOperation {
 }
 
 /**
- * Nothing, true or an empty list means that the check holds. A reason, the operations that
- * contradict it, or false means that it is violated. So do null, 0 and NaN.
+ * The result of a check. It passes with undefined, true or an empty list. It is violated with a reason, a list of offending
+ * operations, false, null, 0 or NaN.
  */
 export type CheckAnswer =
   | undefined
@@ -33,9 +33,8 @@ export type CheckAnswer =
 export type CheckFunction = (history: readonly CheckedOperation[]) => CheckAnswer | Promise<CheckAnswer>;
 
 /**
- * An object that does one thing at a time. A history is linearizable if its operations have an
- * order in which every step is possible, and each takes effect between call and return. Each key is
- * an object of its own.
+ * A model of an object that executes one operation at a time. A history is linearizable if its operations have an order in which
+ * every step is possible, and each takes effect between call and return. Each key is an object of its own.
  */
 export interface SequentialModel {
   /** The kind of the workload to check. Required if the loads have several checked kinds. */

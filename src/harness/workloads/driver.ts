@@ -12,14 +12,14 @@ import type { Measures, Transcript } from './measures.ts';
 import type { Answer, PlannedOperation } from './operation.ts';
 import type { LoadUsers } from './users/load-users.ts';
 
-/** Where the system is, and what the drivers of a generator have in common. */
+/** The system's addresses, and everything else that the drivers of a generator share. */
 export interface SharedContext extends SystemAddresses {
   /** Suffix for the names of the run's tables and keys, or ''. */
   readonly namespace: string;
   /** The scenario's time limit for an operation. */
   readonly timeoutMs: number;
   readonly clock: Clock;
-  /** Differs between generators, so that their retries do not run in lockstep. */
+  /** Random numbers that differ between generators, so that their retries do not run in lockstep. */
   readonly random: Random;
   readonly tracer?: Tracer | undefined;
   /** Receives the smart client's metrics. Default: none are kept. */
@@ -28,12 +28,12 @@ export interface SharedContext extends SystemAddresses {
   readonly clients?: ValidClients | undefined;
   /** Receives requests and samples from inside operations. Default: they are not counted. */
   readonly measures?: Measures | undefined;
-  /** Receives every request and its answer. Default: none is shown. */
+  /** Receives every request and its response. Default: none is shown. */
   readonly transcript?: Transcript | undefined;
 }
 
 export interface Closable {
-  /** Never rejects. */
+  /** Releases the resources. Never rejects. */
   close(): void | Promise<void>;
 }
 
@@ -42,7 +42,7 @@ export interface DriverContext extends SharedContext {
   readonly load: string;
   readonly executor: string;
   readonly store: Store | undefined;
-  /** Equal in all generators. Fork it for each operation that calls a user's function. */
+  /** Random numbers for users' functions, equal in all generators. Fork it for each operation that calls such a function. */
   readonly functionRandom: Random;
   /** Gives functions their state, their rows of data and the result of `setup`. */
   readonly users: LoadUsers;
@@ -56,7 +56,7 @@ export interface DriverContext extends SharedContext {
 }
 
 /**
- * Rejects only for bugs, which are recorded as `info`. After `signal` aborts, nobody waits.
+ * Runs one operation. Rejects only for bugs, which are recorded as `info`. After `signal` aborts, the result is ignored.
  * @param timeoutMs replaces the usual timeout
  */
 export type Invoke<Operation = PlannedOperation> = (
@@ -66,7 +66,7 @@ export type Invoke<Operation = PlannedOperation> = (
 ) => Promise<Answer>;
 
 export interface Caller {
-  /** Aborted when nobody waits for the answer any more. */
+  /** Aborted when the caller no longer waits for the result. */
   readonly signal: AbortSignal;
   /** W3C trace context to send as a header; undefined without a trace. */
   readonly traceparent: string | undefined;
@@ -74,13 +74,13 @@ export interface Caller {
 }
 
 /**
- * Sends a load's request over and over, in a closed loop of its own. Resolves when it has closed
- * its connections, after `begin` gave undefined or `signal` aborted.
- * @param begin called before each request; gives the receiver of its answer, or undefined to stop
+ * Sends a load's request over and over, in a closed loop of its own. Resolves when it has closed its connections, after `begin`
+ * returned undefined or `signal` aborted.
+ * @param begin called before each request; returns the callback for its result, or undefined to stop
  */
 export type Saturate = (load: AnyLoad, begin: () => ((answer: Answer) => void) | undefined, signal: AbortSignal) => Promise<void>;
 
-/** Receives a failure that belongs to no running operation. `operation` gives it its name. */
+/** Receives a failure that belongs to no running operation. The failure is counted under the name of `operation`. */
 export type FailureListener<Operation = PlannedOperation> = (
   operation: Operation,
   failure: Exclude<Answer, { readonly outcome: 'ok' }>,
@@ -89,11 +89,11 @@ export type FailureListener<Operation = PlannedOperation> = (
 /** A member of the system after the load. */
 export interface KnownMember {
   readonly id: string;
-  /** Undefined if only its address shows that. */
+  /** The member's service. Undefined if it can only be derived from the address. */
   readonly service: string | undefined;
   readonly endpoint: string;
   readonly httpEndpoint: string;
-  /** False if it has ended, or does not belong to the system. */
+  /** False if the member has exited, or does not belong to the system. */
   readonly runs: boolean;
 }
 
@@ -114,13 +114,13 @@ export interface Driver<Operation = PlannedOperation> extends Partial<Closable> 
    */
   send?(operation: Operation, caller: Caller): void;
   /**
-   * Like `invoke`, for a driver that may wait or connect before it calls the system. It calls
-   * `calling` just before that, and the history has the operation from then on.
+   * Like `invoke`, for a driver that may wait or connect before it calls the system. It calls `calling` just before that, and the
+   * history records the operation from then on.
    */
   invokeWhenReady?(operation: Operation, signal: AbortSignal, calling: () => void): Promise<Answer>;
-  /** The answer so far, if the operation is currently in think time. */
+  /** Returns the result so far, if the operation is currently in think time. */
   answerOfPausing?(operation: Operation): Answer | undefined;
-  /** Called when an operation was recorded as cut off, so that nobody waits for it any more. */
+  /** Called when an operation was recorded as cut off, and its result is no longer awaited. */
   cutOff?(operation: Operation): void;
   /**
    * Sets the receiver of failures between operations, such as the error of a user's timer. It counts
@@ -129,11 +129,11 @@ export interface Driver<Operation = PlannedOperation> extends Partial<Closable> 
   watchFailures?(listener: FailureListener<Operation> | undefined): void;
   /** Whether a user's code may still throw after the last operation, so that the run should wait a moment. */
   readonly runsUserCode?: boolean;
-  /** For an executor that leaves the sending to an engine. */
+  /** Sends requests in the driver's own closed loop, for executors that use an engine such as autocannon. */
   readonly saturate?: Saturate | undefined;
   /** Functions that the user's client lacks. Their operations are not planned. */
   readonly without?: readonly string[];
-  /** Readers for the members that can be asked one by one. `close` closes them. */
+  /** Readers for the members that can be queried one by one. `close` closes them. */
   members?(known: readonly KnownMember[]): MemberReader[];
   /** Sentences for the notes of the run. */
   notes?(): string[];

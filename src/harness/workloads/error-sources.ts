@@ -1,5 +1,5 @@
-// Remembers which requests and steps have thrown an error. If that error fails its operation, the
-// verdict can tell them from those whose errors the user's code has caught.
+// Remembers which request or step threw an error. If the error then fails its operation, the verdict can tell it from errors that
+// the user's code has caught.
 
 import type { Measures, UncaughtKind } from './measures.ts';
 
@@ -10,10 +10,10 @@ interface Source {
 
 const sources = new WeakMap<object, readonly Source[]>();
 
-/** Causes may form a cycle. */
+/** Limit on the depth of `cause` chains, because they may form a cycle. */
 const MAX_CAUSES = 8;
 
-/** Returns `error`. */
+/** Records that a request or step threw `error`, and returns `error`. */
 export function markSource<T>(error: T, kind: UncaughtKind, name: string | undefined): T {
   if (name === undefined || typeof error !== 'object' || error === null) return error;
   // A user may throw the same object in every iteration.
@@ -22,12 +22,12 @@ export function markSource<T>(error: T, kind: UncaughtKind, name: string | undef
   return error;
 }
 
-/** Gives `wrapper` the sources of the error that it stands for. */
+/** Copies the sources of `error` to the error that wraps it. */
 export function inheritSources(wrapper: Error, error: unknown): void {
   sources.set(wrapper, findSources(error));
 }
 
-/** Call it with the error that has failed an operation. */
+/** Counts the requests and steps that threw `error` as uncaught. Call it with the error that has failed an operation. */
 export function reportUncaught(error: unknown, load: string, measures: Measures | undefined): void {
   for (const { kind, name } of findSources(error)) measures?.sample(load, kind, name, 1);
 }

@@ -13,7 +13,10 @@ export interface Failure {
 
 type Described = Error & { readonly code?: unknown; readonly maybeApplied?: unknown };
 
-/** Counts the operation as possibly applied, unless the error denies it. A hint ends the message. */
+/**
+ * Describes a thrown value. The operation counts as possibly applied, unless the error has `maybeApplied: false`. `hint` is
+ * appended to the message.
+ */
 export function failureOf(thrown: unknown, hint?: string): Failure {
   if (!(thrown instanceof Error)) return { outcome: 'info', code: 'Error', message: cut(formatThrown(thrown), 'message') };
   const { code, maybeApplied, name, message, cause } = thrown as Described;
@@ -44,7 +47,7 @@ const MAX_FRAMES = 8;
 export class StackTraces {
   readonly #seen = new Set<string>();
 
-  /** Undefined if the error is not the first of its kind, or has no stack. */
+  /** Returns the stack trace, or undefined if the error is not the first of its kind or has no stack. */
   first(load: string, { code, message }: Failure, thrown: unknown): string | undefined {
     const kind = `${load} ${code} ${message}`;
     if (!(thrown instanceof Error) || this.#seen.has(kind) || this.#seen.size >= MAX_STACKS) return undefined;

@@ -1,40 +1,40 @@
-// What users write for several protocols.
+// Types of scenario options that several protocols share.
 
 import type { Token, TokenOptions } from './users/inputs.ts';
 
-/** What a function gets that makes a request. A flow gets all of it too. */
+/** The argument of a function that makes a request. A flow's context has all these fields too. */
 export interface IterationContext {
   /** Number of the operation in this load, from 0. */
   readonly iteration: number;
   /** The virtual user that sends the request, from 0. */
   readonly user: number;
-  /** Seeded, so that a run can be repeated. */
+  /** Seeded random numbers, so that a run can be repeated. */
   readonly random: { float(): number; integer(low: number, high: number): number };
   /** An object of this virtual user, empty at first, that lasts from one iteration to the next. */
   // oxlint-disable-next-line typescript/no-explicit-any -- it is whatever the user puts there.
   readonly state: any;
-  /** The present row of each file in the load's `data`, by its name there. Read-only. */
+  /** The current row of each file in the load's `data`, by its name there. Read-only. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the file knows its columns.
   readonly data: any;
   /** A File for each of the load's `files`, by its name there. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the load knows the names.
   readonly files: any;
-  /** What the scenario's `setup` returned. Read-only. */
+  /** The result of the scenario's `setup`. Read-only. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only `setup` knows what it is.
   readonly setup: any;
   /**
-   * Returns the value of a token. Calls `renew` at first, and again when nine tenths of the token's
-   * life are over. Callers that come meanwhile wait for the same renewal.
+   * Returns the value of a token. Calls `renew` on first use, and again after 90% of the token's lifetime. Concurrent callers
+   * wait for the same renewal.
    */
   readonly token: (renew: () => Promise<Token>, options?: TokenOptions) => Promise<string>;
 }
 
 export interface TlsOptions {
-  /** PEM file of the authorities to trust instead of the usual ones, from the working directory. */
+  /** PEM file of the certificate authorities to trust instead of the default ones, relative to the working directory. */
   readonly ca?: string;
-  /** PEM file of the client's certificate, from the working directory. */
+  /** PEM file of the client's certificate, relative to the working directory. */
   readonly cert?: string;
-  /** PEM file of that certificate's private key, from the working directory. */
+  /** PEM file of that certificate's private key, relative to the working directory. */
   readonly key?: string;
   /** Accepts any certificate. Default false. */
   readonly insecure?: boolean;

@@ -1,4 +1,4 @@
-// Turns stray errors that no running operation can take into failed operations of their load.
+// Turns stray errors that belong to no running operation into failed operations of their load.
 
 import type { Driver, FailureListener } from './driver.ts';
 import { reportUncaught } from './error-sources.ts';
@@ -25,7 +25,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
     this.#measures = measures;
   }
 
-  /** Call it when an operation begins. An error from before the load is counted with the first one. */
+  /** Records that an operation begins. An error from before the load is counted with the first operation. */
   began(operation: Operation): void {
     const early = this.#latest === undefined ? this.#uncounted : undefined;
     this.#latest = operation;
@@ -56,7 +56,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
 
   /** Catches the stray errors of this thread, until the returned function is called. */
   catchStrayErrors(): () => void {
-    // Clients of checked workloads expect the errors of their module's connections during faults.
+    // Use the lowest priority, because clients of checked workloads expect errors from their module's connections during faults.
     return catchStrayErrors(this.caught, 'last');
   }
 

@@ -1,11 +1,11 @@
-// Carries what happens inside an operation to the statistics at once. So a long flow shows while it
-// runs, and one that is cut off loses nothing.
+// Reports requests and samples from inside an operation to the statistics immediately. A long flow is therefore visible while it
+// runs, and one that is cut off loses no data.
 
 import type { Answer } from './operation.ts';
 
 /** Kinds of values that users record. Checks and rates are 1 or 0. */
 export const OWN_KINDS = ['check', 'rate', 'counter', 'trend'] as const;
-/** Kinds of values of streamed answers, named after their request. */
+/** Kinds of samples of streamed responses. Each sample is named after its request. */
 export const STREAM_KINDS = ['first_event', 'event_gap', 'event_rate'] as const;
 
 export type OwnKind = (typeof OWN_KINDS)[number];
@@ -15,18 +15,21 @@ export type UncaughtKind = 'uncaught-request' | 'uncaught-step';
 export type SampleKind = OwnKind | StreamKind | UncaughtKind;
 
 export interface Measures {
-  /** Times are readings of the driver's clock. */
+  /** Records one request. Times are readings of the driver's clock. */
   request(load: string, name: string, startMs: number, endMs: number, answer: Answer): void;
-  /** @param value a finite number */
+  /**
+   * Records one sample.
+   * @param value a finite number
+   */
   sample(load: string, kind: SampleKind, name: string, value: number): void;
 }
 
-/** A request and its answer, for `run --once`. Bodies are absent if they are not known. */
+/** A request and its response, for `run --once`. Bodies are absent if they are not known. */
 export interface ShownRequest {
-  /** Such as 'POST http://127.0.0.1:3000/login'. */
+  /** The request line, such as 'POST http://127.0.0.1:3000/login'. */
   readonly line: string;
   readonly sent: ShownMessage;
-  /** Such as '200', or the code of an error. */
+  /** The status, such as '200', or the code of an error. */
   readonly status: string;
   readonly received: ShownMessage;
   readonly durationMs: number;
@@ -39,7 +42,7 @@ export interface ShownMessage {
 
 export type Transcript = (request: ShownRequest) => void;
 
-/** A message of gRPC as the body of a ShownMessage. */
+/** Formats a gRPC message as the body of a ShownMessage. */
 export function shownJson(message: unknown): string {
   return JSON.stringify(message, (_key, value: unknown) => (typeof value === 'bigint' ? String(value) : value));
 }

@@ -1,4 +1,4 @@
-// An operation, from plan to answer.
+// Types that describe an operation, from its plan to its result.
 
 import type { Outcome } from '../result/schema.ts';
 import type { Action } from './action.ts';
@@ -26,7 +26,7 @@ export interface RequestLine {
 /** The redirects that a request of the workload `http` has followed. */
 export interface Redirected {
   readonly count: number;
-  /** Path at which it ended, with the origin if that is another. Undefined: where it was sent. */
+  /** Path of the last request, with its origin if that differs. Undefined if the redirects ended at the original path. */
   readonly place: string | undefined;
 }
 
@@ -36,19 +36,21 @@ export interface Exchange {
   readonly waitMs?: number | undefined;
   readonly connectMs?: number | undefined;
   readonly tlsMs?: number | undefined;
-  /** From sending the request to the first byte of the answer. */
+  /** Time from sending the request to the first byte of the response. */
   readonly firstByteMs?: number | undefined;
   readonly bodyMs?: number | undefined;
   readonly bytesSent?: number | undefined;
   readonly bytesReceived?: number | undefined;
-  /** How often it was sent again, because the server closed the connection before it arrived. */
+  /** How often the request was sent again, because the server closed the connection before it arrived. */
   readonly resent?: number | undefined;
   readonly redirected?: Redirected | undefined;
-  /** For its trace. `loopMs` is how long the event loop was busy before the answer was read. */
+  /**
+   * `line`, `status` and `loopMs` go into the trace. `loopMs` is how long the event loop was busy before the response was read.
+   */
   readonly line?: RequestLine | undefined;
   readonly status?: number | undefined;
   readonly loopMs?: number | undefined;
-  /** The answer's Server-Timing header. */
+  /** The response's Server-Timing header. */
   readonly serverTiming?: string | undefined;
 }
 
@@ -72,7 +74,7 @@ interface AnswerDetails {
   readonly pauseAfterMs?: number;
 }
 
-/** `ok`: done. `fail`: definitely not applied. `info`: maybe applied. */
+/** The result of an operation. `ok`: done. `fail`: definitely not applied. `info`: maybe applied. */
 export type Answer = AnswerDetails &
   (
     | {
@@ -85,18 +87,18 @@ export type Answer = AnswerDetails &
         readonly code: string;
         /** Error message. A long one is cut, and results keep a few for each code. */
         readonly message?: string;
-        /** Where it was thrown, one frame per line. Only the first of similar errors has it. */
+        /** Stack trace, one frame per line. Only the first of several similar errors has one. */
         readonly stack?: string;
       }
   );
 
-/** All instants are milliseconds from the start of the scenario. */
+/** The start of an operation. All instants are milliseconds from the start of the scenario. */
 export interface InvokeEvent {
   readonly type: 'invoke';
-  /** As in Jepsen, does one operation at a time, and none after an `info`. */
+  /** Process id. As in Jepsen, a process runs one operation at a time, and none after an `info`. */
   readonly process: number;
   readonly atMs: number;
-  /** When it was due; in a closed loop, when the virtual user became free. */
+  /** When the operation was due; in a closed loop, when the virtual user became free. */
   readonly scheduledMs: number;
   readonly operation: PlannedOperation;
 }
@@ -114,12 +116,12 @@ export interface EndEvent {
   /** Error message, if the driver provides one. */
   readonly message?: string | undefined;
   readonly stack?: string | undefined;
-  /** Think time, by which `scheduledMs` and `sentMs` are later than they really were. */
+  /** Think time. `scheduledMs` and `sentMs` are shifted later by this much, so that latencies exclude it. */
   readonly pausedMs?: number | undefined;
-  /** Number of its trace: see OperationIds. */
+  /** Number of the operation's trace: see OperationIds. */
   readonly trace?: number | undefined;
   readonly exchange?: Exchange | undefined;
-  /** With `startMs` from the start of the scenario, unlike in Answer. */
+  /** The steps. Unlike in Answer, their `startMs` counts from the start of the scenario. */
   readonly steps?: readonly Step[] | undefined;
 }
 

@@ -1,4 +1,4 @@
-// A line here adds a kind. Lists, messages and documents follow from it.
+// The registry of workloads. To add a kind, add it here. Lists, messages and docs are derived from these lists.
 
 import { Kinds } from '../result/options/options.ts';
 import type { Action } from './action.ts';
@@ -56,7 +56,7 @@ export function workloadKind(kind: string): AnyWorkloadKind {
   return workloadKinds.named(kind);
 }
 
-/** Whether it only reads, so that success does not show that the system takes writes. */
+/** Whether an operation only reads, so that its success does not show that the system accepts writes. */
 export function isRead(action: Action): boolean {
   return (action.kind === 'call' ? workloadKind(action.workload).checked?.operations[action.operation] : action)?.isRead === true;
 }

@@ -14,7 +14,7 @@ export interface EndedRequest {
   readonly endMs: number;
   /** Reason for a failure: 'HTTP_503', 'ECONNREFUSED', or the name of a gRPC status. */
   readonly error: string | undefined;
-  /** Undefined if the request was given up. */
+  /** The request's use of the network. Undefined if the request was abandoned. */
   readonly exchange: Exchange | undefined;
   /** The network's round trip in milliseconds, if it was measured. */
   readonly roundTripMs?: number | undefined;

@@ -5,11 +5,14 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** `promise` is the promise without a handler, and undefined for an uncaught exception. */
+/** Receives a stray error. `promise` is the promise without a handler, or undefined for an uncaught exception. */
 export type StrayErrorListener = (error: unknown, promise?: Promise<unknown>) => void;
 
 export interface StrayErrorOwner {
-  /** @param promise the promise without a handler, or undefined for an uncaught exception */
+  /**
+   * Receives a stray error.
+   * @param promise the promise without a handler, or undefined for an uncaught exception
+   */
   caught(error: unknown, promise: Promise<unknown> | undefined): void;
   /** Called when a promise that was given to `caught` has got a handler after all. */
   handled?(promise: Promise<unknown>): void;
@@ -17,12 +20,12 @@ export interface StrayErrorOwner {
   rejecting?(): void;
 }
 
-/** Reason with which we abort a user's work. What rejects with it is no stray error. */
+/** The abort reason with which the harness cancels a user's work. A rejection with this reason is not a stray error. */
 export class Abandoned extends Error {}
 
 const owners = new AsyncLocalStorage<StrayErrorOwner>();
 const ownersOfRejections = new WeakMap<Promise<unknown>, StrayErrorOwner>();
-/** The last one receives errors without an owner, as of a connection that a module has opened. */
+/** Listeners for errors without an owner, such as those of a connection that a module has opened. Only the last is called. */
 const fallbacks: StrayErrorListener[] = [];
 
 /** Runs `work`. Errors that its sockets, timers and promises throw later go to `owner`. */
@@ -36,7 +39,7 @@ export function currentOwner(): StrayErrorOwner | undefined {
 
 /**
  * Catches stray errors of this thread, until the returned function is called.
- * @param rank whether `fallback` takes the errors without an owner from earlier ones, or leaves them to those
+ * @param rank priority of `fallback` for errors without an owner: 'first' overrides earlier fallbacks, 'last' yields to them
  */
 export function catchStrayErrors(fallback: StrayErrorListener, rank: 'first' | 'last' = 'first'): () => void {
   const count = rank === 'first' ? fallbacks.push(fallback) : fallbacks.unshift(fallback);
@@ -75,7 +78,7 @@ function onHandled(promise: Promise<unknown>): void {
 /** Errors that we gave to a user's code, each with the stack trace of the user's call if that is known. */
 const handedOver = new WeakMap<object, Error | undefined>();
 
-/** A stack trace takes microseconds, so only this many calls get one: at first, and after one was missed. */
+/** Number of calls that capture a stack trace, which takes microseconds. The count restarts when an error lacks its trace. */
 const MAX_CALL_SITES = 1_000;
 let callSitesLeft = MAX_CALL_SITES;
 
@@ -89,7 +92,10 @@ export function isHandedOver(error: unknown): boolean {
   return handedOver.has(error as object);
 }
 
-/** Returns the promise to give to a user's code in place of ours. Call it inside the user's call. */
+/**
+ * Wraps a promise of the harness for a user's code, so that its rejection is marked as handed over. Call it inside the user's
+ * call.
+ */
 export function handOver<T>(promise: Promise<T>, onError?: (error: unknown) => void): Promise<T> {
   let callSite: Error | undefined;
   if (callSitesLeft > 0) {
@@ -103,7 +109,9 @@ export function handOver<T>(promise: Promise<T>, onError?: (error: unknown) => v
   });
 }
 
-/** Finds the call that got this error. If it has no stack trace, the next calls get one. */
+/**
+ * Returns the stack trace of the user's call that got this error. If none was captured, capturing restarts for the next calls.
+ */
 export function findCallSite(error: unknown): Error | undefined {
   const callSite = handedOver.get(error as object);
   if (callSite === undefined && isHandedOver(error)) callSitesLeft = MAX_CALL_SITES;
@@ -113,7 +121,7 @@ export function findCallSite(error: unknown): Error | undefined {
 const SOURCE = join(import.meta.dirname, '../../');
 const SOURCE_URL = pathToFileURL(SOURCE).href;
 
-/** Whether Windtunnel's own code threw it, and no user's code had called that. It must not pass as a user's. */
+/** Whether Windtunnel's own code threw the error, with no user code on the stack. Such a bug must not be blamed on the user. */
 function isOurBug(error: unknown): boolean {
   if (!(error instanceof Error) || isHandedOver(error)) return false;
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at .*:\d+:\d+/.test(line) && !line.includes('node:'));
@@ -123,7 +131,7 @@ function isOurBug(error: unknown): boolean {
   );
 }
 
-/** Our tests and their scenarios stand for users' code. */
+/** Whether a stack frame is in Windtunnel's source. Its tests and their scenarios count as users' code. */
 function isOurFrame(frame: string): boolean {
   return (frame.includes(SOURCE) || frame.includes(SOURCE_URL)) && !/\.(scenario|test)\./.test(frame);
 }

@@ -13,7 +13,9 @@ export const tlsOptions = options(
   "an object such as { ca: 'ca.pem' }",
 );
 
-/** Paths, not contents, because results contain the scenario and must not contain private keys. */
+/**
+ * TLS options after validation. They have paths, not contents, because results include the scenario and must not contain keys.
+ */
 export interface ValidTls {
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;

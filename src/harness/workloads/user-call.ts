@@ -7,10 +7,12 @@ import { currentOwner, findCallSite, isHandedOver, markHandedOver, ownedBy, type
 
 const REJECTION_HINT = 'no code awaited or caught this error: is an await missing?';
 const EXCEPTION_HINT = 'it was thrown in a timer or callback: wrap that in a promise, and await it';
-/** Leaves room for the place and the hint within the limit of a message. */
+/** Limit on the quoted message. It leaves room for the source location and the hint within the limit of a message. */
 const MAX_QUOTED_LENGTH = 600;
 
-/** Wraps an error that no code handled. It has that error's code and stack, and its message adds the place and a hint. */
+/**
+ * Wraps an error that no code handled. It has that error's code and stack, and its message adds the source location and a hint.
+ */
 export class UnhandledError extends Error {
   override readonly name = 'UnhandledError';
   readonly code: string;
@@ -20,7 +22,7 @@ export class UnhandledError extends Error {
     const { code, message } = failureOf(error);
     const origin = error instanceof Error && stackOf(error) !== undefined ? error : findCallSite(error);
     const place = origin && stackOf(origin)?.split('\n')[0];
-    // Results keep only the first stack trace of each message, so each place needs a message of its own.
+    // Results keep only the first stack trace of each message, so each source location needs a distinct message.
     super(
       `${message.slice(0, MAX_QUOTED_LENGTH)}${place === undefined ? '' : `, ${place}`}; ${isRejection ? REJECTION_HINT : EXCEPTION_HINT}`,
     );
@@ -32,7 +34,7 @@ export class UnhandledError extends Error {
 
 export type LateErrorListener = (error: Error) => void;
 
-/** Fails the call whose code is running with `error`, even if that code catches it. Returns `error`. */
+/** Makes the current call fail with `error`, even if the user's code catches it. Returns `error`. */
 export function failCurrentCall(error: Error): Error {
   const owner = currentOwner();
   if (owner instanceof UserCall) owner.fail(error);
@@ -43,7 +45,7 @@ export class UserCall implements StrayErrorOwner {
   /** Called at an uncaught exception, after which the function may wait for ever. */
   onException: (() => void) | undefined = undefined;
   readonly #onLate: LateErrorListener;
-  /** By promise. The function may still await a rejected one, so they count only at its end. */
+  /** Stray errors, by promise. They count only when the function ends, because it may still await a rejected promise. */
   #errors: Map<Promise<unknown> | undefined, unknown> | undefined = undefined;
   #mistake: Error | undefined = undefined;
   #mayHaveRejections = false;
@@ -87,7 +89,7 @@ export class UserCall implements StrayErrorOwner {
     this.#mayHaveRejections = true;
   }
 
-  /** The mistake that `fail` got, or else the first error that no code has handled so far. */
+  /** The error that was passed to `fail`, or else the first error that no code has handled so far. */
   get error(): Error | undefined {
     if (this.#mistake !== undefined) return this.#mistake;
     const [first] = this.#errors ?? [];
@@ -95,20 +97,22 @@ export class UserCall implements StrayErrorOwner {
   }
 
   /**
-   * Call it when the function has returned. The promise rejects with `error`. There is none
+   * Checks for stray errors after the function has returned. The promise rejects with `error`, if there is one. Returns undefined
    * if nothing has failed, so that such a call loses no time.
    */
   verify(): Promise<void> | undefined {
     if (this.#mistake !== undefined) return Promise.reject(this.#mistake);
     if (!this.#mayHaveRejections && this.#errors === undefined) return undefined;
-    // Node reports rejections and their handlers only when it has run all microtasks, also in virtual time.
+    // Node reports unhandled rejections only after all microtasks have run, so wait for a real turn, also in virtual time.
     return new Promise<void>((resolve) => void systemClock.scheduleImmediate(resolve)).then(() => {
       const { error } = this;
       if (error !== undefined) throw error;
     });
   }
 
-  /** Later errors go to `onLate`. After 'closed' they are ignored, as when we have cancelled the call's work. */
+  /**
+   * Ends the call. Later errors go to `onLate`. After 'closed' they are ignored, for example when the call's work was cancelled.
+   */
   end(how: 'succeeded' | 'failed' | 'closed'): void {
     if (this.#state === 'running') this.#state = how;
     this.#errors = undefined;

@@ -11,7 +11,7 @@ export interface TimeLimit {
   readonly giveUp?: () => void;
 }
 
-/** The work took too long, or was abandoned. */
+/** The error for work that took too long, or was abandoned. */
 export class OutOfTime extends Error {
   override readonly name = 'OutOfTime';
   readonly code: string;
@@ -25,7 +25,7 @@ export class OutOfTime extends Error {
   }
 }
 
-/** Like `work`, but rejects with OutOfTime when the time is up. Later results are ignored. */
+/** Runs `work`, and rejects with OutOfTime when the time is up. Later results are ignored. */
 export function within<T>({ clock, timeoutMs, signal, giveUp }: TimeLimit, work: () => Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     let reason: string | undefined;

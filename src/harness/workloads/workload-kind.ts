@@ -19,14 +19,17 @@ export interface PlanContext {
   readonly ownKey: (at: number) => number;
   /** Maps this generator's index of a user to its index in the whole load. */
   readonly numberInLoad: (at: number) => number;
-  /** The same for iterations. */
+  /** Maps this generator's index of an iteration to its index in the whole load. */
   readonly iterationInLoad: (at: number) => number;
 }
 
 export interface Plan<A> {
-  /** The operation, if all are the same. */
+  /** The single operation, if all operations of the plan are the same. */
   readonly every?: A;
-  /** @param user number among the users of this plan, from 0 */
+  /**
+   * Returns a user's next operation.
+   * @param user number among the users of this plan, from 0
+   */
   next(user: number): A;
   /** Receives the outcome and the result of each operation. */
   learn?(action: A, outcome: 'ok' | 'fail' | 'info', found: unknown): void;
@@ -45,17 +48,17 @@ export function numbered(
 
 /** The codes that the errors of a load can have. */
 export interface ErrorCodes {
-  /** As messages list them. */
+  /** The codes that messages list. */
   readonly listed: readonly string[];
-  /** Too many to list. */
+  /** Further codes, which are too many to list in a message. */
   readonly unlisted?: readonly string[];
   /** Matches codes of libraries, which have no complete list. */
   readonly pattern?: RegExp;
-  /** Words for the codes that are not listed. */
+  /** Describes the unlisted codes in messages. */
   readonly others?: string;
 }
 
-/** What a threshold on an error code asks for. */
+/** The error code that a threshold selects, and its context. */
 export interface CodeQuestion {
   readonly isMeant: (code: string) => boolean;
   readonly outcome: string | undefined;
@@ -70,8 +73,8 @@ export interface WorkloadFiles<Valid> {
 }
 
 /**
- * `Written` is what users write, `Parsed` what the schema makes of it, and `Valid` plain data with
- * defaults, as in run.json. Parts that would be missed silently are required, and may be undefined.
+ * The descriptor of a kind of workload. `Written` is what users write, `Parsed` is the schema's output, and `Valid` is plain data
+ * with defaults, as in run.json. Fields that are easy to forget are required, but may be undefined.
  */
 export interface WorkloadKind<
   Written extends { readonly kind: string },
@@ -84,32 +87,35 @@ export interface WorkloadKind<
   /** Strict schema of the options. */
   readonly schema: z.ZodObject & { readonly shape: Record<keyof Written, unknown> };
   valid(input: Parsed): Valid;
-  /** Names in statistics, of steps too, without operations that are never planned. */
+  /** Returns the names of operations and steps in statistics. Operations that are never planned are left out. */
   operationNames(workload: Valid): string[];
-  /** Names of its operations, if each is a workload of its own that `--once` must try. */
+  /** Returns the names of the operations, if each is a separate workload that `--once` must try. */
   choices?(workload: Valid): string[];
-  /** Whether it has functions. They are not data, so their callers load the scenario's module. */
+  /** Whether the workload has functions. They cannot be sent as data, so generators load the scenario's module. */
   hasFunctions(workload: Valid): boolean;
   /** Whether each operation is a user's function, which names its own steps and has no timeout. */
   isFlow?(workload: Valid): boolean;
-  /** For users that keep a connection: the step that opens it, and the error code of one that the server has closed. */
+  /** Set if each user keeps a connection: the step that opens it, and the error code when the server has closed it. */
   readonly connections?: { readonly step: string; readonly lostCode: string } | undefined;
-  /** Whether operations count as writes, although nobody knows if they are. */
+  /** Whether operations that count as writes may in fact only read, which the harness cannot know. */
   readonly mayOnlyRead?: true;
-  /** Whether the system stores its data through one of our clients. */
+  /** Whether the workload stores data in the system through one of the built-in clients. */
   keepsData?(workload: Valid): boolean;
-  /** Sentences about options that contradict each other. `path` names the workload. */
+  /** Returns messages about options that contradict each other. `path` names the workload. */
   problems?(path: string, workload: Valid, system: SystemFacts): string[];
-  /** Checks it against the files that it names. @throws ScenarioError */
+  /**
+   * Checks the workload against the files that it names.
+   * @throws ScenarioError
+   */
   checkFiles?(load: string, workload: Valid): Promise<void>;
   /** Requirements for the list of scenarios, such as 'a .proto file'. */
   needs?(workload: Valid): string[];
   readonly files: WorkloadFiles<Valid> | undefined;
-  /** Options whose values results hide. `url`, `headers` and `metadata` are always looked through. */
+  /** Options whose values are hidden in results. `url`, `headers` and `metadata` are always searched for secrets. */
   readonly secretOptions: readonly string[];
-  /** Undefined if any code is possible, as with a user's function. */
+  /** Returns the error codes that the workload can have. Undefined if any code is possible, as with a user's function. */
   errorCodes(workload: Valid, question: CodeQuestion): ErrorCodes | undefined | Promise<ErrorCodes | undefined>;
-  /** Only if an operation is one request. Otherwise the driver makes spans below the operation's. */
+  /** Describes the span of an operation that is a single request. Undefined if the driver makes child spans itself. */
   readonly requestSpan: RequestSpan | undefined;
   plan(workload: Valid, context: PlanContext): Plan<Planned>;
   /**
@@ -118,10 +124,10 @@ export interface WorkloadKind<
    * @throws ScenarioError if the workload does not fit the system
    */
   connect(workload: Valid, context: DriverContext, written: Written | undefined): Promise<Driver<Planned>>;
-  /** Only for workloads whose answers are checked. */
+  /** The parts that only checked workloads have. */
   readonly checked?: CheckedParts<Valid>;
 }
 
-// Only the descriptor knows which options and operations go with which kind.
+// A descriptor of any kind. It uses `any`, because only the descriptor knows the options and operations of its kind.
 // oxlint-disable-next-line typescript/no-explicit-any
 export type AnyWorkloadKind = WorkloadKind<{ readonly kind: string }, any, any, any>;

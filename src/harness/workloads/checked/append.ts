@@ -23,7 +23,7 @@ export const append = defineWorkload({
     appendsPerKey: integer(1, 10_000).default(50),
     /** How operations choose a list. Default 'uniform'. */
     distribution: distribution(),
-    /** What the system promises: a model of docs/reference/histories.md. Default 'linearizable'. */
+    /** Consistency model that the system promises, from docs/reference/histories.md. Default 'linearizable'. */
     consistency: consistencyModel().optional(),
     ...finalReadOptions,
   },
@@ -39,7 +39,7 @@ export const append = defineWorkload({
   },
   operationNames: ({ mix }) => Object.entries(mix).flatMap(([name, weight]) => (weight > 0 ? [name] : [])),
   sql: {
-    // Without a constraint on `value`, because an append that is applied twice must show.
+    // The table has no unique constraint on `value`, so that an append that is applied twice is visible.
     tables: (table) => [
       `create table if not exists ${table('lists')} (key integer, position integer, value integer, primary key (key, position))`,
     ],
@@ -64,7 +64,7 @@ export const append = defineWorkload({
 
   plan({ keys, mix, appendsPerKey, distribution: distributed }, { random, freshValue, ownKey }) {
     const pickSlot = chooser(keys, distributed, random);
-    /** How many lists each slot had before, and the appends to its present one. */
+    /** State of each slot: the number of lists that it has replaced, and the number of appends to its current list. */
     const slots = Array.from({ length: keys }, () => ({ generation: 0, appends: 0 }));
     const keyOf = (slot: number, generation: number) => ownKey(generation * keys + slot);
     return {
@@ -88,7 +88,7 @@ export const append = defineWorkload({
   },
 });
 
-/** An empty list does not exist yet. */
+/** Treats an empty list as a list that does not exist yet. */
 function emptyAsNull(value: unknown): unknown {
   return Array.isArray(value) && value.length === 0 ? null : value;
 }

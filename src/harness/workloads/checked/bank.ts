@@ -10,7 +10,7 @@ export interface BankClient {
   transfer(from: string, to: string, amount: number): Promise<unknown>;
   /** Resolves with all balances at one moment, as { a: 100, b: 95 } or a Map. */
   readAll(): Promise<Readonly<Record<string, unknown>> | ReadonlyMap<string, unknown>>;
-  /** Creates an account unless it exists. Called for each before the load. Default: all exist. */
+  /** Creates an account unless it exists. Called for each account before the load. Default: all accounts exist already. */
   open?(account: string, balance: number): Promise<unknown>;
 }
 
@@ -22,13 +22,13 @@ export const bank = defineWorkload({
     accounts: integer(2, 1_000).default(10),
     /** Starting balance of each account, an integer >= 0. Default 100. */
     initialBalance: integer(0, 1_000_000_000).default(100),
-    /** The most that one transfer moves, an integer >= 1. Default 5. */
+    /** Largest amount of one transfer, an integer >= 1. Default 5. */
     maxTransfer: integer(1, 1_000_000_000).default(5),
     /** Relative weights, each >= 0, not all 0. Default { transfer: 4, read: 1 }. */
     mix: options({ transfer: notNegative().default(0), read: notNegative().default(0) }).default({ transfer: 4, read: 1 }),
     /**
-     * What the system promises. Lower levels do not keep a total, so `transactions` checks those.
-     * Default 'strict-serializable'.
+     * Consistency model that the system promises. Weaker models do not preserve the total; check them with the `transactions`
+     * workload. Default 'strict-serializable'.
      */
     consistency: oneOf('strict-serializable', 'linearizable', ...WHOLE_SNAPSHOTS).optional(),
     ...finalReadOptions,

@@ -1,4 +1,4 @@
-// Calls a client and translates its answer into a Jepsen outcome.
+// Calls a client and translates its result into a Jepsen outcome.
 
 import type { Answer } from '../operation.ts';
 import { isPlainJson } from '../plain-json.ts';
@@ -7,7 +7,10 @@ import { known } from '../../../runtime/assert.ts';
 import type { ClientOperation, ClientOperations } from './client-operation.ts';
 import { inspect } from 'node:util';
 
-/** Rejects with what the client throws. @param nameOf returns an object's name in the system */
+/**
+ * Calls the client's function for an operation, and rejects if that throws.
+ * @param nameOf returns an object's name in the system
+ */
 export async function call(
   operations: ClientOperations,
   client: unknown,

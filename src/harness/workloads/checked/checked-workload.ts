@@ -1,4 +1,4 @@
-// Workloads whose answers are checked. A client makes their calls: Windtunnel's own or the user's.
+// Defines checked workloads, whose results are recorded and verified. A built-in client or the user's client makes the calls.
 
 import { z } from 'zod';
 import type { HistoryHeader } from '../../history/event.ts';
@@ -15,7 +15,7 @@ import type { AnyWorkloadKind, Plan, PlanContext, WorkloadKind } from '../worklo
 export interface CheckedData {
   /** Whether a function in the scenario's module makes the clients. */
   readonly hasClient?: boolean;
-  /** Functions that the client lacks, known after the first one was made. */
+  /** Functions that the client lacks. Known once the first client has been created. */
   readonly without?: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawS
   readonly summary: string;
   /** Options other than `kind` and `client`. */
   readonly options: Shape;
-  /** Keys are the names in statistics and histories. */
+  /** The operations, keyed by their names in statistics and histories. */
   readonly operations: Readonly<Record<string, ClientOperation<Client>>>;
   readonly preparations?: Readonly<Record<string, Preparation<Client, Options<Shape>>>>;
   /** Options that describe the objects. All loads of the kind must agree on them. Default: none. */
@@ -48,7 +48,7 @@ export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawS
   readonly plan: (workload: Options<Shape> & CheckedData, context: PlanContext) => Plan<PlannedCall>;
 }
 
-/** InputOf needs the last two parameters. */
+/** A checked workload's descriptor. InputOf infers the option types from `Shape` and `Client`. */
 export interface CheckedWorkload<Kind extends string, Shape extends z.ZodRawShape, Client> extends AnyWorkloadKind {
   readonly kind: Kind;
   readonly shape: Shape;
@@ -112,7 +112,7 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     files: undefined,
     secretOptions: [],
     async errorCodes({ hasClient }, { isMeant, store }) {
-      // A condition that did not hold is an answer, whichever client got it.
+      // A refusal, such as a failed compare-and-set, has the same code with every client.
       if (hasClient === true && !REFUSALS.some(isMeant)) return undefined;
       if (store?.protocol !== 'etcd') return sqlErrorCodes();
       return { listed: (await import('../../systems/etcd/api/etcd-errors.ts')).ETCD_CODES, unlisted: GRPC_STATUSES.slice(1) };
@@ -167,7 +167,7 @@ export function numberFrom(value: unknown): unknown {
 }
 
 /**
- * Does the same for a list or a set of numbers.
+ * Applies `numberFrom` to each element of a list or a set.
  * @example
  * ```ts
  * import { numbersFrom } from '@windtunnel/harness/scenario';

@@ -2,7 +2,7 @@ import type { Random } from '../../../runtime/random.ts';
 import { oneOf } from '../../result/options/options.ts';
 import { Zipfian } from './zipfian.ts';
 
-/** `zipfian` has the exponent 0.99, as in YCSB. */
+/** Schema of the option `distribution`. 'zipfian' has the exponent 0.99, as in YCSB. */
 export const distribution = () => oneOf('uniform', 'zipfian').default('uniform');
 
 /** Returns a function that chooses numbers from 0 to `count` - 1. */

@@ -1,10 +1,10 @@
-// Handles what the libraries of users' clients throw outside their calls.
+// Handles errors that the libraries of users' clients throw outside any call.
 
 import { failureOf, stackOf } from '../function-errors.ts';
 import { isHandedOver, ownedBy, type StrayErrorOwner } from '../stray-errors.ts';
 import { type LateErrorListener, UserCall } from '../user-call.ts';
 
-/** Further errors are only counted. Each may have a message of its own. */
+/** Limit on the distinct errors that are kept, because each may have its own message. Further errors are only counted. */
 const MAX_KINDS = 5;
 
 /** Collects the errors of one load, for the notes of the run. */
@@ -35,7 +35,7 @@ export class ClientCrashes {
   }
 }
 
-/** Receives what one client's library throws outside its calls, and the errors of requests that it did not await. */
+/** Receives one client's stray errors: those thrown outside its calls, and those of requests that it did not await. */
 export class Guard implements StrayErrorOwner {
   readonly #crashes: ClientCrashes;
   #interrupt: ((error: unknown) => void) | undefined;
@@ -48,7 +48,7 @@ export class Guard implements StrayErrorOwner {
   }
 
   /**
-   * Like `work`, but also rejects with a stray error.
+   * Runs `work`, and also rejects if a stray error occurs meanwhile.
    * @param onLate receives the error of a request that nothing awaited, if it fails after `work` has ended
    */
   async run<T>(work: () => Promise<T>, onLate: LateErrorListener): Promise<T> {
@@ -68,7 +68,7 @@ export class Guard implements StrayErrorOwner {
   }
 
   caught(error: unknown, promise: Promise<unknown> | undefined): void {
-    // A failed request of our own `http` does not mean that the client is broken.
+    // A failed request of the built-in `http` client does not mean that the client is broken.
     if (promise !== undefined && isHandedOver(error)) return this.#call?.caught(error, promise);
     this.hasCrashed = true;
     this.#crashes.add(error);
@@ -84,7 +84,7 @@ export class Guard implements StrayErrorOwner {
     this.#call?.rejecting();
   }
 
-  /** Ignores the errors of requests from now on, because we cancel them. */
+  /** Ignores request errors from now on, because the requests are about to be cancelled. */
   close(): void {
     this.#call = undefined;
   }

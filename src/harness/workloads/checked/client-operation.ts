@@ -11,21 +11,21 @@ interface CallArguments<Value> {
 }
 
 export interface ClientOperation<Client> {
-  /** How people write the call: 'write(key, value)', or 'add(delta) or increment()'. */
+  /** Signature of the call, for messages: 'write(key, value)', or 'add(delta) or increment()'. */
   readonly usage: string;
   // oxlint-disable-next-line typescript/no-explicit-any -- the plan knows the type.
   readonly call: (client: Client, call: CallArguments<any>) => Promise<unknown>;
-  /** Name of its function in the history. Default: the name of the operation. */
+  /** Name of the operation's function in the history. Default: the name of the operation. */
   readonly recordedAs?: string;
-  /** Whether it changes nothing, even if it fails. */
+  /** Whether the operation changes nothing, even if it fails. */
   readonly isRead?: boolean;
-  /** Whether the history counts its `pauseMs` as part of it. Default: it begins with the call. */
+  /** Whether the history counts `pauseMs` as part of the operation. Default: the operation begins with the call. */
   readonly includesPause?: boolean;
-  /** Whether a client may lack it. It is then never planned. */
+  /** Whether a client may lack this function. The operation is then never planned. */
   readonly isOptional?: boolean;
-  /** Returns what the history records of an answer. Absent if the answer has no content. */
+  /** Converts the client's result to the value that the history records. Absent if the result has no content. */
   readonly found?: (answer: unknown, nameOf: CallArguments<unknown>['nameOf']) => unknown;
-  /** Error code for the answer false: a condition did not hold, and nothing changed. */
+  /** Error code to record if the client returns false, which means that a condition did not hold and nothing changed. */
   readonly refusal?: Refusal;
 }
 
@@ -50,7 +50,7 @@ export type Preparation<Client, Options> = (
 
 export interface CheckedParts<Valid, Client = unknown> {
   readonly operations: ClientOperations<Client>;
-  /** Keys are the names of the client's functions. */
+  /** The preparations, keyed by the names of the client's functions. */
   readonly preparations: Readonly<Record<string, Preparation<Client, Valid>>>;
   /** Options that describe the objects. All loads of the kind must agree on them. */
   readonly sharedOptions: readonly string[];

@@ -2,28 +2,27 @@ import type { Random } from '../../../runtime/random.ts';
 import type { HttpClient } from '../clients/inputs.ts';
 
 export interface ClientContext {
-  /** host:port of a service's members in turn. Default: the last service, as for paths. */
+  /** Returns host:port of a service's members, round-robin. Default: the last service, as for paths. */
   readonly address: (service?: string) => string;
   /** host:port of every member, by service. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
   /**
-   * The client that flows have. Unless asked, it follows no redirect and keeps no cookie. It measures
-   * only named requests.
+   * The same HTTP client as in flows. By default it follows no redirects and keeps no cookies. It measures only named requests.
    */
   readonly http: HttpClient;
   /** The virtual user of this client, from 0, or -1 for the clients that do the final reads. */
   readonly user: number;
   /**
-   * Name of the member that this client reads at the end, to compare it with the others. `address`
-   * and paths then lead to it. Undefined for all other clients.
+   * Name of the member that this client reads at the end, to compare it with the others. `address` and request paths then go to
+   * that member. Undefined for all other clients.
    */
   readonly member?: string | undefined;
   /**
-   * Distinguishes runs on a system that was already running, and is '' on one that was started for
-   * the run. Keys begin with it automatically. Use it in the names of sets, queues and counters.
+   * Id that distinguishes runs on a system that was already running. It is '' if the system was started for the run. Keys get it
+   * as a prefix automatically. Use it in the names of sets, queues and counters.
    */
   readonly run: string;
-  /** Seeded, so that a run can be repeated. */
+  /** Seeded random numbers, so that a run can be repeated. */
   readonly random: Pick<Random, 'float' | 'integer'>;
   /** Aborted when the client is no longer used, for example after a timeout. */
   readonly signal: AbortSignal;

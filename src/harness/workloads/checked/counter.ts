@@ -5,7 +5,7 @@ import { finalReadOptions } from './promise-options.ts';
 export interface CounterClient {
   /** Adds `delta` to the total. */
   add?(delta: number): Promise<unknown>;
-  /** Adds 1. A client needs `add` or this. */
+  /** Adds 1. A client needs `add` or `increment`. */
   increment?(): Promise<unknown>;
   /** Resolves with the total. null and undefined count as 0. */
   read(): Promise<unknown>;
@@ -15,7 +15,7 @@ export const counter = defineWorkload({
   kind: 'counter',
   summary: 'adds to a number and reads it; every answer is checked for linearizability',
   options: {
-    /** The most that one operation adds, 1 to 1,000,000. Default 5. */
+    /** Largest amount that one operation adds, 1 to 1,000,000. Default 5. */
     maxDelta: integer(1, 1_000_000).default(5),
     /** Relative weights, each >= 0, not all 0. Default { add: 1, read: 1 }. */
     mix: options({ add: notNegative().default(0), read: notNegative().default(0) }).default({ add: 1, read: 1 }),

@@ -4,7 +4,7 @@
 export interface SqlDatabase {
   /** Returns a table's name in this run. */
   readonly table: (name: string) => string;
-  /** Rejects with an error that says whether the statement may have been applied. */
+  /** Runs a statement. On failure, the error says whether the statement may have been applied. */
   readonly execute: (
     sql: string,
     params?: readonly (number | string | null)[],
@@ -21,7 +21,7 @@ export interface SqlSupport<Client, Options> {
 export interface KeyValueStore {
   readonly get: (key: string) => Promise<string | undefined>;
   readonly put: (key: string, value: string) => Promise<void>;
-  /** Writes if the value is `from`. Resolves with whether it was. */
+  /** Writes `to` if the current value is `from`. Resolves with whether it wrote. */
   readonly replace: (key: string, from: string, to: string) => Promise<boolean>;
   /** Values of all keys with this prefix, at one moment, in the order of the keys. */
   readonly list: (prefix: string) => Promise<string[]>;

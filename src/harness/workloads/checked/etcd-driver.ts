@@ -1,7 +1,6 @@
-// Translates planned operations for an etcd cluster, and its answers into Jepsen outcomes. A
-// register, an element of the set and an account of the bank are one key each, and so is a whole
-// list. An append or a transfer reads, writes if nothing has changed since, and else tries again.
-// The checkers rely on what is reported as certain: see etcd-errors.ts.
+// Translates planned operations for an etcd cluster, and its responses into Jepsen outcomes. A register, an element of the set
+// and an account of the bank are one key each, and so is a whole list. An append or a transfer reads, writes if nothing has
+// changed since, and else tries again. The checkers rely on what is reported as a definite failure: see etcd-errors.ts.
 
 import { known } from '../../../runtime/assert.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
@@ -24,11 +23,14 @@ import { placesOf } from './members.ts';
 
 /** Time for the cluster to become ready before the load. */
 const SETUP_TIMEOUT_MS = 30_000;
-/** Keys for each page of a final read. A response of this size is far below the limit. */
+/** Keys per page of a final read. A response of this size is far below the size limit. */
 const PAGE = 10_000;
 const BACKOFF = { baseMs: 20, capMs: 200 };
 
-/** Resolves when the cluster serves. @throws EtcdError */
+/**
+ * Connects, and resolves once the cluster serves reads.
+ * @throws EtcdError
+ */
 export async function connectEtcd(context: SharedContext): Promise<EtcdStore> {
   const store = new EtcdStore(context);
   try {
@@ -52,7 +54,7 @@ class EtcdStore {
   readonly #usualTimeoutMs: number;
   readonly #endpoints: readonly EtcdEndpoint[];
   readonly #context: SharedContext;
-  /** Stores that ask one member each. */
+  /** Stores that each read from a single member. */
   readonly #ofMembers: EtcdStore[] = [];
   #turn = 0;
 
@@ -94,7 +96,7 @@ class EtcdStore {
     };
   }
 
-  /** A member answers a read from its own copy, once that has caught up with the leader. */
+  /** Returns a reader for each member. A member serves a read from its own copy, once that has caught up with the leader. */
   memberReaders<Valid>(parts: CheckedParts<Valid>, members: readonly KnownMember[]): MemberReader[] {
     return placesOf({ etcd: this.#context.endpoints }, members).map(({ name, address }) => {
       const store = new EtcdStore({ ...this.#context, endpoints: [address] });
@@ -169,7 +171,7 @@ class EtcdStore {
     return keys.map((_, at) => responses[at]?.responseRange?.kvs?.[0]);
   }
 
-  /** Reads all values below a name, in the order of the keys. All pages show the same moment. */
+  /** Reads all values whose keys have this prefix, in the order of the keys. All pages are read at the same revision. */
   async #readAll(name: string, limits: Limits): Promise<string[]> {
     const values: string[] = [];
     let key = this.#key(name);
@@ -187,8 +189,8 @@ class EtcdStore {
   }
 
   /**
-   * Calls the endpoints in turn until one answers. Retries only if nothing was applied or the call
-   * is repeatable, because a second attempt could apply the operation again.
+   * Calls the endpoints in turn until one responds. Retries only if nothing was applied or the call is repeatable, because a
+   * second attempt could apply the operation again.
    */
   async #call<T>(
     repeatable: boolean,
@@ -236,7 +238,10 @@ class EtcdStore {
   }
 }
 
-/** @param revision '0' or undefined if the key does not exist */
+/**
+ * Returns a comparison that holds if the key has not changed.
+ * @param revision '0' or undefined if the key does not exist
+ */
 function unchanged(key: Uint8Array, revision: string | undefined): Compare {
   return { key, result: 'EQUAL', target: 'MOD', modRevision: revision ?? '0' };
 }

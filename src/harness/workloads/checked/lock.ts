@@ -10,13 +10,13 @@ export interface LockClient {
    * taken, and otherwise with true, or with { token } if the system gives out fencing tokens.
    */
   acquire(key: string, owner: number, leaseMs: number): Promise<unknown>;
-  /** Gives the lock back, if `owner` still has it. */
+  /** Releases the lock, if `owner` still holds it. */
   release(key: string, owner: number): Promise<unknown>;
-  /** Writes to what the lock protects. Resolves with false if that refuses the token. */
+  /** Writes to the resource that the lock protects. Resolves with false if the resource rejects the token. */
   write?(key: string, value: number, token: number | undefined): Promise<unknown>;
 }
 
-/** One try of a user to get a lock, and what follows it. */
+/** One attempt of a user to acquire a lock, and then to hold it, write and release it. */
 interface Turn {
   readonly owner: number;
   readonly key: number;
@@ -26,7 +26,7 @@ interface Turn {
   releases: number;
 }
 
-/** A lock that ignores leases stays taken until a release gets through. */
+/** Attempts to release a lock. A lock that ignores leases stays taken until a release succeeds. */
 const MAX_RELEASES = 3;
 
 export const lock = defineWorkload({
@@ -36,15 +36,15 @@ export const lock = defineWorkload({
   options: {
     /** Number of locks, 1 to 10,000. Default 1. */
     keys: integer(1, 10_000).default(1),
-    /** Time after which the system may give the lock to another. Default '1s'. */
+    /** Time after which the system may give the lock to another owner. Default '1s'. */
     lease: duration({ zero: 'refused' }).default(1_000),
     /** How long a holder works before it writes. Users wait as long between tries. Default '10ms'. */
     hold: duration({ zero: 'allowed' }).default(10),
     /** Share of holders that stall for twice the lease, as in a long garbage collection. Default 0. */
     stalls: between(0, 1).default(0),
     /**
-     * What the lock promises. 'leased': no second holder within a lease. 'fenced': also no write of
-     * a holder after that of a later one. 'exclusive': never two holders. Default 'exclusive'.
+     * Guarantee of the lock. 'leased': no second holder within a lease. 'fenced': also no holder writes after a later holder has
+     * written. 'exclusive': never two holders. Default 'exclusive'.
      */
     consistency: oneOf(...EXCLUSIONS).default('exclusive'),
   },
@@ -55,7 +55,7 @@ export const lock = defineWorkload({
       call: (client: LockClient, { key, value }) => client.acquire(key, value.owner, value.leaseMs),
       found: grantFrom,
     },
-    // The holder's own work, of which the system sees nothing.
+    // Holding only waits. It sends nothing to the system.
     hold: { usage: '', isOptional: true, isRead: true, includesPause: true, call: async () => {} },
     write: {
       usage: 'write(key, value, token)',
@@ -91,7 +91,7 @@ export const lock = defineWorkload({
         if (turn === undefined) return;
         if (turn.step === 'acquire') {
           turn.token = typeof found === 'number' ? found : undefined;
-          // Without an answer the user may have the lock, and gives it back.
+          // If the outcome is unknown, the user may hold the lock, and so releases it.
           turn.step = outcome === 'info' ? 'release' : outcome === 'ok' && found !== false ? 'hold' : 'done';
         } else if (turn.step === 'release') turn.step = outcome === 'ok' || ++turn.releases === MAX_RELEASES ? 'done' : 'release';
         else turn.step = turn.step === 'hold' && !without.includes('write') ? 'write' : 'release';
@@ -101,7 +101,7 @@ export const lock = defineWorkload({
   },
 });
 
-/** Returns false, true or the token. A bare number is no token: many systems answer 1 for yes. */
+/** Returns false, true or the token. A bare number does not count as a token, because many systems return 1 for success. */
 function grantFrom(answer: unknown): boolean | number {
   const hasToken = typeof answer === 'object' && answer !== null && 'token' in answer;
   if (!hasToken && answer !== undefined) return Boolean(answer);

@@ -7,9 +7,9 @@ import { highestOffset, isOffset, type Offset } from '../../history/offsets.ts';
 import { numberFrom } from './checked-workload.ts';
 
 export interface LogRecord {
-  /** A whole number or its text, or an id such as Redis' '1700000000-3'. There may be gaps. */
+  /** Position in the log: an integer, as a number or text, or an id such as Redis' '1700000000-3'. There may be gaps. */
   readonly offset: number | bigint | string;
-  /** What was appended, as a number or its text. */
+  /** The appended value, as a number or as text. */
   readonly value: unknown;
 }
 
@@ -17,13 +17,13 @@ export interface LogClient {
   /** Puts the value at the end of the log `key`. Resolves with its offset, or undefined if unknown. */
   append(key: string, value: number): Promise<unknown>;
   /**
-   * Resolves with the next records after the offset `after`, or from the beginning if that is
-   * undefined. Any number of them will do, but the final read takes [] for the end of the log.
+   * Resolves with the next records after the offset `after`, or from the beginning if that is undefined. Any number of records is
+   * fine, but the final read treats [] as the end of the log.
    */
   poll?(key: string, after: number | string | undefined): Promise<readonly LogRecord[]>;
   /**
-   * Yields the records after that offset as they come, until `signal` aborts or the client is
-   * closed. A client needs `poll` or this. The final read takes a second of silence for the end.
+   * Yields the records after that offset as they come, until `signal` aborts or the client is closed. A client needs `poll` or
+   * `watch`. The final read ends after one second without a record.
    */
   watch?(key: string, after: number | string | undefined, signal: AbortSignal): AsyncIterable<LogRecord>;
 }

@@ -17,8 +17,8 @@ export const log = defineWorkload({
     /** Relative weights, each >= 0, not all 0. Default { append: 1, poll: 1 }. */
     mix: options({ append: notNegative().default(0), poll: notNegative().default(0) }).default({ append: 1, poll: 1 }),
     /**
-     * What the log promises. 'at-least-once' allows duplicates, and 'at-most-once' lost and skipped
-     * records. Default 'exactly-once'.
+     * Delivery guarantee of the log. 'at-least-once' allows duplicates, and 'at-most-once' allows lost and skipped records.
+     * Default 'exactly-once'.
      */
     consistency: oneOf(...DELIVERIES).default('exactly-once'),
     ...finalReadOptions,
@@ -41,10 +41,10 @@ export const log = defineWorkload({
   operationNames: ({ mix }) => Object.entries(mix).flatMap(([name, weight]) => (weight > 0 ? [name] : [])),
   history: (workload) => ({ model: 'log', ...promised(workload) }),
 
-  /** Every user follows every log from its beginning, as a consumer of its own. */
+  /** Every user reads every log from its beginning, as an independent consumer. */
   plan({ keys, mix }, { random, freshValue }) {
     const cursors = new Map<number, Offset | null>();
-    /** The cursor of each poll under way, by its argument. */
+    /** The cursor of each poll in flight, keyed by the poll's argument. */
     const polls = new Map<unknown, number>();
     return {
       next(user) {

@@ -1,4 +1,4 @@
-// Finds the members that the final reads ask one by one.
+// Finds the members that the final reads query one by one.
 
 import { servicesOf } from '../addresses.ts';
 import { SharedHttp } from '../clients/shared-http.ts';
@@ -15,7 +15,7 @@ interface Place {
 }
 
 /**
- * Returns the members that run, of services that have several. Includes those that have joined.
+ * Returns the running members of all services that have several, including members that joined during the run.
  * @param services addresses at the start of the load
  */
 export function placesOf(services: Readonly<Record<string, readonly string[]>>, members: readonly KnownMember[]): Place[] {
@@ -38,7 +38,7 @@ export interface Pin extends Place {
   isUsed: boolean;
 }
 
-/** Sends the paths of the member's service to that member. */
+/** Sends all requests for paths of the member's service to that member. */
 export class PinnedHttp extends SharedHttp {
   readonly #pin: Pin;
 
@@ -64,7 +64,7 @@ export function pinnedTo(pin: Pin, context: ClientContext): ClientContext {
   return {
     ...context,
     address(service = last) {
-      // A client that was given up may still be looking for a leader.
+      // An abandoned client may still be searching for a leader.
       if (service !== pin.service || context.signal.aborted) return context.address(service);
       pin.isUsed = true;
       return pin.address;

@@ -6,27 +6,27 @@ import { duration, oneOf, trueOrFalse } from '../../result/options/options.ts';
 
 export const CONVERGE_WITHIN_MS = 10_000;
 
-/** No defaults are filled in, so that a run is still compared with those of earlier releases. */
+/** Options of the final reads. No defaults are filled in, so that a run can still be compared with runs of earlier releases. */
 export const finalReadOptions = {
   /**
-   * Time after the load within which all members must hold the same data. If they cannot be read
-   * one by one, a time that you give passes before the final read. Default '10s'.
+   * Time after the load within which all members must hold the same data. If they cannot be read one by one, and you set this
+   * option, the final read waits this long. Default '10s'.
    */
   convergeWithin: duration({ zero: 'allowed' }).optional(),
-  /** Whether the final reads ask every member, and compare the answers. Default true. */
+  /** Whether the final reads query every member and compare the results. Default true. */
   compareMembers: trueOrFalse().optional(),
 };
 
 export interface FinalReadOptions {
   readonly consistency?: ConsistencyName | undefined;
-  /** Milliseconds. */
+  /** Time for the members to converge, in milliseconds. */
   readonly convergeWithin?: number | undefined;
   readonly compareMembers?: boolean | undefined;
 }
 
 export const consistencyModel = () => oneOf('linearizable', 'sequential', 'strong-serializable', ...CONSISTENCY_MODELS);
 
-/** Returns the part of a history's header that has the promise. */
+/** Returns the `consistency` field of a history's header. */
 export function promised({ consistency }: FinalReadOptions): Pick<HistoryHeader, 'consistency'> {
   return consistency === undefined ? {} : { consistency: consistencyNamed(consistency) };
 }

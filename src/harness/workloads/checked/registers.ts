@@ -26,7 +26,7 @@ export const registers = defineWorkload({
     }).default({ read: 5, write: 4, cas: 1 }),
     /** How operations choose a key. `zipfian` has exponent 0.99, as in YCSB. Default 'uniform'. */
     distribution: distribution(),
-    /** What the system promises: a model of docs/reference/histories.md. Default 'linearizable'. */
+    /** Consistency model that the system promises, from docs/reference/histories.md. Default 'linearizable'. */
     consistency: consistencyModel().optional(),
     ...finalReadOptions,
   },

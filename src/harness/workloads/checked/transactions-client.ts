@@ -1,4 +1,4 @@
-// The client of the workload `transactions`, and a ready one for SQL databases.
+// The client interface of the `transactions` workload, and a ready-made client for SQL databases.
 
 import { inspect } from 'node:util';
 import { aFunction, matching, oneOf, options, problemsOf, ScenarioError } from '../../result/options/options.ts';
@@ -17,9 +17,9 @@ export interface TransactionsClient {
 }
 
 export interface SqlTransactionsOptions {
-  /** 'postgres' is also for databases that speak its SQL, and 'mysql' for MariaDB too. */
+  /** SQL dialect. Use 'postgres' for compatible databases too, and 'mysql' for MariaDB. */
   readonly dialect: 'postgres' | 'mysql';
-  /** The level that each transaction asks for. Default 'serializable'. */
+  /** Isolation level of each transaction. Default 'serializable'. */
   readonly isolation?: 'read uncommitted' | 'read committed' | 'repeatable read' | 'serializable';
   /**
    * Runs one statement, always on the same connection: not on a pool. Resolves with the rows, or
@@ -40,7 +40,7 @@ const schema = options({
   table: matching(/^([a-z_]\w*\.)?[a-z_]\w*$/i, "a plain name such as 'lists' or 'test.lists'").default('windtunnel_lists'),
 });
 
-/** A list is a row whose text has a space before each element. */
+/** The statements of each dialect. A list is stored as one row, whose text has a space before each element. */
 const DIALECTS = {
   postgres: {
     begin: (isolation: string) => [`begin isolation level ${isolation}`],
@@ -108,13 +108,13 @@ export function sqlTransactions(given: SqlTransactionsOptions): TransactionsClie
   };
 }
 
-/** The dialects escape differently, so only what needs no escaping is let through. */
+/** Quotes text for SQL. The dialects escape differently, so text that would need escaping is rejected. */
 function literal(text: string): string {
   if (/^[\w .:-]*$/.test(text)) return `'${text}'`;
   throw new TypeError(`a key has letters, digits and '-', not ${inspect(text)}`);
 }
 
-/** Finds the only value of the only row, in whatever form the library has rows. */
+/** Extracts the list from a result with one row and one column, in any of the database libraries' row formats. */
 function listIn(result: unknown): string[] {
   let found = (result as { readonly rows?: unknown } | null | undefined)?.rows ?? result;
   if (Array.isArray(found)) {
@@ -127,12 +127,12 @@ function listIn(result: unknown): string[] {
   throw new TypeError(`execute must resolve with the rows of a select, not ${inspect(result, { depth: 2 })}`);
 }
 
-/** SQLSTATE of a serialization failure, and PostgreSQL's of a deadlock. 40003 means "unknown". */
+/** SQLSTATE codes of a serialization failure and of a PostgreSQL deadlock. 40003 is left out, because its outcome is unknown. */
 const CONFLICT_STATES: ReadonlySet<unknown> = new Set(['40001', '40P01']);
-/** MySQL's deadlock, and MariaDB's "record has changed since last read". */
+/** Error numbers of MySQL's deadlock and of MariaDB's "record has changed since last read". */
 const CONFLICT_NUMBERS: ReadonlySet<unknown> = new Set([1213, 1020]);
 
-/** Whether the database rolled the transaction back, because it met another one. */
+/** Whether the database rolled the transaction back, because it conflicted with another one. */
 export function isConflict(error: unknown): boolean {
   const { code, sqlState, errno } = (error ?? {}) as Partial<Record<'code' | 'sqlState' | 'errno', unknown>>;
   return CONFLICT_STATES.has(code) || CONFLICT_STATES.has(sqlState) || CONFLICT_NUMBERS.has(errno);

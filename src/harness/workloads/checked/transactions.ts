@@ -6,7 +6,7 @@ import { chooser, distribution } from './choose-key.ts';
 import { consistencyModel, finalReadOptions, promised } from './promise-options.ts';
 import { isConflict, type TransactionsClient, type TransactionStep } from './transactions-client.ts';
 
-/** A step as the history has it, in Elle's notation. */
+/** A step as the history records it, in Elle's notation. */
 type Step = readonly [f: 'r', key: number, list: unknown] | readonly [f: 'append', key: number, element: number];
 
 const operation = {
@@ -23,7 +23,7 @@ export const transactions = defineWorkload({
   options: {
     /** Number of lists in use at a time, 1 to 10,000. Fewer make more conflicts. Default 8. */
     keys: integer(1, 10_000).default(8),
-    /** The most steps in a transaction, 1 to 100. Default 4. */
+    /** Maximum number of steps in a transaction, 1 to 100. Default 4. */
     maxSteps: integer(1, 100).default(4),
     /** Share of the steps that read, from 0 to 1. Default 0.5. */
     reads: between(0, 1).default(0.5),
@@ -31,7 +31,7 @@ export const transactions = defineWorkload({
     appendsPerKey: integer(1, 1_000).default(32),
     /** How steps choose a list. Default 'uniform'. */
     distribution: distribution(),
-    /** What the system promises: a model of docs/reference/histories.md. Default 'serializable'. */
+    /** Consistency model that the system promises, from docs/reference/histories.md. Default 'serializable'. */
     consistency: consistencyModel().default('serializable'),
     ...finalReadOptions,
   },

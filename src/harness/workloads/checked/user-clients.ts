@@ -33,10 +33,13 @@ const SETUP_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 2_000;
 /** User number of the client that reads everything back. */
 const NOBODY = -1;
-/** Answer for an abandoned operation. */
+/** Outcome for an abandoned operation. */
 const GIVEN_UP: Answer = { outcome: 'fail', code: DEADLINE_EXCEEDED };
 
-/** Learns the functions of the clients, and sets up the system. @throws ScenarioError */
+/**
+ * Finds out which functions the user's client has, and sets up the system.
+ * @throws ScenarioError
+ */
 export async function connectUserClients<Valid>(
   workload: Valid,
   context: DriverContext,
@@ -76,7 +79,7 @@ class UserClients implements Driver<Call> {
   readonly #usualTimeoutMs: number;
   readonly #address: (service?: string) => string;
   readonly #stacks = new StackTraces();
-  /** By user. After an operation was given up, its user may have two clients at work. */
+  /** Idle clients, by user. After an operation was abandoned, its user may have two clients in use. */
   readonly #idle = new Map<number, Live>();
   readonly #all = new Set<Live>();
   readonly #closing = new Set<Promise<unknown>>();
@@ -184,11 +187,11 @@ class UserClients implements Driver<Call> {
       const isOfOneRequest = error instanceof RequestError || error instanceof OutOfTime;
       const hasOthers = live !== undefined && (live.use.mayHaveWritten || live.use.underWay.size > 0);
       const isCertain = failure.outcome === 'fail' && !guard.hasCrashed && !(isOfOneRequest && hasOthers);
-      // Only such an error proves that the connection still works.
+      // Keep the client only after a definite failure, because only that proves that the connection still works.
       if (isDefinite(error)) this.#giveBack(user, live);
       else live?.discard();
       const stack = this.#stacks.first(this.#load, failure, error);
-      // Not even a refused connection proves more: the library may have tried before.
+      // Even a refused connection leaves the outcome unknown, because the library may have made an earlier attempt.
       const changedNothing = isRead || !isCalled || isCertain;
       return { ...failure, outcome: changedNothing ? 'fail' : 'info', ...(stack !== undefined && { stack }) };
     }
@@ -236,7 +239,7 @@ class UserClients implements Driver<Call> {
     const { namespace, functionRandom: random } = this.#context;
     const abort = new AbortController();
     setMaxListeners(0, abort.signal);
-    // The whole operation has a time limit.
+    // Requests need no timeout of their own, because the whole operation has one.
     const use = new ClientUse({ load: this.#load, timeoutMs: LONGEST_TIMER_MS, isFlow: false });
     const context: ClientContext = {
       address: this.#address,
@@ -268,7 +271,7 @@ class UserClients implements Driver<Call> {
     return live;
   }
 
-  /** Ignores errors. A broken connection may be the reason for closing the client. */
+  /** Closes the client and ignores errors, because a broken connection may be the reason for closing it. */
   #close(client: ClientLife): void {
     const closing = (async () => client.close?.())().catch(() => {});
     this.#closing.add(closing);

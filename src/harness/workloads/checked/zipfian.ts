@@ -1,4 +1,4 @@
-/** As in YCSB. */
+/** Exponent of the distribution, as in YCSB. */
 const EXPONENT = 0.99;
 
 /**
@@ -13,7 +13,7 @@ export class Zipfian {
   readonly #alpha = 1 / (1 - EXPONENT);
   readonly #eta: number;
 
-  /** @param n >= 1. Construction takes time in proportion to it */
+  /** @param n number of ranks, >= 1. Construction takes O(n) time */
   constructor(n: number) {
     if (!(Number.isInteger(n) && n >= 1)) throw new RangeError(`a zipfian choice is among >= 1 items, not ${n}`);
     let zeta = 0;

@@ -1,4 +1,4 @@
-// What the clients of one virtual user have in common: their defaults, and their requests under way.
+// State that the clients of one virtual user share: their defaults, and their requests in flight.
 
 import { type Duration, parseDuration } from '../../../runtime/duration.ts';
 import { isDefinite } from '../function-errors.ts';
@@ -16,7 +16,7 @@ export interface ClientDefaults {
   readonly load: string | undefined;
   /** Time limit of a request, unless `clients` or the request has one. */
   readonly timeoutMs: number;
-  /** Whether redirects are followed, cookies kept, and requests without a name are measured. */
+  /** Whether redirects are followed, cookies are kept, and unnamed requests are measured. */
   readonly isFlow: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface RequestTimeout {
   readonly option: string;
 }
 
-/** Ends the message of a request that has timed out. */
+/** Returns the advice that ends the message of a request that has timed out. */
 export function adviseOnTimeout({ option }: RequestTimeout): string {
   return `to wait longer, raise ${option}`;
 }
@@ -37,7 +37,7 @@ export class ClientUse implements ClientDefaults {
   readonly isFlow: boolean;
   readonly underWay = new Set<{ cancel(): void }>();
   isCancelled = false;
-  /** The error of a request that was written wrongly. Nobody may have waited for it. */
+  /** The error of an invalid request. It is kept here, because the user's code may not have awaited that request. */
   mistake: Error | undefined = undefined;
   /** Whether a request may have changed something. A checked workload resets it for each operation. */
   mayHaveWritten = false;
@@ -68,17 +68,17 @@ export class ClientUse implements ClientDefaults {
     if (error instanceof TypeError && isDefinite(error)) this.mistake ??= error;
   };
 
-  /** Waits for the requests under way. */
+  /** Waits for the requests in flight. */
   async settle(): Promise<void> {
     await Promise.allSettled(this.#promises.splice(0));
   }
 
-  /** Ends all requests under way, and refuses new ones. Each rejects, and says if it was sent. */
+  /** Cancels all requests in flight, and refuses new ones. Each rejects with an error that says whether it was sent. */
   cancel(): void {
     this.isCancelled = true;
     for (const request of this.underWay) request.cancel();
   }
 }
 
-/** A user whose requests always overlap would keep all of its answers. */
+/** Limit on kept promises. Without it, a user whose requests always overlap would keep all responses in memory. */
 const MAX_KEPT = 1_000;

@@ -8,7 +8,10 @@ import { sharedHttp } from './shared-http.ts';
 
 export type ClientSource = (defaults: ClientDefaults) => UserClients;
 
-/** @throws ScenarioError if the files that `clients` names cannot be read */
+/**
+ * Returns a factory of HTTP and gRPC clients.
+ * @throws ScenarioError if the files that `clients` names cannot be read
+ */
 export async function connectClients(context: SharedContext & Pick<DriverContext, 'shared'>): Promise<ClientSource> {
   const http = await context.shared(sharedHttp);
   const grpc = await grpcSource(context);

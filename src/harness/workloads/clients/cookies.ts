@@ -4,17 +4,17 @@ import { Cookie, CookieJar } from 'tough-cookie';
 import { rememberCookie } from '../../../runtime/hidden-values.ts';
 import { machineTime } from '../../../runtime/machine-time.ts';
 
-/** Limits as in browsers. A server may set a new name with every answer. */
+/** Cookie limits, as in browsers. A server may set a new cookie name with every response. */
 const MAX_COOKIES = 180;
 const LONGEST_COOKIE = 8_192;
 const MAX_REMEMBERED = 100;
 
 export class UserCookies {
-  /** Made with the first cookie, because many systems set none. */
+  /** Created with the first cookie, because many systems set none. */
   #jar: CookieJar | undefined;
-  /** Oldest first, by domain, path and name. */
+  /** All cookies, oldest first, keyed by domain, path and name. */
   readonly #cookies = new Map<string, Cookie>();
-  /** Asking the jar takes about as long as a whole request, so its answers are remembered. */
+  /** Cache of `cookie` headers by URL, because a lookup in the jar takes about as long as a whole request. */
   readonly #headers = new Map<string, string>();
   #firstExpiryMs = Infinity;
   #dependsOnPath = false;
@@ -32,12 +32,12 @@ export class UserCookies {
     return header;
   }
 
-  /** Takes the headers `set-cookie` of an answer. Like a browser, it ignores invalid ones. */
+  /** Stores the `set-cookie` headers of a response. Like a browser, it ignores invalid ones. */
   receive(lines: string | readonly string[], url: string): void {
     for (const line of typeof lines === 'string' ? [lines] : lines) {
       const cookie = line.length > LONGEST_COOKIE ? undefined : Cookie.parse(line);
       if (cookie === undefined) continue;
-      // The library counts Max-Age from the last use, so that a busy user's cookie would never end.
+      // The library counts Max-Age from the last use, so that a busy user's cookie would never expire.
       const expiryMs = cookie.expiryTime(new Date(machineTime())) ?? Infinity;
       cookie.maxAge = null;
       cookie.expires = expiryMs > LATEST_MS ? 'Infinity' : new Date(Math.max(0, expiryMs));

@@ -59,7 +59,10 @@ export class EventStream {
     this.#room = new AnswerRoom(maxBytes);
   }
 
-  /** @param needsEvents false if the status or the method rules out a stream, as 204 and HEAD do */
+  /**
+   * Chooses the parser from the response headers.
+   * @param needsEvents false if the status or the method rules out a stream, as 204 and HEAD do
+   */
   began(headers: Headers, needsEvents = true): void {
     this.#needsEvents = needsEvents;
     const coding = /gzip|deflate|br|zstd/i.exec(String(headers['content-encoding']))?.[0];

@@ -83,7 +83,7 @@ export class GrpcCalls {
     const endMs = clock.now();
     const exchange = { ...result.exchange, line: { method: path, url: channel.endpoint } };
     let answer = replies.judge({ ...result, exchange });
-    // A server may report a deadline of its own, which no option of ours changes.
+    // A server may report its own deadline. The advice to raise the timeout would not help then.
     if (answer.outcome !== 'ok' && answer.code === 'DEADLINE_EXCEEDED' && !result.isStated)
       answer = { ...answer, message: `${result.message}; ${adviseOnTimeout(timeout)}` };
     const code = answer.outcome === 'ok' ? undefined : answer.code;
@@ -136,7 +136,7 @@ export class GrpcCalls {
   }
 }
 
-/** Calls `make`, and turns a ScenarioError into the error of a call that was written wrongly. */
+/** Calls `make`, and turns a ScenarioError into the TypeError of an invalid call. */
 function usable<T>(make: () => T): T {
   try {
     return make();

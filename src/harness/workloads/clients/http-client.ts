@@ -130,7 +130,7 @@ export class ClientHttp implements FlowHttp {
   }
 
   #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): RequestTarget {
-    // Only flows refuse unknown options, because releases have accepted them from clients of checked workloads.
+    // Only flows refuse unknown options, because earlier releases accepted them from clients of checked workloads.
     if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
     if (options.format !== undefined && !FORMATS.includes(options.format))
       throw unsendable(`the format of a stream is one of ${FORMATS.join(', ')}, not '${options.format}'`);

@@ -12,8 +12,8 @@ type Field = string | number | boolean;
 
 export interface RequestOptions {
   /**
-   * Name of the request in statistics, thresholds and traces, such as 'login'. Default in a flow:
-   * method and path, with ':id' for numbers and the like, such as 'GET /items/:id'.
+   * Name of the request in statistics, thresholds and traces, such as 'login'. Default in a flow: method and path, with ':id' for
+   * numbers, UUIDs and other ids, such as 'GET /items/:id'.
    */
   readonly name?: string;
   /** Parameters to add to the URL. A list repeats its name. */
@@ -22,41 +22,41 @@ export interface RequestOptions {
   readonly json?: unknown;
   /** Fields to send as a form. With a File or Blob among them, it is multipart/form-data. */
   readonly form?: Readonly<Record<string, unknown>>;
-  /** Text, bytes, a Blob, a stream, URLSearchParams or FormData. */
+  /** Request body: text, bytes, a Blob, a stream, URLSearchParams or FormData. */
   // oxlint-disable-next-line typescript/no-explicit-any -- doubles of HttpClient read it as text.
   readonly body?: any;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Statuses that resolve. Others reject, with codes such as HTTP_503. Default: 200 to 299. */
+  /** Statuses that count as success. Others reject, with codes such as HTTP_503. Default: 200 to 299. */
   readonly expect?: Status | readonly Status[];
   /**
-   * Most redirects to follow. A status in `expect` is never followed. Default 20, but 0 for the
-   * client of a checked workload.
+   * Maximum number of redirects to follow. A status in `expect` is never followed. Default 20, but 0 for the client of a checked
+   * workload.
    */
   readonly redirects?: number;
-  /** Time limit, which each redirect has again. Default: that of `clients.http`. */
+  /** Time limit of the request. It restarts with each redirect. Default: that of `clients.http`. */
   readonly timeout?: Duration;
-  /** Service for a path, such as 'api'. Its members take turns. Default: the last service. */
+  /** Service that a path is sent to, such as 'api'. Its members take turns. Default: the last service. */
   readonly service?: string;
-  /** Limit in bytes for the body of the answer, also decompressed. Default 32 MiB. */
+  /** Limit in bytes for the response body, before and after decompression. Default 32 MiB. */
   readonly maxAnswerBytes?: number;
 }
 
 export interface FlowReply {
   readonly status: number;
-  /** Names are in lower case. */
+  /** Response headers, with names in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** The URL that answered, after all redirects. */
+  /** The final URL, after all redirects. */
   readonly url: string;
-  /** Decompressed, if the answer has a Content-Encoding. */
+  /** The response body, decompressed if it has a Content-Encoding. */
   readonly body: Uint8Array;
-  /** The body in the charset that the answer names. */
+  /** Returns the body as text, in the charset that the response names. */
   readonly text: () => string;
-  /** The body as JSON, or undefined if it is empty. Throws for anything else. */
+  /** Returns the body parsed as JSON, or undefined if it is empty. Throws if it is not JSON. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the server knows what it is.
   readonly json: () => any;
 }
 
-/** One part of a streamed answer. */
+/** One part of a streamed response. */
 export interface StreamEvent {
   /** The data of a server-sent event, a line, or a piece as it arrived. */
   readonly data: string;
@@ -71,11 +71,11 @@ export interface StreamOptions extends RequestOptions {
   /** Method of the request. Default 'GET', or 'POST' with a body. */
   readonly method?: string;
   /**
-   * What an event is: a server-sent event, a line that is not blank, or a piece as it arrives.
-   * Default: 'sse' for text/event-stream, 'lines' for types of JSON, and otherwise 'pieces'.
+   * Unit of one event: a server-sent event, a line that is not blank, or a piece as it arrives. Default: 'sse' for
+   * text/event-stream, 'lines' for types of JSON, and otherwise 'pieces'.
    */
   readonly format?: 'sse' | 'lines' | 'pieces';
-  /** Number of events after which the stream is closed and counts as ok, for endless ones. */
+  /** Number of events after which the stream is closed and counts as ok. Use it for endless streams. */
   readonly events?: number;
   /** Lets a stream that ends without any event succeed. Default false: it fails with EMPTY_STREAM. */
   readonly allowEmpty?: boolean;
@@ -86,7 +86,7 @@ export interface StreamOptions extends RequestOptions {
 }
 
 export interface StreamReply extends Pick<FlowReply, 'status' | 'headers' | 'url'> {
-  /** Empty if `onEvent` has received them. */
+  /** The events of the stream. Empty if `onEvent` has received them. */
   readonly events: readonly StreamEvent[];
 }
 
@@ -113,14 +113,14 @@ export interface FlowHttp {
   readonly delete: (url: string, options?: RequestOptions) => Promise<FlowReply>;
   /** Sends a request with any method, such as 'HEAD' or 'OPTIONS'. */
   readonly request: (method: string, url: string, options?: RequestOptions) => Promise<FlowReply>;
-  /** Reads a streamed answer to its end, and measures when its events arrive. */
+  /** Reads a streamed response to its end, and measures when its events arrive. */
   readonly stream: (url: string, options?: StreamOptions) => Promise<StreamReply>;
   /** Headers of all later requests of this user: `http.headers.authorization = ...`. */
   readonly headers: Record<string, string | undefined>;
   readonly cookies: Cookies;
 }
 
-/** An answer for the client of a checked workload: a `FlowReply`, which a test can write by hand. */
+/** A response for the client of a checked workload: a `FlowReply` with optional fields, so that a test can write one by hand. */
 export interface HttpReply extends Released<FlowReply, 'url' | 'body'> {}
 
 /**
@@ -138,13 +138,13 @@ export interface HttpClient extends Released<Omit<FlowHttp, Method>, 'request' |
 export interface CallOptions {
   /** Name of the call in statistics, thresholds and traces. Default: its method. */
   readonly name?: string;
-  /** Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
+  /** Metadata of the call. Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
   readonly metadata?: Readonly<Record<string, string>>;
   /** Service to call, such as 'api'. Its members take turns. Default: the last service. */
   readonly service?: string;
-  /** Number of replies after which the call is cancelled and counts as ok, for endless streams. */
+  /** Number of replies after which the call is cancelled and counts as ok. Use it for endless streams. */
   readonly replies?: number;
-  /** Limit in bytes for one reply, also decompressed. Default 4 MiB. */
+  /** Limit in bytes for one reply, before and after decompression. Default 4 MiB. */
   readonly maxAnswerBytes?: number;
   /** Time limit of the call. Default: that of `clients.grpc`. */
   readonly timeout?: Duration;
@@ -161,16 +161,13 @@ export interface GrpcClient {
 }
 
 export interface HttpClientOptions extends HttpTransportOptions {
-  /** Stands before every path, such as 'https://shop.example/api'. Default: the system's servers. */
+  /** Prefix of every request path, such as 'https://shop.example/api'. Default: the system's servers. */
   readonly baseUrl?: string;
   /** Headers of every request. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Time limit of a request. Default: operationTimeout, or setupTimeout in `setup` and `teardown`. */
   readonly timeout?: Duration;
-  /**
-   * Keeps the cookies that answers set, and sends them again. Default true, but false for the
-   * client of a checked workload.
-   */
+  /** Keeps the cookies that responses set, and sends them again. Default true, but false for the client of a checked workload. */
   readonly cookies?: boolean;
 }
 

@@ -1,4 +1,4 @@
-// The scenario's option `clients`.
+// Schemas of the scenario's option `clients`.
 
 import { z } from 'zod';
 import { duration, matching, options, trueOrFalse } from '../../result/options/options.ts';

@@ -2,12 +2,12 @@ import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import type { Answer } from '../operation.ts';
 import { REQUEST_FAILED } from '../request-options.ts';
 
-/** A request of `http` or `grpc` has failed. */
+/** The error of a failed `http` or `grpc` request. */
 export class RequestError extends Error {
   override readonly name: string;
-  /** Such as 'HTTP_503', 'ECONNREFUSED' or 'NOT_FOUND'. */
+  /** Error code, such as 'HTTP_503', 'ECONNREFUSED' or 'NOT_FOUND'. */
   readonly code: string;
-  /** The HTTP status, if an answer had begun. */
+  /** The HTTP status, if a response had begun. */
   readonly status: number | undefined;
   /** Whether the server may have processed the request, or may still do so. */
   readonly maybeApplied: boolean;
@@ -25,17 +25,17 @@ export class RequestError extends Error {
   }
 }
 
-/** Returns the error for a request that is written wrongly, so that nothing was sent. */
+/** Returns the error for an invalid request, which was therefore not sent. */
 export function unsendable(message: string, code = REQUEST_FAILED): Error {
   return Object.assign(new TypeError(message), { code, maybeApplied: false });
 }
 
-/** Returns the error for a request that is right, but could not be sent. */
+/** Returns the error for a request that is valid, but could not be sent. */
 export function unsent(message: string, code: string): Error {
   return Object.assign(new Error(message), { code, maybeApplied: false });
 }
 
-/** Throws for a misspelled option, which would otherwise send another request than was meant. */
+/** Throws for a misspelled option, which would otherwise silently change the request. */
 export function refuseUnknown(options: object, known: ReadonlySet<string>): void {
   if (typeof options !== 'object' || options === null)
     throw unsendable('the options of a request are an object, such as { json: { id: 5 } }');

@@ -7,12 +7,12 @@ import { unsendable } from './request-error.ts';
 /** Parts of a path that name one object: numbers, UUIDs, hashes, tokens and e-mail addresses. */
 const IDS = /\/(?:\d+|(?=(?:[^/\d]*\d){3})[^/]{8,}|[^/]*(?:@|%40)[^/]*|[^/]{32,})(?=\/|$)/g;
 
-/** Such as 'GET /items/:id'. */
+/** Returns the default name of a request, such as 'GET /items/:id'. */
 export function defaultName(method: string, path: string): string {
   return `${method} ${withoutIds(path)}`;
 }
 
-/** Such as '/items/:id'. */
+/** Replaces the ids in a path, as in '/items/:id'. */
 export function withoutIds(path: string): string {
   return path.replace(IDS, '/:id');
 }
@@ -35,7 +35,7 @@ export function bodyOf({ json, form, body }: RequestOptions): HttpBody | undefin
   return httpBodyOf(multipart);
 }
 
-/** Adds to the query, and leaves the spelling of what is there. */
+/** Appends parameters to the URL's query, without re-encoding the existing ones. */
 export function addQuery(url: URL, query: NonNullable<RequestOptions['query']>): void {
   const fields = fieldsOf('query', query);
   if (!fields.every(isText)) throw unsendable('a query cannot have a file');
@@ -58,7 +58,7 @@ function fieldsOf(option: string, fields: Readonly<Record<string, unknown>>): [s
   );
 }
 
-/** Adds headers under their names in lower case. One without a value is taken away. */
+/** Adds headers under their names in lower case. A header whose value is undefined or null is removed. */
 export function addHeaders(all: Record<string, string>, more: Readonly<Record<string, string | undefined>> | undefined): void {
   for (const name in more) {
     const value = more[name] as string | number | null | undefined;

@@ -9,7 +9,7 @@ import type { Exchange } from '../operation.ts';
 import { drawRequest, type RequestSpan } from '../request-span.ts';
 
 export class RequestTrace implements TracedWork {
-  /** To send with the request. */
+  /** The trace context to send with the request. */
   readonly context: DistributedContext;
   readonly #tracer: Tracer | undefined;
   readonly #describe: RequestSpan;
@@ -45,7 +45,10 @@ export class RequestTrace implements TracedWork {
     return this.context.sampled;
   }
 
-  /** @param error its code, if the request has failed */
+  /**
+   * Ends the span.
+   * @param error the error code, if the request has failed
+   */
   end(error: string | undefined, exchange: Exchange | undefined): void {
     if (this.#tracer === undefined) return;
     this.#endMs = this.#tracer.now();

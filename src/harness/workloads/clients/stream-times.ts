@@ -1,4 +1,4 @@
-// Measures when the events of one streamed answer arrive.
+// Measures when the events of one streamed response arrive.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Measures } from '../measures.ts';
@@ -14,7 +14,7 @@ export class StreamTimes {
   #arrivedMs = 0;
   count = 0;
 
-  /** Make it when the request begins. */
+  /** Create it when the request begins, because the times count from here. */
   constructor(measures: Measures | undefined, load: string | undefined, name: string, clock: Clock) {
     this.#measures = load === undefined ? undefined : measures;
     this.#load = load ?? '';
@@ -23,7 +23,7 @@ export class StreamTimes {
     this.#startMs = clock.now();
   }
 
-  /** Bytes have arrived. All events that they complete have this time, however long each takes. */
+  /** Records that bytes have arrived. All events that they complete get this time, however long each takes to handle. */
   arrived(): void {
     this.#arrivedMs = this.#clock.now() - this.#startMs;
   }
@@ -36,7 +36,7 @@ export class StreamTimes {
     return (this.#lastMs = atMs);
   }
 
-  /** Call it if the stream has succeeded. One whose events all came at once has no rate. */
+  /** Records the event rate of a stream that has succeeded. A stream whose events all came at once has no rate. */
   succeeded(): void {
     const lastedMs = this.#lastMs - this.#firstMs;
     if (lastedMs > 0) this.#measures?.sample(this.#load, 'event_rate', this.#name, ((this.count - 1) * 1_000) / lastedMs);

@@ -14,9 +14,9 @@ export interface Connections {
 }
 
 /**
- * Requests are timed and counted as in any other load, without autocannon's own statistics, which
- * make up samples. A closed loop waits for a slow server, so it cannot show what users would feel.
- * autocannon does not verify certificates, and does not support HEAD or 1xx answers.
+ * The executor that sends with autocannon. Requests are timed and counted as in any other load. autocannon's own statistics are
+ * not used, because they include made-up samples. A closed loop waits for a slow server, so it cannot show the latency that users
+ * would see. autocannon does not verify certificates, and does not support HEAD or 1xx responses.
  */
 export const autocannon = defineExecutor({
   kind: 'autocannon',
@@ -63,7 +63,7 @@ const UNKNOWN_TO_IT = {
   proxy: 'proxy',
 };
 
-/** autocannon only repeats one request over TCP and looks at the status. */
+/** Reports options that autocannon cannot honour. It only repeats one request over TCP and checks the status. */
 function requestProblems(path: string, workload: { readonly kind: string }): string[] {
   const given = new Map(Object.entries(workload));
   if (given.get('method') === 'HEAD') return [`${path}.method must not be 'HEAD': autocannon would wait for a body`];
@@ -73,8 +73,8 @@ function requestProblems(path: string, workload: { readonly kind: string }): str
 }
 
 /**
- * A closed loop whose requests an engine sends. It asks before each one, so that they are
- * scheduled, timed and recorded like others.
+ * A closed loop in which an engine sends the requests. The engine calls back before each one, so that they are scheduled, timed
+ * and recorded like other operations.
  */
 class EngineLoop implements Executor {
   readonly #load: Connections & LoadData;

@@ -44,7 +44,7 @@ export class ClosedLoop {
   /** Starts the next operation of a free user. */
   begin(user: User, freeAtMs: number): void {
     if (!this.#running || freeAtMs >= this.#endMs) return;
-    // Immediate answers, one after another in microtasks, would starve the event loop.
+    // Limit the starts per turn, because immediate responses would chain in microtasks and starve the event loop.
     this.#cancelTurn ??= this.#context.clock.scheduleImmediate(() => this.#turn());
     if (this.#begunThisTurn >= MAX_PER_TURN) {
       this.#nextTurn.push({ user, freeAtMs });

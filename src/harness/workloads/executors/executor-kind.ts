@@ -17,38 +17,38 @@ export interface LoadData {
 interface Demand {
   /** Concurrent operations, >= 1. */
   readonly users: number;
-  /** Only for an open loop, which starts operations on schedule. */
+  /** Operations per second. Only an open loop has a rate, because it starts operations on schedule. */
   readonly ratePerSecond?: number;
 }
 
-/** `Data` has the executor's options with defaults, and with durations in milliseconds. */
+/** Defines an executor. `Data` has its options with defaults applied, and with durations in milliseconds. */
 export interface ExecutorDefinition<
   Name extends string,
   Shape extends z.ZodRawShape,
   Data extends { readonly durationMs: number },
   Work extends string,
 > {
-  /** Such as 'constant-vus'. */
+  /** Name of the executor, such as 'constant-vus'. */
   readonly kind: Name;
   /** One line that says when operations start. */
   readonly summary: string;
   /** A zod schema for each option, without those that all loads have. */
   readonly options: Shape;
-  /** Kinds of workloads that it can run. Default: all. */
+  /** Kinds of workloads that the executor can run. Default: all. */
   readonly workloads?: readonly Work[];
-  /** Whether the load changes by itself, so that its response times may change. Default false. */
+  /** Whether the load varies over time, so that its response times may vary too. Default false. */
   readonly isRamp?: boolean;
   data(options: z.output<z.ZodObject<Shape>>): Data;
   /** Returns messages about conflicting options. `path` is for example 'loads.orders'. */
   problems?(path: string, load: Data & LoadData): string[];
   demand(load: Data): Demand;
-  /** Returns one part of the users and iterations. The executor itself splits arrivals. */
+  /** Returns one generator's share of the users and iterations. The executor itself splits arrivals. */
   part(load: Data, share: Share): Data;
   /** Returns the load with another duration. Default: only `durationMs` changes. */
   lasting?(load: Data, durationMs: number): Data;
   /** Number of operations after which the load ends early, if any. */
   iterations?(load: Data): number | undefined;
-  /** Number in the whole load of a part's `at`-th operation, from 0. Default: parts take turns. */
+  /** Converts the index `at` of an operation in one part to its index in the whole load, from 0. Default: parts take turns. */
   iterationOf?(load: Data, share: Share, at: number): number;
   /** Whether the load has failed if it did not complete its iterations. Default false. */
   readonly mustComplete?: boolean;
@@ -58,7 +58,7 @@ export interface ExecutorDefinition<
 export type ExecutorKind<
   Name extends string = string,
   Shape extends z.ZodRawShape = z.ZodRawShape,
-  // Only the descriptor knows which options go with which kind.
+  // `any`, because only the descriptor knows the options of its kind.
   // oxlint-disable-next-line typescript/no-explicit-any
   Data extends { readonly durationMs: number } = any,
   Work extends string = string,

@@ -8,9 +8,9 @@ export const MAX_PER_TURN = 64;
 
 /** A virtual user. It has one operation at a time. */
 export interface User {
-  /** Its position among the users of the load, from 0. */
+  /** The user's index among the users of the load, from 0. */
   readonly index: number;
-  /** Undefined while the user is free. */
+  /** The operation in flight. Undefined while the user is free. */
   readonly operation: unknown;
   /** Start, end and failure of the last operation. */
   readonly sentMs: number;
@@ -41,12 +41,12 @@ export interface ExecutorContext {
   elapsedMs(): number;
   /** Calls back at a time of `clock`, more exactly than its timers. */
   readonly setAlarm: SetAlarm;
-  /** Yields the same sequence in all parts of the load. Each part uses only its share. */
+  /** Random numbers, with the same sequence in all parts of the load. Each part uses only its share. */
   readonly random: Random;
   /** The part of the load that this generator runs. */
   readonly share: Share;
   readonly users: Users;
-  /** Throws AssertionError if the system under test has no engine. */
+  /** The engine that sends the load's requests. Calling it throws AssertionError if the workload's driver has none. */
   readonly engine: Engine;
   /** Reports that an operation was due. */
   scheduled(atMs: number): void;
@@ -58,7 +58,7 @@ export interface ExecutorContext {
 
 /** Decides when a load's virtual users begin their operations. */
 export interface Executor {
-  /** Called at the start of the scenario, which may be before the load's. */
+  /** Called at the start of the scenario, which may be before the start of the load. */
   start(): void;
   /** Begins no more operations, and reports `finished` unless it already has. */
   stop(): void;

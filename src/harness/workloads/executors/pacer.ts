@@ -1,7 +1,7 @@
 import type { SetAlarm } from '../../../runtime/alarms.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 
-/** A time this close counts as due. Clocks and sums of virtual time are not exact. */
+/** A deadline this close counts as due, because clocks and sums of virtual time are not exact. */
 export const DUE_TOLERANCE_MS = 1e-6;
 
 /** Calls `onDue` once for each `arm`, never early. Only one wait at a time. */

@@ -5,7 +5,7 @@ import { defineExecutor } from './executor-kind.ts';
 import { partOf } from './share.ts';
 import { MAX_ITERATIONS } from './shared-iterations.ts';
 
-/** Faults and the warm-up are timed by `maxDuration`. Failed iterations count as done. */
+/** Faults and the warm-up are scheduled relative to `maxDuration`. Failed iterations count as done. */
 export const perVuIterations = defineExecutor({
   kind: 'per-vu-iterations',
   summary: 'closed loop: each user does the same number of operations, and the load ends with the last one',
@@ -14,14 +14,14 @@ export const perVuIterations = defineExecutor({
     vus: integer(1, MAX_VIRTUAL_USERS),
     /** Number of operations of each user. */
     iterations: integer(1, MAX_ITERATIONS),
-    /** Time at which the load ends anyway. Default '10m'. */
+    /** Time after which the load ends, even if iterations remain. Default '10m'. */
     maxDuration: duration({ zero: 'refused' }).default(600_000),
   },
   data: ({ maxDuration: durationMs, ...same }) => ({ ...same, durationMs }),
   demand: ({ vus }) => ({ users: vus }),
   part: (load, share) => ({ ...load, vus: partOf(load.vus, share) }),
   iterations: ({ vus, iterations }) => vus * iterations,
-  // A part with one user more has more iterations, so taking turns would leave gaps.
+  // A part with an extra user has more iterations, so numbering round-robin between parts would leave gaps.
   iterationOf({ vus }, share, at) {
     const own = partOf(vus, share);
     return Math.floor(at / own) * vus + (at % own) * share.of + share.index;

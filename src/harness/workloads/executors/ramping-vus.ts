@@ -23,8 +23,8 @@ export const rampingVus = defineExecutor({
     /** One or more stages, whose targets are whole numbers of users. */
     stages: stages(integer(0, MAX_VIRTUAL_USERS), 20),
     /**
-     * Time that a leaving user has for its operation, before it is cut off. After the load's end,
-     * `gracefulStop` applies. Default '30s'.
+     * Time that a user has to finish its operation when the number of users falls. After the load's end, `gracefulStop` applies.
+     * Default '30s'.
      */
     gracefulRampDown: duration({ zero: 'allowed' }).default(30_000),
   },
@@ -36,7 +36,7 @@ export const rampingVus = defineExecutor({
   }),
   problems: (path, load) => rampProblems(path, 'startVUs', load.startVUs, load),
   demand: (load) => ({ users: Math.max(1, highestOf(load.startVUs, load)) }),
-  // The steps are split one by one.
+  // The load is not split here, because `stepsOfShare` splits each step.
   part: (load) => load,
   lasting: withRampOf,
   start: (load, context) => new RampingVus(load, context),
@@ -49,7 +49,7 @@ export interface UserStep {
   readonly vus: number;
 }
 
-/** Yields k6's steps: there are v users when the line reaches v, rising or falling. */
+/** Yields the changes in the number of users, as k6 does: there are v users when the ramp reaches v, rising or falling. */
 export function* userSteps(startVUs: number, stages: readonly ValidStage[]): Generator<UserStep, void> {
   yield { atMs: 0, vus: startVUs };
   let [startMs, from] = [0, startVUs];
@@ -76,9 +76,8 @@ export function* stepsOfShare(steps: Iterable<UserStep>, share: Share): Generato
 }
 
 /**
- * The last user to come is the first to go. It has the graceful ramp-down to finish its operation,
- * and is then parked. Invariant: a user is either parked, or has an operation, or waits inside the
- * loop to begin one.
+ * Runs a ramp of users. The user that was added last is removed first. It has the graceful ramp-down to finish its operation, and
+ * is then parked. Invariant: a user is either parked, or has an operation, or waits inside the loop to begin one.
  */
 class RampingVus implements Executor {
   readonly #load: RampingUsers & LoadData;
@@ -87,7 +86,7 @@ class RampingVus implements Executor {
   readonly #steps: Iterator<UserStep, void>;
   readonly #users: User[] = [];
   readonly #parked = new Set<User>();
-  /** Ends of the graceful ramp-downs, by the user's index. */
+  /** Cancels the timer that ends a graceful ramp-down, by the user's index. */
   readonly #rampDowns = new Map<number, Cancel>();
   #vus = 0;
 

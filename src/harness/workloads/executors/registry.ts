@@ -1,5 +1,5 @@
-// A line in BUILT_IN adds a kind. Types, messages, lists and documents follow from it. All kinds
-// but autocannon are those of k6.
+// The registry of executors. To add one, add a line to BUILT_IN. Types, messages, lists and docs are derived from it. All kinds
+// except autocannon are the same as in k6.
 
 import { Kinds } from '../../result/options/options.ts';
 import { autocannon } from './autocannon.ts';
@@ -27,7 +27,7 @@ export type BuiltInExecutor = BuiltIn['kind'];
 /** The options of a load that depend on its executor. `Work` is the union of all workloads. */
 export type ExecutorLoad<Work extends { readonly kind: string }, Descriptor = BuiltIn> = Descriptor extends BuiltIn
   ? ExecutorInput<Descriptor> & {
-      /** What the operations do. See docs/reference/workloads.md. */
+      /** The workload, which defines what the operations do. See docs/reference/workloads.md. */
       readonly workload: Extract<Work, { readonly kind: WorkOf<Descriptor> }>;
     }
   : never;
@@ -37,7 +37,7 @@ export const executors = new Kinds<ExecutorKind>('executor', BUILT_IN);
 /** A load as plain data, with defaults. Only its executor knows the other options. */
 export interface AnyLoad extends LoadData {
   readonly executor: string;
-  /** The sum of a ramp's stages. Shared iterations may end earlier. */
+  /** Duration of the load. For a ramp, it is the sum of the stages. A load with a number of iterations may end earlier. */
   readonly durationMs: number;
 }
 

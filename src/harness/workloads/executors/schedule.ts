@@ -1,11 +1,11 @@
 import type { Random } from '../../../runtime/random.ts';
 import type { ValidStage } from './stages.ts';
 
-/** A rate over time, as the inverse of its integral. Must increase with `arrivals`. */
+/** A rate over time, as the inverse of its integral. `instantOf` must increase with `arrivals`. */
 export interface RateProfile {
   /** Expected arrivals of the whole load. */
   readonly expectedArrivals: number;
-  /** Milliseconds from the start at which 0 <= `arrivals` <= expectedArrivals are expected. */
+  /** Returns the milliseconds from the start by which `arrivals` are expected, for 0 <= `arrivals` <= expectedArrivals. */
   instantOf(arrivals: number): number;
 }
 
@@ -23,7 +23,7 @@ export function constantRate(ratePerMs: number, durationMs: number): RateProfile
 /** Tolerance for floating-point error: 0.07 x 700 is 49.00000000000001, and means 49. */
 const ROUNDING = 1e-12;
 
-/** A straight piece of the rate over time. Expected arrivals count from the start of the load. */
+/** A linear segment of the rate over time. Expected arrivals count from the start of the load. */
 interface Ramp {
   readonly startMs: number;
   readonly durationMs: number;
@@ -35,8 +35,8 @@ interface Ramp {
 }
 
 /**
- * A rate that changes linearly from target to target. An arrival at the beginning of a pause comes
- * at its end instead.
+ * A rate that changes linearly from target to target. An arrival that is due when a period of rate 0 begins moves to the end of
+ * that period.
  * @param startRate arrivals per `timeUnitMs`, like the stages' targets
  */
 export function rampingRate(startRate: number, stages: readonly ValidStage[], timeUnitMs: number): RateProfile {

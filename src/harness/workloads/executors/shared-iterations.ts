@@ -6,7 +6,7 @@ import { partOf } from './share.ts';
 
 export const MAX_ITERATIONS = 1_000_000_000;
 
-/** Faults and the warm-up are timed by `maxDuration`. Failed iterations count as done. */
+/** Faults and the warm-up are scheduled relative to `maxDuration`. Failed iterations count as done. */
 export const sharedIterations = defineExecutor({
   kind: 'shared-iterations',
   summary: 'closed loop: users share a number of operations, and the load ends with the last one',
@@ -15,7 +15,7 @@ export const sharedIterations = defineExecutor({
     vus: integer(1, MAX_VIRTUAL_USERS),
     /** Number of operations, at least `vus`. */
     iterations: integer(1, MAX_ITERATIONS),
-    /** Time at which the load ends anyway. Default '10m'. */
+    /** Time after which the load ends, even if iterations remain. Default '10m'. */
     maxDuration: duration({ zero: 'refused' }).default(600_000),
   },
   data: ({ maxDuration: durationMs, ...same }) => ({ ...same, durationMs }),

@@ -4,13 +4,13 @@ import { type Duration, secondsAdvice } from '../../../runtime/duration.ts';
 
 /** Largest number that was probably meant as seconds. */
 const MAX_SECONDS = 10;
-/** Random pauses in milliseconds are short now and then, so the first few decide together. */
+/** Number of short fractional pauses before the warning. Random pauses in milliseconds are sometimes short by chance. */
 const JUDGED = 5;
 
 let short = 0;
 let isDecided = false;
 
-/** Prints at most once in each generator. */
+/** Warns if a pause looks as if it was meant in seconds. Prints at most once in each generator. */
 export function warnOfBarePause(duration: Duration): void {
   if (isDecided || typeof duration !== 'number' || duration === 0) return;
   if (duration > MAX_SECONDS) isDecided = true;

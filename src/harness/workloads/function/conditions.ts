@@ -5,7 +5,7 @@ import { isResponse } from './fetched-answer.ts';
 
 type Kind = 'check' | 'rate';
 
-/** Says why a value is no condition, and what to write. Undefined if its truthiness counts. */
+/** Returns why a value is not a valid condition, and what to write instead. Undefined if its truthiness can be used. */
 export function findConditionProblem(kind: Kind, name: unknown, value: unknown): string | undefined {
   // k6 has check(response, { name: condition }).
   if (typeof name !== 'string' && isObject(value) && Object.values(value).some(isUnevaluated))
@@ -35,7 +35,7 @@ function describeProblem(kind: Kind, value: unknown): string | undefined {
     : `an object of conditions: call ${kind}(name, condition) for each`;
 }
 
-/** Whether a value that counts as true may be so by mistake. A match of a regular expression is not. */
+/** Whether a truthy value may have been passed by mistake: any object except the match of a regular expression. */
 export function isDoubtful(value: unknown): boolean {
   return isObject(value) && !(Array.isArray(value) && 'index' in value && 'input' in value);
 }
@@ -53,7 +53,7 @@ function isUnevaluated(value: unknown): boolean {
   return typeof value === 'function' || isThenable(value);
 }
 
-/** Whether it is the result of a request or a stream of `http`. */
+/** Whether the value is the result of a request or a stream of `http`. */
 function isReply(value: object): boolean {
   return 'status' in value && 'headers' in value && 'url' in value && ('json' in value || 'events' in value);
 }

@@ -110,10 +110,10 @@ export class FunctionDriver implements Driver<NumberedAction> {
       return { outcome: 'ok', ...flow.times };
     } catch (error) {
       const isUnderWay = use.underWay.size > 0;
-      // Otherwise a closed loop would begin requests without end.
+      // Wait for the requests, or a closed loop would start an unbounded number of them.
       if (isUnderWay) await use.settle();
       call.end('failed');
-      // A promise that is taken for its answer causes a TypeError. Our own ones name their cause.
+      // Using a promise as if it were the response causes a TypeError. The clients' own TypeErrors already name their cause.
       const lacksAwait = isUnderWay && error instanceof TypeError && !isDefinite(error);
       return this.#describeFailure(
         error,
@@ -125,7 +125,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     }
   }
 
-  /** Calls the function. After an uncaught exception, which may have kept a promise from settling, it has a time limit. */
+  /** Calls the function. An uncaught exception may keep its promise from settling, so a time limit starts after one. */
   #run(context: FlowContext, { use, call }: Iteration): Promise<unknown> {
     const { run } = this.#workload;
     return new Promise((resolve, reject) => {
@@ -149,7 +149,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     return { ...failure, ...(stack !== undefined && { stack }), ...flow.times };
   }
 
-  /** Names each field, because spreading would take longer than the rest of a short flow. */
+  /** Builds the flow's context. It lists each field, because an object spread would take longer than the rest of a short flow. */
   #contextOf(
     { iteration, user, random, state, data, files, setup, token }: IterationContext,
     { http, grpc }: UserClients,
@@ -183,10 +183,10 @@ export class FunctionDriver implements Driver<NumberedAction> {
     };
   }
 
-  /** Spans that the function makes lie between those of the operation and of its calls. */
+  /** Runs a statement as a child of the user's current span, so that the user's spans lie between the operation and its calls. */
   readonly #executeBelow: FlowContext['execute'] = (...statement) => handOver(belowUserSpan(() => this.#execute(...statement)));
 
-  /** Connects on demand, because most functions execute nothing. */
+  /** Runs an SQL statement. Connects on demand, because most functions run none. */
   async #execute(...statement: Parameters<FlowContext['execute']>): ReturnType<FlowContext['execute']> {
     const { store, shared } = this.#context;
     if (store?.protocol === 'etcd') {

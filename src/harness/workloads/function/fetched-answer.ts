@@ -1,12 +1,12 @@
-// Finishes the Response that a step or a function returned. `fetch` resolves with the headers and
-// with any status, but a user waits for the body and minds the status.
+// Finishes the Response that a step or a function returned. `fetch` resolves as soon as the headers arrive, with any status. A
+// real user also waits for the body, and needs a successful status.
 
 import { AnswerRoom } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
 import { closeUnread } from './open-streams.ts';
 
 export interface BodyLimits {
-  /** Aborting it abandons the body. */
+  /** Signal that cancels the reading of the body. */
   readonly signal: AbortSignal;
   /** Limit for a body that the user can read afterwards. Undefined to drop the body. */
   readonly keptBytes: number | undefined;
@@ -17,7 +17,9 @@ export interface BodyLimits {
 /** A stream holds each piece as an object, so tiny ones count as this many bytes. */
 const MIN_PIECE_BYTES = 64;
 
-/** Older versions of `fetch` cancel the body of a Response when its clone is collected. */
+/**
+ * Keeps each clone alive, because older versions of `fetch` cancel the body of a Response when its clone is garbage-collected.
+ */
 const clones = new WeakMap<Response, Response>();
 
 /**
@@ -30,7 +32,7 @@ export function finishResponses(result: unknown, limits: BodyLimits): Promise<un
   return Promise.all(result.filter(isResponse).map((response) => endOfBody(response, limits)));
 }
 
-/** The package undici has a class of its own. */
+/** Checks the tag instead of using instanceof, because the package undici has its own Response class. */
 export function isResponse(value: unknown): value is Response {
   return typeof value === 'object' && value !== null && Symbol.toStringTag in value && value[Symbol.toStringTag] === 'Response';
 }
@@ -39,7 +41,7 @@ function refuseErrorStatus({ ok, status, statusText }: Response): void {
   if (!ok) throw failure(`HTTP_${status}`, `the response has the status ${status} ${statusText}`.trim());
 }
 
-/** Whether the body may never end, so that its end cannot be that of a step. */
+/** Whether the body may never end, so that a step must not wait for its end. */
 function isEventStream({ headers }: Response): boolean {
   return (
     /^\s*(text\/event-stream|multipart\/x-mixed-replace)\b/i.test(headers.get('content-type') ?? '') &&

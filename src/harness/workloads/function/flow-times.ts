@@ -1,5 +1,4 @@
-// Measures the steps and pauses of one operation. Time spent only in pauses is think time, and
-// counts nowhere.
+// Measures the steps and pauses of one operation. Time spent only in pauses is think time, and is excluded from all latencies.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { sleep } from '../../../runtime/clock.ts';
@@ -11,7 +10,7 @@ import { type BodyLimits, finishResponses } from './fetched-answer.ts';
 import { markSource } from '../error-sources.ts';
 import { failureOf } from '../function-errors.ts';
 
-/** Each name gets a row in the result. Names with an id in them would make thousands. */
+/** Limit on step names, because each gets a row in the result. Names that contain an id would make thousands. */
 const MAX_NAMES = 100;
 
 interface OpenStep {
@@ -31,8 +30,8 @@ export class FlowTimes {
   #pausedMs = 0;
 
   /**
-   * @param limits for bodies of steps; its signal also ends pauses when nobody waits for the operation any more
-   * @param names the known names of steps of all such operations; grows
+   * @param limits for the bodies that steps return; its signal also ends pauses when the operation is abandoned
+   * @param names the step names seen in all operations of the load; new names are added to it
    */
   constructor(clock: Clock, limits: BodyLimits, names: Set<string>) {
     this.#limits = limits;

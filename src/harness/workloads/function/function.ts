@@ -28,7 +28,7 @@ export const userFunction: WorkloadKind<FunctionWorkload, unknown, Pick<Function
   requestSpan: undefined,
   plan: (_workload, context) => numbered({ operation: 'function' }, context),
   async connect(_workload, context, written) {
-    // Otherwise the first `execute` would load it, in the middle of the measurement.
+    // Load the SQL driver now. Otherwise the first `execute` would load it in the middle of the measurement.
     if (context.store?.protocol === 'sql') await import('../sql/driver.ts');
     const { FunctionDriver } = await import('./driver.ts');
     const clients = await (await import('../clients/clients.ts')).connectClients(context);

@@ -13,17 +13,17 @@ export interface FlowContext extends IterationContext {
   /** Makes gRPC calls. Each is measured and traced under its name. */
   readonly grpc: GrpcClient;
   /**
-   * Counts whether something holds, and returns that. The flow goes on either way. A value that cannot
-   * be false, such as a function, a response or an object of conditions, fails the iteration.
+   * Records whether a condition holds, and returns that. The flow continues either way. A value that cannot be false, such as a
+   * function, a response or an object of conditions, fails the iteration.
    */
   readonly check: (name: string, holds: unknown) => boolean;
-  /** Raises a counter of your own by a number >= 0. Default 1. */
+  /** Increases a custom counter by a number >= 0. Default 1. */
   readonly count: (name: string, by?: number) => void;
-  /** Adds a value to a rate of your own, which is the share of true values. */
+  /** Adds a value to a custom rate, which is the share of true values. */
   readonly rate: (name: string, isTrue: unknown) => void;
-  /** Adds a number to a trend of your own, which has percentiles. */
+  /** Adds a number to a custom trend, which has percentiles. */
   readonly trend: (name: string, value: number) => void;
-  /** host:port of a service's members in turn. Default: the last service, as for paths. */
+  /** Returns host:port of a service's members, round-robin. Default: the last service, as for paths. */
   readonly address: (service?: string) => string;
   /** host:port of the system's gRPC servers. */
   readonly endpoints: readonly string[];
@@ -34,16 +34,15 @@ export interface FlowContext extends IterationContext {
   /** Aborted when the operation is abandoned. */
   readonly signal: Signal;
   /**
-   * Runs a named part of the operation, such as 'login', and returns its result. Each step has a
-   * row in the statistics, a span, and thresholds: 'response_time{operation:login}'. At most 100
-   * names are allowed. Await every step, because an operation that ends before one of its steps has
-   * failed. If its result is a Response of `fetch`, the step ends with the body, which can still be
-   * read, and rejects for a status other than 200 to 299. An event stream ends it once it is open.
+   * Runs a named part of the operation, such as 'login', and returns its result. Each step has a row in the statistics, a span,
+   * and thresholds: 'response_time{operation:login}'. At most 100 names are allowed. Await every step, because an operation fails
+   * if it ends while a step still runs. If its result is a Response of `fetch`, the step ends with the body, which can still be
+   * read, and rejects for a status other than 200 to 299. For an event stream, the step ends once the stream is open.
    */
   readonly step: <T>(name: string, carryOut: () => T | Promise<T>) => Promise<T>;
   /**
-   * Waits for the user's think time, which counts neither for the operation nor for its steps. The
-   * virtual user stays busy. Await it alone, because concurrent work is not counted either.
+   * Waits for the user's think time, which counts neither for the operation nor for its steps. The virtual user stays busy. Run
+   * nothing else meanwhile, because that time is not counted either.
    */
   readonly pause: (duration: Duration) => Promise<void>;
 }

@@ -10,7 +10,7 @@ export class OpenStreams {
   add({ user, iteration }: { readonly user: number; readonly iteration: number }, response: Response): void {
     const last = this.#byUser.get(user);
     if (last?.iteration === iteration) return void last.responses.push(response);
-    // An iteration may go on with the stream that an earlier one has opened.
+    // An iteration may reuse the stream that an earlier one has opened.
     for (const earlier of last?.responses ?? []) if (earlier !== response) closeUnread(earlier);
     this.#byUser.set(user, { iteration, responses: [response] });
   }
@@ -22,6 +22,6 @@ export class OpenStreams {
 }
 
 export function closeUnread({ body }: Response): void {
-  // It rejects if the stream has a reader, or has broken.
+  // `cancel` rejects if the stream has a reader, or has failed.
   body?.cancel().catch(() => {});
 }

@@ -6,14 +6,14 @@ import { failCurrentCall } from '../user-call.ts';
 import { findConditionProblem, isDoubtful } from './conditions.ts';
 import type { FlowContext } from './inputs.ts';
 
-/** Each name gets a row in the result. Names with an id in them would make thousands. */
+/** Limit on names of each kind, because each gets a row in the result. Names that contain an id would make thousands. */
 const MAX_NAMES = 100;
 
-/** Error code of a `check` or `rate` that is written wrongly. */
+/** Error code of a `check` or `rate` with invalid arguments. */
 const INVALID_CHECK = 'INVALID_CHECK';
 
 export interface OwnMetrics extends Pick<FlowContext, 'check' | 'count' | 'rate' | 'trend'> {
-  /** Sentences about checks and rates that got objects, and so may be unable to fail. */
+  /** Returns notes about checks and rates that were given objects, and so may be unable to fail. */
   notes(): string[];
 }
 
@@ -35,7 +35,7 @@ export function ownMetrics(load: string, measures: Measures | undefined): OwnMet
       if (problem !== undefined) throw new TypeError(problem);
       record(kind, name, value ? 1 : 0);
     } catch (error) {
-      // A flow that catches this error would pass without its check.
+      // Fail the iteration in any case, because a flow that catches this error would pass without its check.
       throw failCurrentCall(Object.assign(error as Error, { code: INVALID_CHECK }));
     }
     if (!value) wasFalse[kind].add(name);

@@ -22,9 +22,9 @@ export interface GrpcCallOptions {
   readonly clock: Clock;
   /** Time on `clock` at which the call was requested. Default: now. */
   readonly beganMs?: number;
-  /** '/package.Service/Method' */
+  /** Path of the method: '/package.Service/Method'. */
   readonly path: string;
-  /** Names in lower case. */
+  /** Request headers, with names in lower case. */
   readonly headers: OutgoingHttpHeaders;
   /** The messages to send, each with its prefix. */
   readonly frames: readonly Buffer[];
@@ -33,7 +33,7 @@ export interface GrpcCallOptions {
    * ok. Throwing means that the message cannot be read, or with a FrameError, that it is refused.
    */
   readonly onMessage: (message: Buffer) => boolean;
-  /** Limit for a message of the server, also decompressed. Default 4 MiB. */
+  /** Limit for a message of the server, before and after decompression. Default 4 MiB. */
   readonly maxMessageBytes?: number | undefined;
   /** Limit for the whole call, including the wait for a connection. */
   readonly timeoutMs: number;
@@ -53,7 +53,7 @@ export function callGrpc(options: GrpcCallOptions): Promise<GrpcResult> {
   return new Promise((resolve) => new GrpcCall(options, resolve).begin());
 }
 
-/** One listener serves all calls of a signal, because adding one takes as long as the list is. */
+/** The calls in flight, by signal. They share one listener, because adding a listener takes time linear in their number. */
 const underWay = new WeakMap<AbortSignal, Set<GrpcCall>>();
 
 function callsOf(signal: AbortSignal): Set<GrpcCall> {
@@ -65,7 +65,7 @@ function callsOf(signal: AbortSignal): Set<GrpcCall> {
   return calls;
 }
 
-/** waiting (for a connection) -> sent -> ended. */
+/** One call. States: waiting (for a connection) -> sent -> ended. */
 class GrpcCall implements Waiting {
   readonly #options: GrpcCallOptions;
   readonly #resolve: (result: GrpcResult) => void;
@@ -78,7 +78,7 @@ class GrpcCall implements Waiting {
   #stream: ClientHttp2Stream | undefined;
   readonly #frames: FrameReader;
   #headers: ResponseHeaders | undefined;
-  /** The headers too, if nothing follows them. */
+  /** The trailers. In a trailers-only response, these are the headers. */
   #trailers: ResponseHeaders | undefined;
   #errorCode: string | undefined;
   #sentMs = 0;
@@ -107,7 +107,7 @@ class GrpcCall implements Waiting {
     this.#attempts++;
     this.#connection = connection;
     this.#sentMs = clock.now();
-    // Only if the call waited for this connection itself, and not for room on it.
+    // Count the time to connect only if the call waited for this connection to open, not for a free stream on it.
     if (connection.beganMs >= this.#beganMs) this.#connectionTimes = connection.takeTimes();
     const leftMs = Math.max(1, Math.ceil(timeoutMs - (this.#sentMs - this.#beganMs)));
     const stream = connection.request({
@@ -132,7 +132,7 @@ class GrpcCall implements Waiting {
       if (at < frames.length - 1) stream.write(frame);
       this.#bytesSent += frame.length;
     }
-    // The last message and the end then share a frame of HTTP/2.
+    // Pass the last message to `end`, so that it shares an HTTP/2 frame with the end of the stream.
     stream.end(frames.at(-1));
   }
 
@@ -167,26 +167,31 @@ class GrpcCall implements Waiting {
     else this.#finish(statusOfTrailers(this.#trailers));
   }
 
-  /** @param stream may belong to an earlier attempt */
+  /**
+   * Handles the close of a stream.
+   * @param stream may belong to an earlier attempt
+   */
   #close(stream: ClientHttp2Stream): void {
     if (this.#hasEnded || stream !== this.#stream) return;
     this.#maybeFinish();
     if (this.#hasEnded) return;
     const { rstCode } = stream;
     if (rstCode === constants.NGHTTP2_REFUSED_STREAM && this.#headers === undefined) return this.#sendAgain();
-    // Node then makes up a code for each stream, such as CANCEL.
+    // When the connection breaks, Node makes up a reset code for each stream, such as CANCEL. Ignore that code.
     if (this.#connection?.isBroken === true) return this.#end(statusOfBreak(this.#errorCode));
     this.#finish(statusOfReset(rstCode));
   }
 
-  /** At the deadline a server gives up with any error, and may be quicker than our timer. */
+  /**
+   * Ends the call. An error at or after the deadline counts as a timeout, because the server may give up before our timer fires.
+   */
   #finish(status: Status): void {
     const { clock, timeoutMs } = this.#options;
     if (status.code !== grpcStatus.OK && clock.now() - this.#beganMs >= timeoutMs) this.#expire();
     else this.#end(status);
   }
 
-  /** The server has not processed the call (RFC 9113, section 8.7). */
+  /** Resends a call that the server has not processed (RFC 9113, section 8.7). */
   #sendAgain(): void {
     this.#stream = undefined;
     this.#bytesSent = 0;

@@ -1,4 +1,4 @@
-// The connections to one gRPC server, and the calls that wait for room on them.
+// The connections to one gRPC server, and the calls that wait for a free stream.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { GrpcConnection } from './connection.ts';
@@ -19,16 +19,16 @@ export interface Waiting {
   refuse(reason: string): void;
 }
 
-/** Protects against servers that allow almost no calls on a connection. */
+/** Limit on connections, against servers that allow almost no concurrent calls on each. */
 const MAX_CONNECTIONS = 1_000;
 
-/** Connects on demand. The next call replaces a lost connection. */
+/** A pool of connections to one server. It connects on demand, and the next call replaces a lost connection. */
 export class GrpcChannel {
   readonly #options: GrpcChannelOptions;
   readonly #connections = new Set<GrpcConnection>();
   readonly #waiting = new Set<Waiting>();
   #connecting = 0;
-  /** Calls that the server allowed on the latest connection. */
+  /** Number of concurrent calls that the server allowed on the latest connection. */
   #callsPerConnection = Infinity;
   #wasReached = false;
   #isClosed = false;
@@ -41,7 +41,7 @@ export class GrpcChannel {
     return this.#options.endpoint;
   }
 
-  /** Calls `call.send` or `call.refuse`, at once if there is room. */
+  /** Calls `call.send` or `call.refuse`, at once if a stream is free. */
   enqueue(call: Waiting): void {
     const connection = this.#waiting.size === 0 ? this.#freest() : undefined;
     if (connection !== undefined) return call.send(connection);
@@ -101,7 +101,7 @@ export class GrpcChannel {
     this.#connections.delete(connection);
     if (!connection.wasReady) this.#connecting--;
     if (this.#waiting.size === 0) return;
-    // A server that was there and is silent now has stalled, so its calls wait for their deadlines.
+    // A server that was reached before and no longer responds has stalled, so its calls wait until their deadlines.
     const isStalled = connection.wasSilent && this.#wasReached;
     if ((connection.wasReady || isStalled) && !this.#isClosed) return this.#connect();
     // The calls wait for the remaining connections.

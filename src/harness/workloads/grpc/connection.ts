@@ -9,19 +9,22 @@ import { plainMessage, type TlsClientOptions } from '../tls.ts';
 export interface GrpcConnectionOptions {
   /** host:port */
   readonly endpoint: string;
-  /** Undefined: no TLS. */
+  /** TLS options, or undefined for no TLS. */
   readonly tls: TlsClientOptions | undefined;
   readonly clock: Clock;
   readonly onReady: (connection: GrpcConnection) => void;
   /** Called when a stream has ended, or the server has changed its limit. */
   readonly onRoom: (connection: GrpcConnection) => void;
-  /** No more calls can be sent, but those under way may end. `reason` is undefined if it is open. */
+  /**
+   * Called when no more calls can be sent. Calls in flight may still finish. `reason` is undefined if the connection is still
+   * open.
+   */
   readonly onGone: (connection: GrpcConnection, reason: string | undefined) => void;
 }
 
-/** Limit for servers that accept a connection but never answer. */
+/** Connect timeout, for servers that accept a connection but never respond. */
 const CONNECT_TIMEOUT_MS = 5_000;
-/** Time to show a sign of life, after a call has timed out. Also the least time between probes. */
+/** Time for the server to acknowledge a probe, which is sent after a call has timed out. Also the minimum time between probes. */
 const PROBE_TIMEOUT_MS = 5_000;
 
 /** Flow-control windows for one stream and for all. Large enough not to slow the server. */
@@ -30,7 +33,7 @@ const CONNECTION_WINDOW_BYTES = 16 << 20;
 
 const CLOSED = 'the connection was closed';
 
-/** connecting -> ready -> gone, or connecting -> gone. */
+/** One connection. States: connecting -> ready -> gone, or connecting -> gone. */
 export class GrpcConnection {
   readonly #options: GrpcConnectionOptions;
   readonly #session: ClientHttp2Session;
@@ -55,7 +58,7 @@ export class GrpcConnection {
     const session = connect(`${tls === undefined ? 'http' : 'https'}://${endpoint}`, {
       createConnection: () => this.#connect(),
       settings: { enablePush: false, initialWindowSize: STREAM_WINDOW_BYTES },
-      // In megabytes. Calls beyond it are refused, and only the scenario may limit their number.
+      // The limit is in megabytes. Node refuses calls beyond it, so it is set high: only the scenario may limit the calls.
       maxSessionMemory: 1_000_000,
     });
     this.#session = session;
@@ -75,12 +78,12 @@ export class GrpcConnection {
     return this.#readyMs !== undefined;
   }
 
-  /** Whether it was given up because the server did not greet it in time. */
+  /** Whether the connection was closed because the server did not send its SETTINGS in time. */
   get wasSilent(): boolean {
     return this.#wasSilent;
   }
 
-  /** Whether the calls under way can no longer be answered. */
+  /** Whether the calls in flight can no longer get a response. */
   get isBroken(): boolean {
     return this.#session.destroyed && !this.#wasDrained;
   }
@@ -89,13 +92,13 @@ export class GrpcConnection {
     return this.#streams;
   }
 
-  /** Calls that the server allows at a time. Infinity until it says so. */
+  /** Number of concurrent calls that the server allows. Infinity until the server sets a limit. */
   get maxStreams(): number {
     return this.#maxStreams;
   }
 
   get hasRoom(): boolean {
-    // The session knows of its end slightly before its events report it.
+    // The session's `closed` and `destroyed` flags are set slightly before its events fire.
     return this.#state === 'ready' && !this.#session.closed && !this.#session.destroyed && this.#streams < this.#maxStreams;
   }
 
@@ -107,7 +110,7 @@ export class GrpcConnection {
     return { connectMs: (this.#readyMs ?? this.beganMs) - this.beganMs - (tlsMs ?? 0), ...(tlsMs !== undefined && { tlsMs }) };
   }
 
-  /** Call it only if `hasRoom`. */
+  /** Opens a stream. Call it only if `hasRoom`. */
   request(headers: OutgoingHttpHeaders): ClientHttp2Stream {
     const stream = this.#session.request(headers);
     this.#streams++;
@@ -120,9 +123,9 @@ export class GrpcConnection {
   }
 
   /**
-   * Call it after a timeout. Unless the server shows that it is alive, the connection gets no more
-   * calls. The probe is an empty SETTINGS frame, which every HTTP/2 server acknowledges. A ping
-   * would not do: gRPC servers close the connection after a few (gRPC proposal A8).
+   * Probes the server after a call has timed out. Unless the server shows that it is alive, the connection gets no more calls.
+   * The probe is an empty SETTINGS frame, which every HTTP/2 server acknowledges. A ping would not do: gRPC servers close the
+   * connection after a few (gRPC proposal A8).
    */
   suspect(): void {
     if (this.#cancelProbe !== undefined || this.#state !== 'ready' || this.#session.destroyed) return;
@@ -141,7 +144,7 @@ export class GrpcConnection {
     this.#leave(this.#reason ?? CLOSED);
   }
 
-  /** A server that is frozen would never close its end. */
+  /** Destroys the connection after its last stream, because a frozen server would never close its side. */
   #closeIfDrained(): void {
     if (this.#streams > 0 || this.#session.destroyed) return;
     this.#wasDrained = true;
@@ -167,7 +170,7 @@ export class GrpcConnection {
             ALPNProtocols: ['h2'],
             secureContext: tls.context,
             rejectUnauthorized: !tls.insecure,
-            // TLS allows no address as server name. The certificate is checked against it anyway.
+            // TLS does not allow an IP address as the server name. The certificate is still checked against the address.
             ...((tls.serverName !== undefined || isIP(address.host) === 0) && { servername: tls.serverName ?? address.host }),
           });
     socket.once('connect', () => (this.#connectedMs = clock.now()));
@@ -180,7 +183,7 @@ export class GrpcConnection {
     return socket;
   }
 
-  /** The first error is the reason. Others follow from it. */
+  /** Keeps the first error as the reason. Later errors are its consequences. */
   #fail(error: NodeJS.ErrnoException): void {
     if (error.code === 'ERR_HTTP2_ERROR' && this.#state === 'connecting')
       this.#reason ??= 'the server does not speak HTTP/2, so it is not a gRPC server';

@@ -27,7 +27,7 @@ import { inTurn, serversOf } from '../addresses.ts';
 
 interface Prepared {
   readonly clock: Clock;
-  /** Undefined if nothing is traced. */
+  /** The tracer, or undefined if nothing is traced. */
   readonly tracer: Tracer | undefined;
   readonly workload: ValidGrpc;
   readonly method: Method;
@@ -35,7 +35,10 @@ interface Prepared {
   readonly nextChannel: () => GrpcChannel;
   /** All calls on a channel share one RequestLine, so that it is sent to the main thread only once. */
   readonly lines: ReadonlyMap<GrpcChannel, RequestLine>;
-  /** @throws ScenarioError if a function returned an invalid request */
+  /**
+   * Encodes the request of an operation.
+   * @throws ScenarioError if a function returned an invalid request
+   */
   readonly framesOf: (operation: NumberedAction) => readonly Buffer[] | PromiseLike<readonly Buffer[]>;
   readonly check: GrpcWorkload['check'];
 }

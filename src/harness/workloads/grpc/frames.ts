@@ -19,7 +19,10 @@ export class FrameError extends Error {
   }
 }
 
-/** @param message encoded, not compressed */
+/**
+ * Adds the five-byte prefix to a message.
+ * @param message encoded, not compressed
+ */
 export function frameOf(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
   frame[0] = 0;

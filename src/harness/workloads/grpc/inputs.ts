@@ -5,7 +5,7 @@ import type { GrpcTransportOptions } from './transport-options.ts';
 /** A message as protobuf's JSON. */
 export type GrpcMessage = Readonly<Record<string, unknown>>;
 
-// The record lets programs use the result of `request` without `await`, as in version 0.1.
+// The result of an async `request`. The Record part lets programs use the result without `await`, as in version 0.1.
 // oxlint-disable-next-line typescript/no-explicit-any -- a promise is assignable to no other record.
 type PromisedMessages = Promise<GrpcMessage | readonly GrpcMessage[]> & Readonly<Record<string, any>>;
 
@@ -40,19 +40,18 @@ export interface GrpcWorkload extends GrpcTransportOptions {
     | GrpcMessage
     | readonly GrpcMessage[]
     | ((context: IterationContext) => GrpcMessage | readonly GrpcMessage[] | PromisedMessages);
-  /** Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
+  /** Metadata of every call. Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
   readonly metadata?: Readonly<Record<string, string>>;
   /**
-   * Judges the reply of a successful call, or the list of replies of a stream. If it throws, or
-   * returns false, null, 0, NaN or a text that says what is wrong, the call is an error with the code
-   * CHECK_FAILED. Returning nothing passes, for checks that only assert. Replies are protobuf's JSON:
-   * fields in camel case, enumerations by name, bytes in base64, 64-bit numbers as text.
+   * Checks the reply of a successful call, or the list of replies of a stream. If it throws, or returns false, null, 0, NaN or a
+   * text that says what is wrong, the call is an error with the code CHECK_FAILED. Returning nothing passes, for checks that only
+   * assert. Replies are protobuf's JSON: fields in camel case, enumerations by name, bytes in base64, 64-bit numbers as text.
    */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the .proto file knows what it is.
   readonly check?: (reply: any) => unknown;
-  /** Number of replies after which the call is cancelled and counts as ok, for endless streams. */
+  /** Number of replies after which the call is cancelled and counts as ok. Use it for endless streams. */
   readonly replies?: number;
-  /** Limit in bytes for one reply, also decompressed. Default 4 MiB. */
+  /** Limit in bytes for one reply, before and after decompression. Default 4 MiB. */
   readonly maxAnswerBytes?: number;
   /** Time limit of a call. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;

@@ -23,17 +23,17 @@ export const grpc = options({
 export interface ValidGrpc extends ValidGrpcTransport {
   readonly kind: 'grpc';
   readonly method: string;
-  /** Undefined for the system's gRPC servers. */
+  /** The service to call. Undefined means the system's gRPC servers. */
   readonly service?: string | undefined;
-  /** Undefined if a function in the scenario's module makes each request. */
+  /** The request. Undefined if a function in the scenario's module makes each request. */
   readonly request: Readonly<Record<string, unknown>> | readonly Readonly<Record<string, unknown>>[] | undefined;
   readonly metadata: Readonly<Record<string, string>>;
-  /** Whether a function in the scenario's module judges the replies. */
+  /** Whether a function in the scenario's module checks the replies. */
   readonly isChecked: boolean;
   readonly replies?: number | undefined;
-  /** Undefined for the default. */
+  /** Size limit for one reply. Undefined means the default. */
   readonly maxAnswerBytes?: number | undefined;
-  /** Undefined to use the scenario's timeout. */
+  /** Time limit of a call. Undefined means the scenario's timeout. */
   readonly timeoutMs: number | undefined;
 }
 

@@ -3,8 +3,8 @@ import { type DescriptorProto, type FileDescriptorProto, FileDescriptorSetSchema
 import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
 
 /**
- * Returns the services in descriptors. `files` must include all imports, in any order, and get
- * missing parts added. Throws Error for a type that no file has.
+ * Returns the services that the descriptors define. `files` must include all imports, in any order. Their missing parts are
+ * filled in, in place. Throws Error for a type that no file has.
  */
 export function servicesOfDescriptors(files: readonly FileDescriptorProto[]): Services {
   complete(files);
@@ -21,9 +21,9 @@ export function servicesOfDescriptors(files: readonly FileDescriptorProto[]): Se
 }
 
 /**
- * Completes the descriptors of servers on Node, which come from protobufjs. They lack imports and
- * JSON names. Their type names are those of the .proto file, and resolve from the innermost scope
- * outwards (google/protobuf/descriptor.proto, type_name).
+ * Completes the descriptors that Node servers send, which come from protobufjs. They lack imports and JSON names. Their type
+ * names are those of the .proto file, and resolve from the innermost scope outwards (google/protobuf/descriptor.proto,
+ * type_name).
  */
 function complete(files: readonly FileDescriptorProto[]): void {
   const homes = new Map<string, FileDescriptorProto>();
@@ -65,7 +65,7 @@ function* messagesOf(scope: string, messages: readonly DescriptorProto[]): Gener
   }
 }
 
-/** 'a.b' has the scopes 'a.b', 'a' and ''. */
+/** Returns a scope and all enclosing ones: 'a.b' gives 'a.b', 'a' and ''. */
 function scopesOf(scope: string): string[] {
   return scope === '' ? [''] : [scope, ...scopesOf(scope.slice(0, Math.max(0, scope.lastIndexOf('.'))))];
 }

@@ -1,4 +1,4 @@
-// Refuses unknown fields and wrong values, because such a load would measure something else.
+// Encodes gRPC requests. Unknown fields and invalid values are refused, because such a load would measure something else.
 
 import { inspect } from 'node:util';
 import {
@@ -18,7 +18,7 @@ import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import type { MessageType } from './protobuf-schema.ts';
 
 export interface Encoded {
-  /** Empty if there is a problem. */
+  /** The encoded message. Empty if there is a problem. */
   readonly bytes: Buffer;
   /** All problems, with path and value. */
   readonly problems: readonly string[];
@@ -49,7 +49,7 @@ class Builder {
     const value = isWrapperDesc(type) && !isObject(given) ? { value: given } : given;
     if (type.typeName === 'google.protobuf.Any' && isObject(value) && '@type' in value) return this.#any(value, type, path);
     if (FREE_FORM.has(type.typeName) || !isObject(value)) return this.#fromJson(value, type, path);
-    // The library's checks would throw at the first problem, without its path.
+    // Turn off the library's checks, because they would throw at the first problem, without its path.
     const message = reflect(type, undefined, false);
     const seen = new Map<string, string>();
     for (const [key, each] of Object.entries(value)) {
@@ -73,13 +73,13 @@ class Builder {
     return message;
   }
 
-  /** Reads messages with a JSON form of their own, such as Timestamp. */
+  /** Reads messages that have a special JSON form, such as Timestamp. */
   #fromJson(value: unknown, type: DescMessage, path: string): ReflectMessage {
     const json = value instanceof Date ? value.toISOString() : value;
     try {
       if (hasCustomJsonRepresentation(type) && isJson(json)) return reflect(type, fromJson(type, json), false);
     } catch {
-      // The library's message has neither path nor value.
+      // Report the problem below, because the library's error has neither path nor value.
     }
     this.#wrong(path, `must be an object, a ${type.typeName}`, value);
     return reflect(type);
@@ -150,7 +150,7 @@ class Builder {
   }
 }
 
-/** Any object, list or value is valid JSON for these. */
+/** The message types that accept any JSON object, list or value. */
 const FREE_FORM: ReadonlySet<string> = new Set(['Struct', 'ListValue', 'Value'].map((name) => `google.protobuf.${name}`));
 
 interface Scalar {

@@ -1,4 +1,4 @@
-// protobufjs parses .proto files, and the results become descriptors.
+// Parses .proto files with protobufjs, and converts the results to descriptors.
 
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
@@ -41,7 +41,7 @@ export async function protoFiles(path: string, importPaths: readonly string[]): 
 async function loadProto(path: string, importPaths: readonly string[]): Promise<protobuf.Root> {
   const file = resolve(path);
   const folders = [...importPaths.map((folder) => resolve(folder)), dirname(file), process.cwd()];
-  // Files with custom options import this file.
+  // Register descriptor.proto, which files with custom options import.
   const descriptors = createRequire(import.meta.url)('protobufjs/google/protobuf/descriptor.json') as Definitions;
   protobuf.common('google/protobuf/descriptor.proto', descriptors);
   const root = new protobuf.Root();
@@ -58,8 +58,8 @@ async function loadProto(path: string, importPaths: readonly string[]): Promise<
 }
 
 /**
- * Puts all types into one file, where messages stand for packages. Names stay the same, and
- * packages may use each other in any order.
+ * Puts all types into one file, in which each package becomes a message. Names stay the same, and packages may use each other in
+ * any order.
  */
 function describe(root: protobuf.Root): Services {
   const { nestedType = [], enumType = [] } = messageOf(root);
@@ -95,7 +95,7 @@ function serviceOf({ name, methodsArray }: protobuf.Service): Service {
 
 function messageOf(space: protobuf.NamespaceBase): Message {
   const type = space instanceof protobuf.Type ? space : undefined;
-  // Extensions have names that begin with a dot. JSON cannot represent them.
+  // Leave out extensions, whose names begin with a dot, because JSON cannot represent them.
   const fields = type?.fieldsArray.filter(({ name }) => !name.startsWith('.')) ?? [];
   const nested = space.nestedArray.filter((each) => each instanceof protobuf.Namespace);
   const enums = space.nestedArray.filter((each) => each instanceof protobuf.Enum);
@@ -147,7 +147,10 @@ function typeOf({ type, resolvedType, delimited }: protobuf.Field): Pick<Field, 
   return { type: isEnum ? FieldType.ENUM : delimited ? FieldType.GROUP : FieldType.MESSAGE, typeName: resolvedType.fullName };
 }
 
-/** @param name such as 'sfixed64' */
+/**
+ * Returns the field type of a scalar.
+ * @param name such as 'sfixed64'
+ */
 function scalarOf(name: string): FieldType {
   return FieldType[name.toUpperCase() as keyof typeof FieldType];
 }

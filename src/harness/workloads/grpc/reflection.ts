@@ -16,15 +16,15 @@ import { callGrpc } from './call.ts';
 import type { GrpcChannel } from './channel.ts';
 import { frameOf } from './frames.ts';
 
-/** The server does not describe its services. */
+/** The error for a server that does not describe its services. */
 class ReflectionError extends Error {
   override readonly name = 'ReflectionError';
 }
 
-/** Newest first. */
+/** Versions of the reflection protocol, newest first. */
 const VERSIONS = ['v1', 'v1alpha'];
 const TIMEOUT_MS = 10_000;
-/** Limits for the description of one service, whose imports could go on for ever. */
+/** Limits for the description of one service, because a server could send imports without end. */
 const MAX_FILES = 1_000;
 const MAX_BYTES = 16 << 20;
 
@@ -33,7 +33,7 @@ type Question = { readonly fileByFilename: string } | { readonly fileContainingS
 
 /** The part of ServerReflectionResponse that is used. */
 interface Answer {
-  /** Descriptors in base64. */
+  /** File descriptors, each in base64. */
   readonly fileDescriptorResponse?: { readonly fileDescriptorProto: readonly string[] };
   readonly listServicesResponse?: { readonly service: readonly { readonly name: string }[] };
 }
@@ -45,7 +45,10 @@ export async function listServices(channel: GrpcChannel, clock: Clock): Promise<
   return names.filter((name) => !name.startsWith('grpc.reflection.'));
 }
 
-/** The result is empty if the server does not have the service. @throws ReflectionError */
+/**
+ * Returns the descriptors of a service, or an empty result if the server does not have it.
+ * @throws ReflectionError
+ */
 export async function describeService(channel: GrpcChannel, clock: Clock, service: string): Promise<Services> {
   const reflection = new Reflection(channel, clock);
   const files = new Map<string, FileDescriptorProto>();
@@ -55,7 +58,7 @@ export async function describeService(channel: GrpcChannel, clock: Clock, servic
     for (const each of fileDescriptorResponse?.fileDescriptorProto ?? []) {
       const descriptor = Buffer.from(each, 'base64');
       const file = fromBinary(FileDescriptorProtoSchema, descriptor);
-      // Servers repeat the imports in every answer.
+      // Servers repeat the imports in every response.
       if (files.has(file.name)) continue;
       files.set(file.name, file);
       bytes += descriptor.length;
@@ -73,7 +76,7 @@ export async function describeService(channel: GrpcChannel, clock: Clock, servic
   return servicesOfDescriptors([...files.values()]);
 }
 
-/** Asks in the version that the server supports. */
+/** A reflection client that uses the protocol version that the server supports. */
 class Reflection {
   readonly #channel: GrpcChannel;
   readonly #clock: Clock;
@@ -96,7 +99,7 @@ class Reflection {
         frames: [frameOf(encodeMessage(question, method.request, 'question').bytes)],
         onMessage(bytes) {
           answer = decodeMessage(bytes, method.reply) as Answer;
-          // One question has one answer, so a server that sends more is not waited for.
+          // Each request has one response, so cancel the call if the server sends a second one.
           return ++answers > 1;
         },
         timeoutMs: TIMEOUT_MS,

@@ -13,7 +13,7 @@ import type { Method } from './protobuf-schema.ts';
 export interface ReplyLimits {
   /** Number of replies after which the call is cancelled and counts as ok. */
   readonly replies?: number | undefined;
-  /** Limit for one reply. If it exceeds the limit for all kept replies, it raises that too. */
+  /** Size limit for one reply. If it exceeds the limit for all kept replies, it raises that limit too. */
   readonly maxAnswerBytes?: number | undefined;
 }
 
@@ -37,7 +37,7 @@ const REFUSALS: ReadonlySet<grpcStatus> = new Set([
 export class Replies {
   readonly #method: Method;
   readonly #limits: ReplyLimits;
-  /** Undefined if the replies are only counted. */
+  /** The replies so far. Undefined if they are only counted. */
   readonly #kept: Buffer[] | undefined;
   #keptBytes = 0;
   #count = 0;

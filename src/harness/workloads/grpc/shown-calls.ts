@@ -7,7 +7,10 @@ import { connectGrpc } from './driver.ts';
 import type { GrpcWorkload } from './inputs.ts';
 import type { ValidGrpc } from './options.ts';
 
-/** Takes one call at a time. @throws ScenarioError */
+/**
+ * Returns a driver that supports one call at a time.
+ * @throws ScenarioError
+ */
 export async function connectShown(
   workload: ValidGrpc,
   context: DriverContext,

@@ -1,5 +1,4 @@
-// The status of a call, from the way in which its HTTP/2 stream ended. Follows gRPC for Go, on
-// which grpcurl is built.
+// Derives the status of a call from how its HTTP/2 stream ended. The rules are those of grpc-go, on which grpcurl is built.
 
 import { constants, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
 import { status as grpcStatus } from '@grpc/grpc-js';
@@ -7,21 +6,21 @@ import { attempt } from '../../../runtime/attempt.ts';
 
 export interface Status {
   readonly code: grpcStatus;
-  /** Explanation by the server, or of the problem. May be ''. */
+  /** The server's status message, or a description of the problem. May be ''. */
   readonly message: string;
   /**
-   * Whether a gRPC server stated the code. Any other code says nothing about what the server did:
-   * a proxy may answer 404 after the server died in the call, because its error page is missing.
+   * Whether a gRPC server sent this code. A derived code says nothing about what the server did: a proxy whose error page is
+   * missing may respond with 404 after the server died during the call.
    */
   readonly isStated?: boolean;
 }
 
 export type ResponseHeaders = IncomingHttpHeaders & IncomingHttpStatusHeader;
 
-/** Characters of a server's text that are kept. */
+/** Maximum number of characters that are kept of a server's text. */
 const MAX_CHARACTERS = 4_096;
 
-/** Source: gRPC's "HTTP to gRPC Status Code Mapping". All others are UNKNOWN. */
+/** gRPC statuses by HTTP status. All others are UNKNOWN. Source: gRPC's "HTTP to gRPC Status Code Mapping". */
 const OF_HTTP: ReadonlyMap<number | undefined, grpcStatus> = new Map([
   [400, grpcStatus.INTERNAL],
   [401, grpcStatus.UNAUTHENTICATED],
@@ -33,7 +32,10 @@ const OF_HTTP: ReadonlyMap<number | undefined, grpcStatus> = new Map([
   [504, grpcStatus.UNAVAILABLE],
 ]);
 
-/** Source: "gRPC over HTTP2", section Errors, except for flow control. All others are INTERNAL. */
+/**
+ * gRPC statuses by HTTP/2 reset code. All others are INTERNAL. Source: "gRPC over HTTP2", section Errors, except for flow
+ * control.
+ */
 const OF_RESET: ReadonlyMap<number, grpcStatus> = new Map([
   [constants.NGHTTP2_FLOW_CONTROL_ERROR, grpcStatus.RESOURCE_EXHAUSTED],
   [constants.NGHTTP2_REFUSED_STREAM, grpcStatus.UNAVAILABLE],
@@ -42,11 +44,11 @@ const OF_RESET: ReadonlyMap<number, grpcStatus> = new Map([
   [constants.NGHTTP2_INADEQUATE_SECURITY, grpcStatus.PERMISSION_DENIED],
 ]);
 
-/** The status of an answer that is not gRPC, such as a proxy's error page. Undefined for gRPC. */
+/** Returns the status for a response that is not gRPC, such as a proxy's error page. Undefined for gRPC. */
 export function statusOfOtherAnswer(headers: ResponseHeaders): Status | undefined {
   const { ':status': status, 'content-type': type } = headers;
   if (status === 200 && /^application\/grpc($|[+;])/.test(type ?? '')) return undefined;
-  // The mapping is only for answers without a status. Proxies can be set up to add one.
+  // The mapping applies only to responses without grpc-status. Proxies can be configured to add that header.
   const { code, message, isStated } = statusOfTrailers(headers);
   if (isStated === true && code !== grpcStatus.OK) return { code, message };
   const content = type === undefined ? 'no content type' : `the content type ${shortened(type)}`;
@@ -56,7 +58,10 @@ export function statusOfOtherAnswer(headers: ResponseHeaders): Status | undefine
   };
 }
 
-/** @param trailers or the headers, if nothing follows them */
+/**
+ * Reads the status from the trailers.
+ * @param trailers the headers, in a trailers-only response
+ */
 export function statusOfTrailers({ 'grpc-status': status, 'grpc-message': text }: IncomingHttpHeaders): Status {
   if (status === undefined) return { code: grpcStatus.UNKNOWN, message: 'the server ended the call without a status' };
   if (!/^\d{1,9}$/.test(status.toString()))
@@ -69,7 +74,10 @@ export function statusOfTrailers({ 'grpc-status': status, 'grpc-message': text }
   };
 }
 
-/** @param code HTTP/2's error code, which is 0 for a stream that just ended */
+/**
+ * Returns the status of a stream that closed without trailers.
+ * @param code HTTP/2's error code, which is 0 for a stream that just ended
+ */
 export function statusOfReset(code: number): Status {
   if (code === constants.NGHTTP2_CANCEL) return { code: grpcStatus.CANCELLED, message: 'the server cancelled the call' };
   const how = code === constants.NGHTTP2_NO_ERROR ? 'without trailers' : `with the HTTP/2 error ${code} and no status`;
@@ -77,7 +85,10 @@ export function statusOfReset(code: number): Status {
   return { code: OF_RESET.get(code) ?? other, message: `the server ended the call ${how}` };
 }
 
-/** @param errorCode Node's code of the stream's error, if it had one */
+/**
+ * Returns the status of a call whose connection broke.
+ * @param errorCode Node's code of the stream's error, if it had one
+ */
 export function statusOfBreak(errorCode: string | undefined): Status {
   // Node's HTTP/2 ends the whole connection for a header of more than 64 KiB, and does not say why.
   const why =

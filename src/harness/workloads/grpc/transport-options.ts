@@ -10,7 +10,7 @@ import { pemFiles, tlsAt, tlsOptions, type ValidTls } from '../tls-options.ts';
 export interface GrpcTransportOptions {
   /** Path of the .proto file, relative to the working directory. Default: server reflection. */
   readonly proto?: string;
-  /** Folders for imported .proto files, before the file's own and the working directory. */
+  /** Folders to search for imported .proto files, before the file's own folder and the working directory. */
   readonly importPaths?: readonly string[];
   /** Connections from each generator to each endpoint. Default: one, or as many as calls need. */
   readonly connections?: number;
@@ -20,11 +20,11 @@ export interface GrpcTransportOptions {
 
 /** `GrpcTransportOptions` after validation. */
 export interface ValidGrpcTransport {
-  /** Undefined to use server reflection. */
+  /** Path of the .proto file. Undefined means server reflection. */
   readonly proto?: string | undefined;
   readonly importPaths: readonly string[];
   readonly connections?: number | undefined;
-  /** Undefined for no encryption. */
+  /** TLS options. Undefined means no encryption. */
   readonly tls?: ValidTls | undefined;
 }
 

@@ -37,7 +37,7 @@ interface ChannelSettings {
 
 export class GrpcTransport {
   readonly #settings: ChannelSettings;
-  /** Undefined to use server reflection. */
+  /** The services of the .proto file. Undefined means server reflection. */
   readonly #fromProto: DescribedServices | undefined;
   readonly #channelsByEndpoint = new Map<string, GrpcChannel>();
 
@@ -46,7 +46,10 @@ export class GrpcTransport {
     this.#fromProto = fromProto;
   }
 
-  /** @param endpoint host:port */
+  /**
+   * Returns the channel to a server, and creates it on first use.
+   * @param endpoint host:port
+   */
   channelTo(endpoint: string): GrpcChannel {
     let channel = this.#channelsByEndpoint.get(endpoint);
     if (channel === undefined) {

@@ -1,4 +1,4 @@
-// Limits the memory that the bodies of responses take while they arrive and are judged.
+// Limits the memory that the bodies of responses take while they arrive and are checked.
 
 export const ANSWER_TOO_LARGE = 'ANSWER_TOO_LARGE';
 export const DEFAULT_MAX_ANSWER_BYTES = 32 * 2 ** 20;
@@ -35,7 +35,10 @@ export class AnswerRoom {
     return this.#maxBytes - this.#bytes;
   }
 
-  /** @throws AnswerTooLarge */
+  /**
+   * Counts more bytes of the response.
+   * @throws AnswerTooLarge
+   */
   take(bytes: number): void {
     const togetherBytes = TOGETHER * Math.max(this.#maxBytes, DEFAULT_MAX_ANSWER_BYTES);
     if (this.#bytes + bytes > this.#maxBytes) throw new AnswerTooLarge('the body has', this.#maxBytes);
@@ -52,13 +55,13 @@ export class AnswerRoom {
   }
 }
 
-/** Pieces are joined in groups of this many, because tiny ones take far more than their bytes. */
+/** Pieces are joined in groups of this many, because a tiny buffer takes far more memory than its content. */
 const GROUP = 1_024;
 
 export class KeptBody {
   readonly #room: AnswerRoom;
   #pieces: Buffer[] = [];
-  /** Number of pieces at the start that are joined groups. */
+  /** Number of leading entries of `#pieces` that are already joined groups. */
   #groups = 0;
 
   constructor(maxBytes: number) {

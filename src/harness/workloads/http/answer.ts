@@ -17,11 +17,11 @@ export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'> & {
 /** Codes for requests without a response, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
 export const DEADLINE_EXCEEDED = 'deadline-exceeded';
 export const CANCELLED = 'cancelled';
-/** The received bytes are not HTTP. */
+/** Error code if the received bytes are not valid HTTP. */
 export const INVALID_RESPONSE = 'invalid-response';
 
 /**
- * Judges a complete response. An unexpected status gets a code such as HTTP_503.
+ * Returns the outcome of a complete response. An unexpected status gets a code such as HTTP_503.
  * @param explanation beginning of the body, which becomes the message if it is text
  */
 export function answered(request: JudgedRequest, status: number, explanation?: Buffer, headers?: HttpAnswer['headers']): Answer {
@@ -112,15 +112,14 @@ export function messageOf(error: Error & { readonly code?: unknown }, status: nu
   return status === 0 ? plainMessage(error) : `${error.message}, after an answer with status ${status} had begun`;
 }
 
-/** A GET or HEAD changes nothing, whatever its result. */
+/** Returns the outcome of a failed request. A GET or HEAD changes nothing, so it is always a definite failure. */
 function outcomeOf({ method }: JudgedRequest, maybeApplied: boolean): 'fail' | 'info' {
   return maybeApplied && method !== 'GET' && method !== 'HEAD' ? 'info' : 'fail';
 }
 
 /**
- * Whether a status leaves open if the request was processed. Redirects, 4xx, 501 (not
- * implemented), 503 (unavailable) and 505 (wrong version) mean that it was not. Any other 5xx means
- * that a server failed on the way (RFC 9110, section 15.6).
+ * Whether the request may have been processed despite this error status. Redirects, 4xx, 501 (not implemented), 503 (unavailable)
+ * and 505 (wrong version) mean that it was not. Any other 5xx means that a server failed on the way (RFC 9110, section 15.6).
  */
 function mayHaveProcessed(status: number): boolean {
   return status >= 500 && status !== 501 && status !== 503 && status !== 505;

@@ -1,9 +1,8 @@
 // One client of autocannon: a connection, renewed when it breaks, and its requests.
 //
-// autocannon 9 does not count lost requests, and keeps its parser's state when a connection breaks.
-// The rest of a cut-off answer then swallows the next one, and all later answers are taken for
-// those of earlier requests. So we replace two of its methods, `_connect` and `_doRequest`. The
-// version is pinned, and autocannon-internals.test.ts holds each private part that we use.
+// autocannon 9 does not count lost requests, and keeps its parser's state when a connection breaks. The rest of a truncated
+// response then swallows the next one, and all later responses are matched to earlier requests. So we replace two of its methods,
+// `_connect` and `_doRequest`. The version is pinned, and autocannon-internals.test.ts tests each private part that we use.
 
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
@@ -15,7 +14,7 @@ import type { ValidHttp } from './options.ts';
 import { answered, codeOf, DEADLINE_EXCEEDED, INVALID_RESPONSE, unanswered } from './answer.ts';
 
 export interface AutocannonClient extends EventEmitter {
-  /** Breaks the connection some time after the last request. Set at the end of the constructor. */
+  /** autocannon's timer, which breaks the connection some time after the last request. Set at the end of the constructor. */
   timeoutTicker: { reschedule(timeoutMs: number): void; clear(): void } | undefined;
   readonly secure: boolean;
   readonly destroyed: boolean;
@@ -24,7 +23,7 @@ export interface AutocannonClient extends EventEmitter {
   readonly pipelinedRequests: { addBody(piece: Buffer): void; clear(): void; terminateRequest(): object | undefined };
   /** Connects, and sends as many requests as are pipelined. */
   _connect(): void;
-  /** Sends the next request. Called once for each answer. */
+  /** Sends the next request. Called once for each response. */
   _doRequest(): void;
   destroy(): void;
 }
@@ -35,9 +34,9 @@ interface Parser {
   readonly headerSize: number;
   /** The line that is being read: of a header, a chunk or a trailer. */
   readonly line: string;
-  /** Names and values. */
+  /** Trailer names and values, alternating. */
   readonly trailers: readonly string[];
-  /** To be called at the end of a connection, which completes an answer without a length. */
+  /** Call it at the end of a connection. It completes a response that has no length. */
   finish(): void;
   reinitialize(type: string): void;
 }
@@ -46,7 +45,7 @@ export interface ConnectionOptions {
   readonly request: ValidHttp;
   readonly timeoutMs: number;
   readonly clock: Clock;
-  /** See Saturate. */
+  /** Called before each request. See `Saturate`. */
   readonly begin: () => ((answer: Answer) => void) | undefined;
   readonly onClosed: () => void;
 }
@@ -60,7 +59,7 @@ interface Pending {
 
 const LARGEST_HEADERS_BYTES = 80 << 10;
 
-/** Stands in for the request of an answer that has none. */
+/** Placeholder request for a response that matches no request. */
 const NO_REQUEST = { req: undefined, bytes: 0, body: '', headers: { statusCode: 0, headers: [] }, duration: 0 };
 
 export class AutocannonConnection {
@@ -68,7 +67,7 @@ export class AutocannonConnection {
   readonly #options: ConnectionOptions;
   readonly #connect: () => void;
   readonly #send: () => void;
-  /** Oldest first, as answers come in the order of the requests. */
+  /** Requests in flight, oldest first, because responses come in the order of the requests. */
   #pending: Pending[] = [];
   #state = freshState();
   #cancelPause: Cancel | undefined;
@@ -81,7 +80,7 @@ export class AutocannonConnection {
     this.#send = client._doRequest.bind(client);
   }
 
-  /** Call it in the client's constructor, before the client connects. */
+  /** Replaces the client's methods. Call it in the client's constructor, before the client connects. */
   attach(): void {
     const client = this.#client;
     client._connect = () => this.#reconnect();
@@ -105,7 +104,7 @@ export class AutocannonConnection {
   }
 
   #sendNext(): void {
-    // The next connection will send it.
+    // This connection is ending, so the next one sends the request.
     if (this.#state.over || this.#state.saidClose) return;
     const settle = this.#options.begin();
     if (settle !== undefined) {
@@ -118,7 +117,7 @@ export class AutocannonConnection {
   #receive(status: number): void {
     const state = this.#state;
     const [oldest] = this.#pending;
-    // An unsolicited or premature answer, or only the announcement of one.
+    // The response is unsolicited, premature or informational (1xx).
     if (oldest === undefined || (oldest.sentAfter === state.pieces && !state.over) || status < 200) {
       state.invalid = true;
       state.over = true;
@@ -129,7 +128,7 @@ export class AutocannonConnection {
     oldest.settle(answered(this.#options.request, status));
   }
 
-  /** There is one timer for each connection. When it fires, it looks at the oldest request. */
+  /** Starts the connection's single timer. When it fires, it checks the deadline of the oldest request. */
   #watchDeadline(inMs: number): void {
     const { clock, timeoutMs } = this.#options;
     this.#cancelDeadline = clock.schedule(inMs, () => {
@@ -142,7 +141,7 @@ export class AutocannonConnection {
     });
   }
 
-  /** Also makes the first connection. */
+  /** Replaces the connection, or makes the first one. */
   #reconnect(reason?: string): void {
     if (this.#cancelPause !== undefined) return;
     const client = this.#client;
@@ -170,8 +169,7 @@ export class AutocannonConnection {
     const { connected, saidClose } = this.#state;
     const lost = this.#pending;
     this.#pending = [];
-    // After an answer that announces the end of the connection, a server processes no more requests
-    // (RFC 9112, section 9.6).
+    // After a response that announces the end of the connection, a server processes no more requests (RFC 9112, section 9.6).
     for (const { settle } of lost) settle(unanswered(this.#options.request, code, connected && !saidClose));
   }
 
@@ -186,7 +184,7 @@ export class AutocannonConnection {
     conn.on('data', () => this.#inspect(conn));
   }
 
-  /** autocannon ignores what its parser cannot read, and would wait until the time is up. */
+  /** Destroys the connection after an invalid response. autocannon ignores parse errors, and would wait for the timeout. */
   #inspect(conn: Socket): void {
     const { parser } = this.#client;
     const keptBytes = parser.trailers.reduce((sum, text) => sum + text.length, parser.line.length);
@@ -195,7 +193,7 @@ export class AutocannonConnection {
   }
 }
 
-/** Later events of this connection must not count for the next one. */
+/** Destroys a connection and removes its listeners, so that its late events do not count for the next one. */
 function leave(conn: Socket): void {
   for (const event of ['data', 'end', 'error']) conn.removeAllListeners(event);
   conn.on('error', () => {});
@@ -207,9 +205,9 @@ function freshState() {
     connected: false,
     pieces: 0,
     answers: 0,
-    /** Whether the last answer announced the end of the connection. */
+    /** Whether the last response announced the end of the connection. */
     saidClose: false,
-    /** Whether something arrived that answers no request. */
+    /** Whether a response arrived that matches no request. */
     invalid: false,
     over: false,
     failure: undefined as string | undefined,

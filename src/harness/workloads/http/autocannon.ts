@@ -1,4 +1,4 @@
-// Uses autocannon for closed-loop HTTP loads. It connects and sends. We pace and count requests.
+// Runs closed-loop HTTP loads with autocannon, which connects and sends. The harness paces and counts the requests.
 
 import { createRequire } from 'node:module';
 import { known } from '../../../runtime/assert.ts';
@@ -17,9 +17,9 @@ interface AutocannonOptions {
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer | undefined;
-  /** Seconds. */
+  /** Duration of the run, in seconds. */
   readonly duration: number;
-  /** Milliseconds between samples of its own statistics, and the longest delay of a stop. */
+  /** Milliseconds between samples of autocannon's own statistics. A stop is delayed by at most this long. */
   readonly sampleInt: number;
   readonly skipAggregateResult: boolean;
   readonly setupClient: (client: AutocannonClient) => void;
@@ -29,7 +29,7 @@ interface AutocannonRun extends PromiseLike<unknown> {
   stop(): void;
 }
 
-/** Near the longest possible timer. The load ends when its connections are closed. */
+/** Duration to give autocannon, close to the longest possible timer. The load ends when its connections are closed. */
 const LONGEST_SECONDS = 2_000_000;
 
 /** Returns undefined unless the load needs autocannon, which is slow to import. */

@@ -45,7 +45,7 @@ function lengthOfFile(stream: ReadStream & { readonly start?: number; readonly e
   if (stream.readableDidRead || stream.readableEncoding !== null) return undefined;
   try {
     const file = statSync(path);
-    // Files of /proc claim to be empty.
+    // Files in /proc report a size of 0, whatever they contain.
     return file.isFile() && file.size > 0 ? Math.max(0, Math.min(file.size, end + 1) - start) : undefined;
   } catch {
     // The stream has no path, or will report the error itself.

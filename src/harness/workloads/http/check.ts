@@ -30,7 +30,7 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
       else wrong(problem);
     };
     const threw = (error: unknown) => {
-      // A check that decompresses the body itself needs it as it was sent.
+      // The check tried to decompress the body itself, so run it again with the compressed body.
       if (compressed !== undefined && isOfZlib(error))
         run(request, { ...received, body: compressed, compressed: undefined }, done);
       else wrong(errorMessage(error));
@@ -66,7 +66,7 @@ function judgeConditions(verdict: unknown): string | undefined {
   const isCollection = Array.isArray(verdict) || Object.getPrototypeOf(verdict) === Object.prototype;
   const conditions: [string, unknown][] = isCollection ? Object.entries(verdict as object) : [];
   const isUnevaluated = ([, each]: [string, unknown]): boolean => typeof each === 'function' || isThenable(each);
-  // Assertion libraries return objects that have other fields beside their functions.
+  // Require that all fields are conditions, because assertion libraries return objects with functions and other fields.
   if (conditions.some(isUnevaluated) && conditions.every((each) => isUnevaluated(each) || typeof each[1] === 'boolean'))
     return 'the check returned a condition that was not evaluated: return true or false';
   if (!conditions.every(([, each]) => typeof each === 'boolean')) return undefined;

@@ -29,9 +29,9 @@ export interface Waiting {
 const MAX_STREAMS = 100;
 
 /**
- * Limit on concurrent connection attempts. When a server stalls, hundreds of requests find no
- * free connection. That many new connections would overflow its queue, take a second each, and keep
- * it slow. Connections that become free serve most of these requests sooner.
+ * Limit on concurrent connection attempts. When a server stalls, hundreds of requests find no free connection. That many new
+ * connections would overflow its accept queue, take a second each, and keep it slow. Connections that become free serve most of
+ * these requests sooner.
  */
 const MAX_CONNECTING = 32;
 
@@ -40,7 +40,7 @@ export class HttpConnections {
   readonly idleCloses = new IdleCloses();
   readonly #options: HttpConnectionsOptions;
   readonly #all = new Set<HttpConnection>();
-  /** Contains a connection once for each request that it has room for. */
+  /** Free request slots. A connection appears once for each further request that it can take. */
   readonly #free: HttpConnection[] = [];
   readonly #waiting = new Set<Waiting>();
   readonly #connecting = new Set<HttpConnection>();
@@ -51,7 +51,7 @@ export class HttpConnections {
     this.#options = options;
   }
 
-  /** Calls `request.connected`, at once if there is room or a new connection is allowed. */
+  /** Calls `request.connected`, at once if a slot is free or a new connection is allowed. */
   take(request: Waiting): void {
     const { http2 } = this.#options;
     // With HTTP/1.1, reuse the connection that was freed last, so that few connections stay busy and the rest idle.
@@ -109,7 +109,7 @@ export class HttpConnections {
   readonly #events: ConnectionEvents = {
     onMade: (connection) => this.#made(connection),
     onStreamLimit: (connection, streams) => {
-      // Requests to a server that cannot be reached should fail together, not one after another.
+      // If the server cannot be reached, open all slots, so that the requests fail together and not one after another.
       const room = streams === undefined ? (this.#streams ?? MAX_STREAMS) : Math.max(1, Math.min(MAX_STREAMS, streams));
       if (streams !== undefined) this.#streams = room;
       this.#resize(connection, room);
@@ -126,12 +126,13 @@ export class HttpConnections {
     }
   }
 
-  /** With HTTP/2, makes all connections at once, so that requests are spread over them. */
+  /** Makes a new connection. With HTTP/2, makes all allowed connections at once, so that requests are spread over them. */
   #make(): HttpConnection {
     const { http2, maxConnections = 1 } = this.#options;
     const count = http2 ? Math.max(1, maxConnections - this.#all.size) : 1;
     const made = Array.from({ length: count }, () => new HttpConnection(this.#options, this.idleCloses, this.#events));
-    // More streams than the server allows would be refused, and nginx then closes the connection.
+    // Start with one stream until the limit is known. The server would refuse excess streams, and nginx then closes the
+    // connection.
     const room = this.#streams ?? 1;
     for (const connection of made) {
       connection.room = room;
@@ -148,13 +149,15 @@ export class HttpConnections {
 const LONGEST_IDLE_MS = 600_000;
 
 interface ConnectionEvents {
-  /** An attempt to connect has succeeded or failed. */
+  /** Called when an attempt to connect has succeeded or failed. */
   readonly onMade: (connection: HttpConnection) => void;
-  /** An HTTP/2 server has sent its limit on concurrent requests. `streams` is undefined if it could not be reached. */
+  /**
+   * Called when an HTTP/2 server has sent its limit on concurrent requests. `streams` is undefined if it could not be reached.
+   */
   readonly onStreamLimit: (connection: HttpConnection, streams: number | undefined) => void;
 }
 
-/** Connects with the first request, and again after the server has closed the connection. */
+/** One connection of the pool. It connects with the first request, and again after the server has closed the connection. */
 export class HttpConnection {
   /** Milliseconds it took to connect. Undefined once a request has reported it. */
   connectMs: number | undefined = undefined;
@@ -239,7 +242,7 @@ export class HttpConnection {
   }
 
   close(): void {
-    // Never rejects, and nobody waits for the end of a connection.
+    // `destroy` never rejects, and nothing needs to wait for the connection to close.
     void this.#client.destroy();
   }
 

@@ -7,11 +7,11 @@ import type { TlsClientOptions } from '../tls.ts';
 import { proxyHeaders } from './proxy.ts';
 
 export interface ConnectorOptions {
-  /** Such as http://127.0.0.1:8080. */
+  /** Origin of the server, such as http://127.0.0.1:8080. */
   readonly origin: string;
   /** Uses HTTP/2, without negotiation if there is no TLS. */
   readonly http2: boolean;
-  /** Undefined: the usual authorities are trusted. */
+  /** TLS options. Undefined means that the default certificate authorities are trusted. */
   readonly tls: TlsClientOptions | undefined;
   /** Path of a unix socket to connect to, instead of the origin's host. */
   readonly socketPath: string | undefined;
@@ -21,10 +21,13 @@ export interface ConnectorOptions {
   readonly proxy?: string | undefined;
 }
 
-/** Returns the socket at once, so that its events can be timed. */
+/** Opens a connection. It returns the socket at once, so that the socket's events can be timed. */
 export type Connector = (options: buildConnector.Options, callback: buildConnector.Callback) => Socket;
 
-/** @param onread how its sockets should read; those of a tunnel emit 'data' instead */
+/**
+ * Returns the function that opens sockets for these options.
+ * @param onread how the sockets should read; the sockets of a tunnel emit 'data' instead
+ */
 export function connectorOf({ origin, http2, tls, socketPath, hosts, proxy }: ConnectorOptions, onread?: OnReadOpts): Connector {
   const isSecure = origin.startsWith('https:');
   const isTunnel = proxy !== undefined && (isSecure || http2);
@@ -45,7 +48,7 @@ export function connectorOf({ origin, http2, tls, socketPath, hosts, proxy }: Co
   if (hosts === undefined && proxy === undefined) return direct;
   const next = new URL(proxy ?? origin);
   const [hostname, port] = [addressOf(next, hosts), portOf(next)];
-  // The name in `options.host` stays, for the certificate.
+  // Keep the original name in `options.host`, because the certificate is checked against it.
   if (!isTunnel) return (options, callback) => direct({ ...options, hostname, port }, callback);
   return (options, callback) => {
     const socket = connectTcp({ host: hostname, port: Number(port), noDelay: true });
@@ -73,7 +76,7 @@ function tunnel(socket: Socket, to: URL, proxy: string, onError: buildConnector.
     .on('error', (error) => onError(error, null))
     .on('connect', ({ statusCode = 0 }, _, early) => {
       if (statusCode >= 200 && statusCode <= 299) {
-        // A server of HTTP/2 may speak first.
+        // An HTTP/2 server may send data first, so put those bytes back.
         if (early.length > 0) socket.unshift(early);
         onOpen();
         return;

@@ -27,7 +27,7 @@ const CODINGS: ReadonlyMap<string, Coding> = new Map([
 
 const MAX_CODINGS = 5;
 
-/** Some servers leave out the header of zlib (RFC 1950, section 2.2). */
+/** Decompresses 'deflate' with or without the zlib header (RFC 1950, section 2.2), because some servers omit it. */
 function inflate(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
   const header = bytes.length < 2 ? 0 : bytes.readUInt16BE(0);
   const hasHeader = (header & 0x0f00) === 0x0800 && header % 31 === 0;

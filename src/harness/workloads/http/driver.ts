@@ -34,7 +34,7 @@ interface Destination {
 /** Limit on the origins that redirects may lead to, because each origin keeps its connections. */
 const MAX_ORIGINS = 100;
 
-/** Connections are made on demand. */
+/** The driver of the `http` workload. It makes connections on demand. */
 export class HttpDriver implements Driver<NumberedAction> {
   readonly saturate: Saturate | undefined;
   readonly #workload: ValidHttp;

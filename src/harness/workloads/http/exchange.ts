@@ -31,7 +31,7 @@ export interface ExchangeContext {
   readonly clock: Clock;
   /** Measures how busy this thread's event loop is. Undefined if nothing is traced. */
   readonly loop?: BusyLoop | undefined;
-  /** Judges responses with an expected status. Without a check, bodies are not kept in memory. */
+  /** Checks responses with an expected status. Without a check, bodies are not kept in memory. */
   readonly check: HttpCheck | undefined;
   /** Limit for a body that `check` receives, as sent and decompressed. */
   readonly maxAnswerBytes: number;
@@ -44,7 +44,10 @@ const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
 const PARTIAL_CONTENT = 206;
 
 export interface HttpCaller extends Caller {
-  /** A caller that follows redirects gets this call instead of `answered`, unless the request expects the status. */
+  /**
+   * Called instead of `answered` for a redirect whose status the request does not expect. Only callers that follow redirects have
+   * it.
+   */
   redirected?(status: number, location: string, exchange: Exchange): void;
 }
 
@@ -67,9 +70,9 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   #headers: HttpAnswer['headers'] = {};
   /** Target of a redirect that the caller follows. */
   #location: string | undefined = undefined;
-  /** Body for the check. */
+  /** The response body, kept for the check. */
   #body: KeptBody | undefined = undefined;
-  /** Beginning of the body of an error, in which most services explain it. */
+  /** Beginning of the body of an error response, where most services explain the error. */
   #explanation: KeptBody | undefined = undefined;
   /** Milliseconds for which the connection was idle before the last attempt. */
   #idleMs = 0;
@@ -119,7 +122,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     this.#sentMs ??= this.#sentAgainMs;
     this.#idleMs = this.#connection?.began(this.#sentAgainMs) ?? 0;
     if (this.#closed !== undefined) this.#resent = 1;
-    // The request was given up while its connection was being made.
+    // The request was abandoned while its connection was being made.
     if (this.#isOver) controller.abort(new Error('nobody waits for the answer'));
   }
 
@@ -155,8 +158,8 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   onResponseError(_controller: Controller | null, error: Error): void {
     const nowMs = this.#context.clock.now();
     if (this.#controller !== undefined) this.#connection?.ended(nowMs);
-    // The caller may at once send its next request on the same connection. undici throws if it has
-    // not finished handling the error.
+    // Defer the failure, because the caller may send its next request on this connection at once. undici would throw, since it
+    // has not finished handling the error.
     queueMicrotask(() => this.#fail(error, nowMs));
   }
 

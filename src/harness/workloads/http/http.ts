@@ -47,7 +47,7 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
   requestSpan: httpSpan,
   plan({ method, isMade }, context) {
     const every = { operation: method, isRead: onlyReads(method), iteration: 0, user: 0 };
-    // Identical requests share one object, because there are so many.
+    // Identical requests share one operation object, to avoid an allocation for each request.
     return isMade === true ? numbered(every, context) : { every, next: () => every };
   },
   async connect(workload, context, written) {

@@ -1,12 +1,12 @@
-// Tells whether a server closed an idle connection or hung up on a request. TCP shows both alike.
+// Tells whether a server closed an idle connection or dropped a request. TCP reports both in the same way.
 
-/** Hardly any server closes connections that have been idle for less. */
+/** Shortest plausible keep-alive timeout. Hardly any server closes an idle connection sooner. */
 const SHORTEST_KEEP_ALIVE_MS = 500;
-/** Delay with which busy processes on both sides notice what has arrived. */
+/** Allowance for the delay with which busy processes on both sides notice incoming data. */
 const LATE_MS = 25;
-/** Idle times that differ by a smaller share count as equal. Timers are late on busy machines. */
+/** Idle times that differ by less than this fraction count as equal, because timers are late on busy machines. */
 const SAME = 0.1;
-/** After hanging up on a request, a server is expected to do so again for this long. */
+/** After a server has dropped a request, closed connections count as dropped requests for this long. */
 const SUSPICION_MS = 10_000;
 
 /** Observations about the connections to one server. All times are in milliseconds. */
@@ -15,23 +15,27 @@ export class IdleCloses {
   #roundTripMs = Infinity;
   #lastHangUpMs = -Infinity;
 
-  /** @param tookMs time to connect, which is one round trip */
+  /**
+   * Records a new connection.
+   * @param tookMs time to connect, which is one round trip
+   */
   connected(tookMs: number): void {
     this.#roundTripMs = Math.min(this.#roundTripMs, tookMs);
   }
 
-  /** @param idleMs how long the connection had been idle before an answered request */
+  /**
+   * Records a response.
+   * @param idleMs how long the connection had been idle before the request
+   */
   answered(idleMs: number): void {
     if (idleMs > this.#longestSurvivedMs) this.#longestSurvivedMs = idleMs;
   }
 
   /**
-   * Whether a connection that broke without an answer had been closed before the request arrived.
-   * If in doubt, returns false:
-   * - it must have been idle for as long as servers keep connections, and longer than any that
-   * still worked;
-   * - its end must have arrived sooner than an answer could, so that it was already under way;
-   * - the server must not have hung up on other requests recently.
+   * Whether a connection that broke without a response had been closed before the request arrived. Returns true only if:
+   * - it was idle for a plausible keep-alive timeout, and longer than any connection that still worked;
+   * - the close arrived sooner than a response could, so it was already in transit;
+   * - the server has not dropped other requests recently.
    * @param sentMs when the request was sent
    * @param brokenMs when the connection ended
    */

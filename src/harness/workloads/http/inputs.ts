@@ -4,7 +4,7 @@ import type { HttpTransportOptions } from './transport-options.ts';
 
 /** One request. Omitted fields come from the workload. Headers are added to the workload's. */
 export interface HttpRequest {
-  /** With the query, such as '/items?page=2'. Spaces and the like are encoded; %20 stays. */
+  /** Path and query, such as '/items?page=2'. Spaces and other unsafe characters are encoded; %20 stays as it is. */
   readonly path?: string;
   readonly method?: HttpWorkload['method'];
   readonly headers?: Readonly<Record<string, string>>;
@@ -12,15 +12,15 @@ export interface HttpRequest {
   readonly body?: unknown;
 }
 
-// The optional members let programs use the result of `request` without `await`, as in version 0.1.
+// The result of an async `request`. The HttpRequest part lets programs use it without `await`, as in version 0.1.
 type PromisedRequest = Promise<HttpRequest> & HttpRequest;
 
-/** An answer, for `check`. */
+/** The response that `check` receives. */
 export interface HttpAnswer {
   readonly status: number;
-  /** Names are in lower case. */
+  /** Response headers, with names in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** Decompressed, if the answer has a Content-Encoding. */
+  /** The response body, decompressed if it has a Content-Encoding. */
   readonly body: Uint8Array;
   /** The body as JSON. Throws if it is not JSON. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the server knows what it is.
@@ -42,30 +42,29 @@ export interface HttpWorkload extends HttpTransportOptions {
   readonly kind: 'http';
   /** A path on the system's HTTP servers ('/query'), or a whole URL. */
   readonly url: string;
-  /** Service for a path, such as 'api'. Its members take turns. Default: the last service. */
+  /** Service that a path is sent to, such as 'api'. Its members take turns. Default: the last service. */
   readonly service?: string;
   /** Any method but CONNECT, in capitals. Default 'GET', or 'POST' with a body. */
   readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS' | (string & {});
-  /** Headers of every request. Content-Length follows from the body. An empty User-Agent sends none. */
+  /** Headers of every request. Content-Length is computed from the body. An empty User-Agent sends none. */
   readonly headers?: Readonly<Record<string, string>>;
   /**
    * Text and bytes are sent unchanged, URLSearchParams and FormData as forms, and anything else as
    * JSON. Forms and JSON get their content type unless `headers` has one.
    */
   readonly body?: unknown;
-  /** Makes each request. Results list it under its own method. A wait for its promise is not timed. */
+  /** Makes each request. Results list a request under its own method. If the function is async, the wait for it is not timed. */
   readonly request?: (context: IterationContext) => HttpRequest | PromisedRequest;
   /** Statuses that count as ok, such as ['2xx', 404]. Default: 200 to 299. */
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
   /** Follows up to 20 redirects, and times them as one operation. Default false. */
   readonly followRedirects?: boolean;
   /**
-   * Judges an answer with an expected status. If it throws, or returns false, null, 0, NaN or a text
-   * that says what is wrong, the operation is an error with the code CHECK_FAILED. Returning nothing
-   * passes, for checks that only assert.
+   * Checks a response with an expected status. If it throws, or returns false, null, 0, NaN or a text that says what is wrong,
+   * the operation is an error with the code CHECK_FAILED. Returning nothing passes, for checks that only assert.
    */
   readonly check?: (answer: HttpAnswer) => unknown;
-  /** Limit in bytes for the body that `check` receives, also decompressed. Default 32 MiB. */
+  /** Limit in bytes for the body that `check` receives, before and after decompression. Default 32 MiB. */
   readonly maxAnswerBytes?: number;
   /** Time limit of a request. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;

@@ -7,7 +7,7 @@ import { httpTransportOptions, type ValidHttpTransport } from './transport-optio
 /** The common methods. A request may have any other, except CONNECT. */
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
-/** CONNECT is refused, because it opens a tunnel, so its response never ends. */
+/** Valid methods. CONNECT is refused, because it opens a tunnel, so its response never ends. */
 const METHOD = /^(?!CONNECT$)[A-Z][A-Z\d_-]{0,39}$/;
 
 export function isMethod(word: unknown): boolean {
@@ -30,7 +30,7 @@ const body = z.unknown().transform((value, context): HttpBody | undefined => {
   return z.NEVER;
 });
 
-/** '2xx' stands for 200 to 299. */
+/** Expands a status class: '2xx' becomes 200 to 299. */
 export function statusesOf(given: unknown): unknown[] {
   const hundreds = typeof given === 'string' ? /^([1-5])xx$/i.exec(given)?.[1] : undefined;
   return hundreds === undefined ? [given] : Array.from({ length: 100 }, (_, at) => Number(hundreds) * 100 + at);
@@ -61,18 +61,18 @@ export const http = options({
 export interface ValidHttp extends ValidHttpTransport {
   readonly kind: 'http';
   readonly url: string;
-  /** Undefined for the system's HTTP servers. */
+  /** The service that gets the requests. Undefined means the system's HTTP servers. */
   readonly service?: string | undefined;
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | { readonly base64: string } | undefined;
-  /** Undefined for 200 to 299. */
+  /** Statuses that count as ok. Undefined means 200 to 299. */
   readonly expectStatus: readonly number[] | undefined;
   /** Whether a function in the scenario's module makes each request. */
   readonly isMade?: boolean | undefined;
-  /** Whether a function in the scenario's module judges the answers. */
+  /** Whether a function in the scenario's module checks the responses. */
   readonly isChecked?: boolean | undefined;
-  /** Undefined to use the scenario's timeout. */
+  /** Time limit of a request. Undefined means the scenario's timeout. */
   readonly timeoutMs?: number | undefined;
   /** Limit for a body that the check receives. Undefined for the default. */
   readonly maxAnswerBytes?: number | undefined;

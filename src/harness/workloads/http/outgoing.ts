@@ -23,7 +23,7 @@ type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus'> & {
   readonly body: RequestParts['body'] | BlobContent | undefined;
 };
 
-/** Limits for the search for secrets, which every failed request makes. */
+/** Limits on the search for secrets in a request, which runs for every failed request. */
 const SEARCHED_BODY_BYTES = 64 * 2 ** 10;
 const MAX_SECRETS = 100;
 
@@ -54,7 +54,10 @@ export class Outgoing {
     };
   }
 
-  /** @throws Error if HTTP cannot carry the request, such as a header with a line break */
+  /**
+   * The request, serialized for HTTP/1.1.
+   * @throws Error if HTTP cannot carry the request, such as a header with a line break
+   */
   get text(): RequestText {
     return (this.#text ??= requestTextOf(this.#parts));
   }
@@ -136,7 +139,7 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
   });
 }
 
-/** Encodes what a URL must not contain, and keeps what is encoded already. Drops a fragment. */
+/** Percent-encodes the characters that a URL must not contain, and keeps existing escapes. Drops a fragment. */
 function encodedPath(path: string): string {
   return path
     .replace(/#.*/s, '')

@@ -1,8 +1,8 @@
-// What an HTTP proxy is told.
+// Authentication for HTTP proxies.
 
 import { unescape } from 'node:querystring';
 
-/** The name and password in the proxy's URL, as a header. */
+/** Returns the Proxy-Authorization header for the name and password in the proxy's URL, if it has any. */
 export function proxyHeaders(proxy: string): Readonly<Record<string, string>> {
   const { username, password } = new URL(proxy);
   if (username === '' && password === '') return {};

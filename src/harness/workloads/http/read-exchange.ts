@@ -14,9 +14,12 @@ import type { Outgoing } from './outgoing.ts';
 export type Headers = HttpAnswer['headers'];
 
 export interface AnswerReader {
-  /** If this method or `received` throws, the request ends with that error. */
+  /** Receives the status and headers. If this method or `received` throws, the request ends with that error. */
   began(status: number, headers: Headers): void;
-  /** @param piece is valid only during the call */
+  /**
+   * Receives a piece of the body.
+   * @param piece is valid only during the call
+   */
   received(piece: Buffer): void;
 }
 

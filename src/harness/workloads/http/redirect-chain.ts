@@ -25,12 +25,12 @@ export interface RedirectPolicy {
   isSameSite(from: URL, to: URL): boolean;
 }
 
-/** Create it at the first redirect, so that other requests do not pay for it. */
+/** The redirects of one request. Create it at the first redirect, so that other requests do not pay for it. */
 export class RedirectChain {
   readonly #policy: RedirectPolicy;
   #target: RequestTarget;
   #count = 0;
-  /** Total of the requests that were redirected. */
+  /** Summed times and bytes of the requests that were redirected. */
   #exchange: Exchange | undefined = undefined;
   /** Whether a request that was redirected may have changed something. */
   #mayHaveWritten = false;
@@ -94,7 +94,7 @@ export class RedirectChain {
 
 const ADDED_FIELDS = ['waitMs', 'connectMs', 'tlsMs', 'bytesSent', 'bytesReceived', 'resent'] as const;
 
-/** The result has the request line of the first request, and the status and response times of the last. */
+/** Adds up two exchanges. The result has the request line of the first, and the status and response times of the last. */
 function addExchanges(before: Exchange | undefined, last: Exchange): Exchange {
   if (before === undefined) return last;
   const totals = ADDED_FIELDS.flatMap((name) =>

@@ -21,7 +21,7 @@ export class RedirectedOperation extends Timed implements HttpCaller {
   readonly #startExchange: StartExchange;
   readonly #first: Outgoing;
   #exchange: HttpExchange | undefined = undefined;
-  /** Undefined until the first redirect. */
+  /** The redirects so far. Undefined until the first one. */
   #chain: RedirectChain | undefined = undefined;
 
   constructor(outgoing: Outgoing, caller: Caller, deadlines: Deadlines, startExchange: StartExchange) {

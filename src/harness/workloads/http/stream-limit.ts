@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 
 const { kHTTP2Session } = createRequire(import.meta.url)('undici/lib/core/symbols.js') as { kHTTP2Session: symbol };
 
-/** Call it whenever an undici client has connected. `listener` is called for every SETTINGS frame. */
+/** Calls `listener` for every SETTINGS frame of the current session. Call it again whenever the undici client has connected. */
 export function watchStreamLimit(client: object, listener: (streams: number) => void): void {
   const session = (client as Record<symbol, ClientHttp2Session | null | undefined>)[kHTTP2Session];
   session?.on('remoteSettings', ({ maxConcurrentStreams = Infinity }) => listener(maxConcurrentStreams));

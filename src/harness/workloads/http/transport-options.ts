@@ -10,8 +10,8 @@ import { tlsOptions, type ValidTls } from '../tls-options.ts';
 
 export interface HttpTransportOptions {
   /**
-   * Maximum connections from each generator to each endpoint. Requests wait for one. Default: one
-   * for each running request, or with HTTP/2 for every 100, or as few as the server allows.
+   * Maximum connections from each generator to each endpoint. Requests wait for a free one. Default: one for each request in
+   * flight. With HTTP/2, one for every 100 requests, or fewer requests if the server sets a lower limit.
    */
   readonly connections?: number;
   /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */
@@ -20,7 +20,7 @@ export interface HttpTransportOptions {
   readonly tls?: TlsOptions;
   /** Path of a unix socket to connect to, whatever host a URL names. Cannot be combined with `proxy`. */
   readonly socketPath?: string;
-  /** IP addresses to use instead of DNS, by 'host:port' or 'host'. Certificates must still fit the host. */
+  /** IP addresses to use instead of DNS, by 'host:port' or 'host'. Certificates must still match the host. */
   readonly hosts?: Readonly<Record<string, string>>;
   /** URL of an HTTP proxy, with name and password if it needs them. HTTPS and HTTP/2 use a tunnel. */
   readonly proxy?: string;
@@ -39,7 +39,7 @@ export interface ValidHttpTransport {
 const MUST_BE_ADDRESS = 'must be an IP address';
 const MUST_BE_PROXY = "must be the URL of an HTTP proxy such as 'http://127.0.0.1:3128'";
 
-// Messages that begin with 'must' quote the value, which for a URL object would show its password.
+// The message for a URL object must not begin with 'must'. Such messages quote the value, which would show the password.
 const proxyText = z.string({
   error: ({ input }) => (input instanceof URL ? 'has to be text: pass the href of the URL object' : MUST_BE_PROXY),
 });

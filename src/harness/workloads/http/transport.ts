@@ -10,7 +10,7 @@ import type { ValidHttpTransport } from './transport-options.ts';
 /** Limit on the number of different timeouts that are remembered, because users may compute one for each request. */
 const MAX_TIMEOUTS = 100;
 
-/** Connects on demand. */
+/** Holds the connection pools by origin. Connections are made on demand. */
 export class HttpTransport {
   readonly options: ValidHttpTransport;
   readonly #clock: Clock;
@@ -60,7 +60,7 @@ export class HttpTransport {
   deadlinesFor(timeoutMs: number): Deadlines {
     let deadlines = this.#deadlinesByTimeoutMs.get(timeoutMs);
     if (deadlines === undefined) {
-      // A list that is forgotten here keeps its timer, so its requests still time out.
+      // A list that is evicted here keeps its timer, so its requests still time out.
       if (this.#deadlinesByTimeoutMs.size === MAX_TIMEOUTS) this.#deadlinesByTimeoutMs.clear();
       deadlines = new Deadlines(this.#clock, timeoutMs);
       this.#deadlinesByTimeoutMs.set(timeoutMs, deadlines);

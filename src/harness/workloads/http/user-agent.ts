@@ -1,6 +1,6 @@
 import { version } from '../../../runtime/version.ts';
 
-/** Sent unless a request has its own. Firewalls often refuse requests without one. */
+/** The default User-Agent, because firewalls often refuse requests without one. */
 export const USER_AGENT = `windtunnel/${version()}`;
 
 /** Adds our User-Agent, unless `headers` have one. An empty one is not sent. */

@@ -1,4 +1,4 @@
-// Hands each operation of a mix to the driver of its choice.
+// Passes each operation of a mix to the driver of the workload that was chosen for it.
 
 import { known } from '../../../runtime/assert.ts';
 import { withContext } from '../../../telemetry/current-context.ts';
@@ -35,7 +35,7 @@ export async function connectMix(
     async invoke(operation, signal): Promise<Answer> {
       const { kind, driver } = choiceOf(operation);
       if (kind.requestSpan === undefined) return driver.invoke(operation, signal);
-      // A copy, because the driver of http renames an operation after its method.
+      // Pass a copy, because the http driver renames an operation after its method.
       const send = () => driver.invoke({ ...operation }, signal);
       const trace = RequestTrace.begin(context.tracer, kind.requestSpan, operation.operation);
       const answer = await (trace === undefined ? send() : withContext(trace.context, send));

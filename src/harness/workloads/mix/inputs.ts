@@ -15,8 +15,8 @@ export type MixChoice = (HttpWorkload | GrpcWorkload | FunctionWorkload) & {
 export interface MixWorkload {
   readonly kind: 'mix';
   /**
-   * Workloads of the kinds http, grpc and function, each with a `weight`. Results and thresholds
-   * know each by its name here, as an operation.
+   * Workloads of the kinds http, grpc and function, each with a `weight`. Results and thresholds use each key as the name of an
+   * operation.
    */
   readonly of: Readonly<Record<string, MixChoice>>;
 }

@@ -1,5 +1,5 @@
-// Translates planned operations into SQL for Windtunnel's smart client, and its answers into
-// Jepsen outcomes. The checkers rely on what is reported as certain.
+// Translates planned operations into SQL for Windtunnel's smart client, and its responses into Jepsen outcomes. The checkers rely
+// on what is reported as a definite failure.
 
 import { known } from '../../../runtime/assert.ts';
 import { readAccess } from '../../../reference/rpc/access-files.ts';
@@ -50,7 +50,7 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
         return { outcome: 'ok' };
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        // The code of a user's statement says too little: 'constraint', but not which one.
+        // Keep the message, because the code alone says too little about a user's statement: 'constraint', but not which one.
         return { ...toAnswer(error, isRead), message: error.message };
       }
     },
@@ -77,7 +77,7 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
 
 const firstResult = ({ results }: QueryAnswer) => results[0] ?? { rows: [], rowsAffected: 0 };
 
-/** A failed read changed nothing, whatever the reason. */
+/** Converts an error to an outcome. A failed read changed nothing, whatever the reason. */
 function toAnswer({ code, maybeApplied }: RpcError, isRead: boolean): { outcome: 'fail' | 'info'; code: string } {
   return { outcome: maybeApplied && !isRead ? 'info' : 'fail', code };
 }

@@ -19,11 +19,11 @@ export interface SqlStatement {
   readonly sql: string;
   /** Values of the parameters: fixed ones, or objects for numbers that change each time. */
   readonly params?: readonly SqlParameter[];
-  /** How often it is chosen, relative to the others, > 0. Default 1. */
+  /** How often the statement is chosen, relative to the others, > 0. Default 1. */
   readonly weight?: number;
 }
 
-/** SQL statements of your own. Their speed is measured. Their answers are not checked. */
+/** SQL statements of your own. Their speed is measured. Their results are not checked. */
 export interface SqlWorkload {
   readonly kind: 'sql';
   /** Statements to run once, in order, before the load. */

@@ -1,8 +1,8 @@
-// Reads a number of a CSV file, in the spelling of any spreadsheet.
+// Reads a number of a CSV file, in the number format of any spreadsheet.
 
 export interface NumberPlace {
   readonly line: number;
-  /** Name of its column. */
+  /** Name of the number's column. */
   readonly name: string;
   readonly decimal: '.' | ',' | undefined;
   readonly delimiter: string;
@@ -13,7 +13,7 @@ const SPELLINGS = {
   ',': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[.' ]\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d+)?$/i,
 };
 
-/** Throws if the text is no number, or may be two different ones. */
+/** Parses a number. Throws if the text is not a number, or is ambiguous. */
 export function numberOf(given: string, { line, name, decimal, delimiter }: NumberPlace): number {
   const text = given.trim().replace('\u2212', '-').replaceAll(/\s/g, ' ').replaceAll('\u2019', "'");
   const problem = (what: string) => new Error(`line ${line}, column ${name}: '${given.slice(0, 40)}' ${what}`);

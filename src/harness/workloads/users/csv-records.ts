@@ -7,11 +7,11 @@ const QUOTE = 0x22;
 
 export interface Dialect {
   readonly delimiter: string;
-  /** Whether blanks around values are layout. */
+  /** Whether spaces around values are trimmed. */
   readonly trims: boolean;
 }
 
-/** Quotation marks that cannot be read. The message says what is wrong, but not where. */
+/** The error for invalid quoting. The message says what is wrong, but not where. */
 export class QuoteError extends Error {}
 
 export class RecordReader {
@@ -33,7 +33,10 @@ export class RecordReader {
     return this.at >= this.#bytes.length;
   }
 
-  /** Returns the values of the next record. An empty line has one. @throws QuoteError */
+  /**
+   * Returns the values of the next record. An empty line has one empty value.
+   * @throws QuoteError
+   */
   read(): string[] {
     const cells = [this.#cell()];
     while (this.#isDelimiter(this.at)) {
@@ -52,7 +55,7 @@ export class RecordReader {
     this.#skipLayout();
     if (this.#isCellEnd(this.at)) return value;
     if (this.#trims) throw new QuoteError('the quotation marks are wrong (CSV_NON_TRIMABLE_CHAR_AFTER_CLOSING_QUOTE)');
-    // The marks belong to the value, as in "Best" offers.
+    // The quotation marks are part of the value, as in "Best" offers.
     return `"${value}"${this.#unquoted()}`;
   }
 
@@ -77,7 +80,7 @@ export class RecordReader {
       else {
         this.at = at + 1;
         const text = bytes.toString('utf8', start, at);
-        // A line break inside a value is the same, however the file ends its lines.
+        // Normalize line breaks inside a value to LF, whatever line endings the file has.
         return isPlain ? text : text.replaceAll('""', '"').replaceAll(/\r\n?/g, '\n');
       }
       isPlain = false;

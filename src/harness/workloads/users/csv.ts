@@ -109,7 +109,7 @@ export function csvRowReader(bytes: Buffer, csv: CsvLayout, file: string): (star
   };
 }
 
-/** Exports write ="007" to keep Excel from making a number of it. */
+/** Unwraps ="007", which exports write to keep Excel from converting the value to a number. */
 function valueOf(cell: string): string {
   return cell.startsWith('=') ? cell.replace(/^="([^"]*)"$/, '$1') : cell;
 }
@@ -136,7 +136,7 @@ function* readLines(bytes: Buffer, dialect: Dialect, fromLine: number, toLine = 
     }
   } catch (error) {
     if (!(error instanceof QuoteError)) throw error;
-    // A sample may have been read with the wrong delimiter.
+    // Ignore the error in a sample, which may have been read with the wrong delimiter.
     if (toLine === Infinity)
       throw new Error(`after line ${lastLine}, ${error.message}; inside a value, write it twice`, { cause: error });
   }
@@ -168,7 +168,7 @@ function delimiterOf(bytes: Buffer, fromLine: number): string {
 /** Finds the header. A line before it is taken for a title or a comment if it fills at most half of the columns. */
 function headerAt(lines: readonly Line[]): number {
   const counts = lines.map(({ cells }) => cells.filter(isFilled).length);
-  // The most frequent count, so that one record with a stray delimiter does not decide.
+  // Use the most frequent count, so that one record with a stray delimiter does not decide.
   const [[usual] = [1]] = [...Map.groupBy(counts, (count) => count)].sort(
     ([a, ofA], [b, ofB]) => ofB.length - ofA.length || b - a,
   );
@@ -182,7 +182,7 @@ function headerAt(lines: readonly Line[]): number {
   );
 }
 
-/** Only an empty column may lack a name, or the first one, where pandas writes row numbers. */
+/** Validates the header. A column may lack a name only if it is empty or is the first, where pandas writes row numbers. */
 function checkNames(names: readonly string[], line: number, filledColumns: readonly boolean[]): void {
   const advice = 'name the line of the header with headerLine, or the columns of a file without one with columns';
   if (names.some((name) => /^[^\s@]+@[^\s@]+\.\w+$/.test(name)) || isNumeric(names))
@@ -226,7 +226,9 @@ function noColumn(name: string, names: readonly string[]): string {
 /** Names that the language and its libraries look for in any object. */
 const PROBES = /^(then|toJSON|inspect|length|nodeType|asymmetricMatch|[$@_]{2}.*)$/;
 
-/** A prototype for rows. A misspelled column would otherwise send the text 'undefined'. */
+/**
+ * Returns a prototype for rows that throws for unknown columns. A misspelled column would otherwise send the text 'undefined'.
+ */
 function refusingUnknownColumns(file: string, names: readonly string[]): object {
   return new Proxy(Object.create(null) as object, {
     get(_target, key, row) {

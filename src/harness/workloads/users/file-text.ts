@@ -1,5 +1,5 @@
-// The text of a data file, as UTF-8 in memory that threads share. A large file never becomes one
-// string. Pages of shared memory that are never written take no room, so sizes are upper bounds.
+// The text of a data file, as UTF-8 in memory that threads share. A large file never becomes one string. Pages of shared memory
+// that are never written take no memory, so sizes are upper bounds.
 
 import { isUtf8 } from 'node:buffer';
 import { encodingOf } from '../../../runtime/saved-text.ts';
@@ -20,7 +20,7 @@ export function toUtf8(bytes: Buffer, named: string | undefined): Buffer {
   return withoutMarks(encoding === undefined ? bytes : transcode(bytes, encoding));
 }
 
-/** Returns undefined for valid UTF-8. */
+/** Returns the file's encoding, or undefined for valid UTF-8. */
 function detectEncoding(bytes: Buffer, named: string | undefined): string | undefined {
   const start = bytes.toString('hex', 0, 4);
   if (start === '504b0304' || start === 'd0cf11e0') throw new Error('it is a workbook or an archive: save it as "CSV UTF-8"');
@@ -29,7 +29,7 @@ function detectEncoding(bytes: Buffer, named: string | undefined): string | unde
   if (encodingOf(bytes) !== 'utf-8') return encodingOf(bytes);
   if (start.startsWith('efbbbf') && isUtf8(bytes)) return undefined;
   if (named !== undefined) return named;
-  // UTF-16 without a mark has a zero beside each character of ASCII.
+  // UTF-16 without a byte order mark has a zero byte beside each ASCII character.
   const zero = bytes.subarray(0, 16).indexOf(0);
   if (zero >= 0 && bytes.length % 2 === 0) return zero % 2 === 1 ? 'utf-16le' : 'utf-16be';
   if (isUtf8(bytes)) return undefined;
@@ -50,7 +50,7 @@ function transcode(bytes: Buffer, encoding: string): Buffer {
   return text.subarray(0, length);
 }
 
-/** Old tools end a file with Ctrl-Z, and files that were joined have a mark at the start of each. */
+/** Removes a final Ctrl-Z, which old tools write, and the byte order mark of each part of a concatenated file. */
 function withoutMarks(all: Buffer): Buffer {
   const last = all.lastIndexOf(CTRL_Z);
   const bytes = last >= 0 && skipBlanks(all, last + 1) === all.length ? all.subarray(0, last) : all;
@@ -92,7 +92,7 @@ export function allocateIndex(bytes: Buffer): Uint32Array {
   return new Uint32Array(new SharedArrayBuffer(lines * Uint32Array.BYTES_PER_ELEMENT));
 }
 
-/** Returns the bytes of the white space character at an offset, or 0 for another character. */
+/** Returns the length in bytes of the white space character at an offset, or 0 for another character. */
 export function blankLength(bytes: Buffer, at: number): number {
   const byte = bytes[at] ?? 0;
   if (byte < 0x80) return byte === 0x20 || (byte >= 0x09 && byte <= CR) ? 1 : 0;

@@ -13,7 +13,7 @@ import { type FileContent, type IndexedFile, openRows, readContent, type Rows } 
 /** Limit for one file, because a run sends it to every agent in one message. */
 const MAX_BYTES = 48 * 2 ** 20;
 
-/** Content types by file extension, because servers judge an upload by its type. */
+/** Content types by file extension, because servers validate an upload by its type. */
 const TYPES: Readonly<Record<string, string>> = {
   '.csv': 'text/csv',
   '.gif': 'image/gif',

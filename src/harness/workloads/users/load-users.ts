@@ -1,4 +1,4 @@
-// What the virtual users of one load have in one generator: their state, tokens and rows of data.
+// Holds the state, tokens and data rows of one load's virtual users in one generator.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
@@ -16,7 +16,7 @@ export interface SetupResult {
 export interface LoadUsersOptions extends Partial<LoadFiles> {
   readonly load: string;
   readonly clock: Clock;
-  /** Equal in all generators. */
+  /** Random numbers that are equal in all generators. */
   readonly random: Random;
   readonly setup?: SetupResult | undefined;
 }
@@ -39,7 +39,10 @@ export class LoadUsers {
     this.#sharedTokens = new Tokens(options.clock);
   }
 
-  /** Every operation has its own random numbers, so that its draws do not depend on others. */
+  /**
+   * Returns the context of an operation. Each operation has its own random numbers, so that they do not depend on other
+   * operations.
+   */
   contextOf({ iteration, user }: Pick<NumberedAction, 'iteration' | 'user'>): IterationContext {
     const { load, random, setup, files = NOTHING } = this.#options;
     const { state, token } = this.#ownOf(user);
@@ -47,12 +50,14 @@ export class LoadUsers {
     return { iteration, user, random: random.fork(`${load}/${iteration}`), state, data, files, setup: setup?.value, token };
   }
 
-  /** All flows of a mix share the user's clients, and so its cookies. */
+  /** Returns a user's clients. All flows of a mix share them, and therefore the user's cookies. */
   clientsOf(user: number, make: () => UserClients): UserClients {
     return (this.#ownOf(user).clients ??= make());
   }
 
-  /** Numbers of users and iterations count across generators, so no two get the same row. */
+  /**
+   * Chooses a row of each data file. Users and iterations are numbered across generators, so generators do not repeat each other.
+   */
   #rowsOf(iteration: number, user: number): object {
     const { load, random, tables = [] } = this.#options;
     if (tables.length === 0) return NOTHING;

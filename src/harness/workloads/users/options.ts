@@ -37,7 +37,7 @@ export type ValidDataFile = Readonly<z.output<typeof dataFile>>;
 /** How to read a file. */
 export type RowOptions = Omit<ValidDataFile, 'order' | 'per'>;
 
-/** Paths start from the folder of the scenario. */
+/** The options `data` and `files` after validation. Paths are relative to the folder of the scenario. */
 export interface ValidLoadFiles {
   readonly data?: Readonly<Record<string, ValidDataFile>> | undefined;
   readonly files?: Readonly<Record<string, string>> | undefined;

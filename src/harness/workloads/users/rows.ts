@@ -1,5 +1,5 @@
-// Turns the bytes of a data file into rows. Errors say what is wrong, and where, for people. CSV and
-// JSON Lines stay bytes, because objects take some thirty times as much memory.
+// Turns the bytes of a data file into rows. Errors tell the user what is wrong, and where. CSV and JSON Lines are kept as bytes,
+// because objects take some thirty times as much memory.
 
 import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -11,30 +11,33 @@ import type { RowOptions } from './options.ts';
 
 const OF_CSV = ['numbers', 'decimal', 'delimiter', 'columns', 'headerLine'] as const;
 
-/** The first rows are made once, before the load begins. All others are made at each use. */
+/** Limits on the first rows, which are parsed once before the load begins. All other rows are parsed at each use. */
 const MAX_KEPT_ROWS = 10_000;
 const MAX_KEPT_BYTES = 2 ** 20;
 
 /** A file whose rows have been checked. Threads share it without a copy. */
 export interface IndexedFile {
-  /** UTF-8. */
+  /** The file's content, in UTF-8. */
   readonly bytes: Uint8Array;
   /** Offset of each row. */
   readonly starts: Uint32Array;
-  /** Undefined for JSON Lines. */
+  /** The layout of a CSV file. Undefined for JSON Lines. */
   readonly csv?: CsvLayout;
 }
 
 export type FileContent = IndexedFile | { readonly list: readonly unknown[] };
 
-/** Rows are frozen, because users share them. Their secrets are remembered before they are used. */
+/** The rows of a file. They are frozen, because users share them. A row's secrets are registered for hiding before it is used. */
 export interface Rows {
   readonly length: number;
-  /** @param index from 0 to `length` - 1 */
+  /**
+   * Returns a row.
+   * @param index from 0 to `length` - 1
+   */
   at(index: number): unknown;
 }
 
-/** Checks a whole file, which must have a row. It may change `file`, and keeps it. */
+/** Validates and indexes a whole file, which must have at least one row. The buffer `file` may be changed, and is kept. */
 export function readContent(file: Buffer, options: RowOptions): FileContent {
   const { format = /\.(jsonl|ndjson)$/i.test(options.file) ? 'jsonl' : /\.json$/i.test(options.file) ? 'json' : 'csv' } = options;
   const misplaced = format === 'csv' ? undefined : OF_CSV.find((option) => options[option] !== undefined);
@@ -42,7 +45,7 @@ export function readContent(file: Buffer, options: RowOptions): FileContent {
   const bytes = toUtf8(file, options.encoding);
   const first = skipBlanks(bytes, 0);
   if (first === bytes.length) throw new Error('it has no rows');
-  // A list may have been saved under the ending of JSON Lines.
+  // A JSON array may have been saved with the extension of JSON Lines.
   const isList = format === 'json' || /^\[\s*[{\r\n]/.test(bytes.toString('utf8', first, first + 1_024));
   const content =
     format === 'csv'
@@ -54,7 +57,10 @@ export function readContent(file: Buffer, options: RowOptions): FileContent {
   return content;
 }
 
-/** @param file its name in messages */
+/**
+ * Returns the rows of a file's content.
+ * @param file the file's name, for messages
+ */
 export function openRows(content: FileContent, file: string): Rows {
   const all = 'list' in content ? content.list : indexedRows(content, file);
   const make = (index: number): unknown => {
@@ -76,7 +82,7 @@ function indexedRows({ bytes: view, starts, csv }: IndexedFile, file: string): R
   return { length: starts.length, at: (index) => read(starts[index] as number) };
 }
 
-/** Takes a list, an object with one list in it, or JSON Lines under the wrong ending. */
+/** Reads a JSON array, an object with one array in it, or JSON Lines with the wrong extension. */
 function readJson(bytes: Buffer): FileContent {
   let value: unknown;
   try {
@@ -115,7 +121,7 @@ function lineAt(bytes: Buffer, start: number): string {
   return bytes.toString('utf8', start, endOfLine(bytes, start));
 }
 
-/** An integer that a number cannot hold, such as a long id, stays text. */
+/** Parses JSON. An integer that is too large for a number, such as a long id, is kept as text. */
 function parsed(text: string): unknown {
   if (!/\d{16}/.test(text)) return JSON.parse(text);
   return JSON.parse(text, (_key, value: unknown, context?: { readonly source?: string }) =>
@@ -123,7 +129,7 @@ function parsed(text: string): unknown {
   );
 }
 
-/** V8 quotes the text around the error, which may hold a password. */
+/** Returns a JSON error's message without the text that V8 quotes, which may contain a password. */
 function withoutQuote(error: unknown): string {
   return errorMessage(error).replace(
     /, (\.\.\.)?".* is not valid JSON$/s,

@@ -5,12 +5,12 @@ import { parseDuration } from '../../../runtime/duration.ts';
 import { rememberValue } from '../../../runtime/hidden-values.ts';
 import type { Token, TokenOptions } from './inputs.ts';
 
-/** Share of its life after which a token is renewed, so that no request carries an expired one. */
+/** Share of a token's lifetime after which it is renewed, so that no request carries an expired one. */
 const RENEW_AFTER = 0.9;
 
 interface Held {
   readonly promise: Promise<string>;
-  /** Undefined while it is being fetched. */
+  /** The token's value. Undefined while it is being fetched. */
   value: string | undefined;
   renewAtMs: number;
 }
@@ -23,12 +23,12 @@ export class Tokens {
     this.#clock = clock;
   }
 
-  /** Callers that come during a renewal wait for it. After a failure, the next one tries again. */
+  /** Returns a token's value. Callers wait for a renewal that is in progress. After a failure, the next call tries again. */
   get(renew: () => Promise<Token>, { name = 'token', refused }: TokenOptions): Promise<string> {
     const held = this.#held.get(name);
     const isRefused = refused !== undefined && held?.value === refused;
     if (held !== undefined && !isRefused && this.#clock.now() < held.renewAtMs) return held.promise;
-    // Its life may have begun as soon as the request was sent.
+    // The token's lifetime may have begun as soon as the request was sent.
     const askedMs = this.#clock.now();
     const promise = (async () => checked(await renew()))().then(
       ({ value, lifeMs }) => {

@@ -9,7 +9,7 @@ import { withUserAgent } from '../http/user-agent.ts';
 import type { WebSocketMessage } from './inputs.ts';
 import { payloadOf, WS_CLOSED } from './options.ts';
 
-/** With this much unread, the connection stops reading, and the server has to wait. */
+/** Limit on unread messages. At the limit the connection stops reading, and the server has to wait. */
 const MAX_UNREAD = { messages: 1_000, bytes: 2 ** 20 };
 
 type Matches = (message: WebSocketMessage) => unknown;
@@ -27,7 +27,7 @@ export function coded(code: string, message: string): Error {
 export class Connection {
   /** Called when the connection has ended, for whatever reason. */
   onEnd: (() => void) | undefined;
-  /** Whether messages that nobody awaits are kept for a later `receive`. */
+  /** Whether messages that nothing awaits are kept for a later `receive`. */
   #keepsUnread = true;
   readonly #socket: WebSocket;
   readonly #waiters = new Set<Waiter>();
@@ -39,7 +39,7 @@ export class Connection {
 
   /** @throws SyntaxError or TypeError for a subprotocol or header that HTTP does not allow */
   constructor(url: string, protocols: readonly string[], options: ClientOptions) {
-    // Compression takes hundreds of kilobytes for each connection.
+    // Compression is off, because it takes hundreds of kilobytes for each connection.
     this.#socket = new WebSocket(url, [...protocols], {
       ...options,
       headers: withUserAgent(options.headers ?? {}),
@@ -71,7 +71,10 @@ export class Connection {
     await this.#await('open');
   }
 
-  /** @throws the reason why the connection has ended */
+  /**
+   * Sends a message.
+   * @throws the reason why the connection has ended
+   */
   send(data: unknown): void {
     if (this.#ended !== undefined) throw this.#ended;
     this.#socket.send(payloadOf(data));
@@ -82,7 +85,7 @@ export class Connection {
     await this.#await('pong');
   }
 
-  /** Messages that came before the connection ended can still be received. */
+  /** Resolves with the next matching message. Messages that arrived before the connection ended can still be received. */
   async receive(matches: Matches): Promise<WebSocketMessage> {
     for (let data = this.#unread.shift(); data !== undefined; data = this.#unread.shift()) {
       this.#unreadBytes -= data.length;
@@ -93,7 +96,7 @@ export class Connection {
     return this.#await(matches);
   }
 
-  /** From now on, only a message that is awaited counts. */
+  /** Discards the unread messages, and from now on every message that is not awaited. */
   dropUnread(): void {
     this.#keepsUnread = false;
     [this.#unread, this.#unreadBytes] = [[], 0];
@@ -107,7 +110,7 @@ export class Connection {
     return { bytesSent: this.#counted.sent - before.sent, bytesReceived: this.#counted.received - before.received };
   }
 
-  /** Ends it at once. Whoever waits gets `reason`. */
+  /** Terminates the connection at once. All pending waits reject with `reason`. */
   end(reason: Error): void {
     this.#ended ??= reason;
     this.#socket.terminate();

@@ -18,11 +18,11 @@ import { coded, Connection } from './connection.ts';
 import type { WebSocketWorkload } from './inputs.ts';
 import { payloadOf, type ValidWebSocket } from './options.ts';
 
-/** What one operation has done so far. */
+/** The progress of one operation. */
 interface Progress {
   connection: Connection | undefined;
   connect?: Step;
-  /** Whether its message may have reached the server. */
+  /** Whether the operation's message may have reached the server. */
   isSent: boolean;
 }
 
@@ -32,12 +32,12 @@ export class WebSocketDriver implements Driver<NumberedAction> {
   readonly #written: Partial<WebSocketWorkload>;
   readonly #options: ClientOptions;
   readonly #nextUrl: () => string;
-  /** By user. */
+  /** The open connections, by user. */
   readonly #connections = new Map<number, Connection>();
   /** The last operation of each user whose connection is between two operations. */
   readonly #idle = new Map<number, NumberedAction>();
   #onFailure: FailureListener<NumberedAction> | undefined;
-  /** Ends the wait of each operation under way. */
+  /** Ends the wait of each operation in flight. */
   readonly #stops = new Set<(reason: Error) => void>();
 
   /** @throws ScenarioError */
@@ -110,7 +110,7 @@ export class WebSocketDriver implements Driver<NumberedAction> {
       this.#idle.set(operation.user, operation);
     } catch (error) {
       answer = { ...failureOf(error), outcome: progress.isSent ? 'info' : 'fail' };
-      // Its late answer could be taken for that of the next operation.
+      // Close the connection, because a late reply could be mistaken for that of the next operation.
       progress.connection?.end(error as Error);
       if (this.#connections.get(operation.user) === progress.connection) this.#connections.delete(operation.user);
     }

@@ -1,7 +1,7 @@
 import type { Duration } from '../../../runtime/duration.ts';
 import type { IterationContext, TlsOptions } from '../inputs.ts';
 
-/** Text is sent as a text message, bytes as a binary one, and anything else as JSON. */
+/** The content of a message. Text is sent as a text message, bytes as a binary one, and anything else as JSON. */
 export type WebSocketData = string | number | boolean | Uint8Array | readonly unknown[] | { readonly [key: string]: unknown };
 
 /** A message of the server. */
@@ -33,7 +33,7 @@ export interface WebSocketWorkload {
   readonly kind: 'websocket';
   /** A path on the system's HTTP servers ('/chat'), or a URL that begins with ws:// or wss://. */
   readonly url: string;
-  /** Service for a path, such as 'api'. Its members take turns. Default: the last service. */
+  /** Service that a path is sent to, such as 'api'. Its members take turns. Default: the last service. */
   readonly service?: string;
   /** Headers of the request that opens a connection. */
   readonly headers?: Readonly<Record<string, string>>;
@@ -41,17 +41,17 @@ export interface WebSocketWorkload {
   readonly protocols?: readonly string[];
   /** Runs once for each connection, before its first operation: to log in or to subscribe. */
   readonly opened?: (socket: OpenedWebSocket) => unknown;
-  /** The message of each operation, or a function that makes it. Needs `until`. */
+  /** The message of each operation, or a function that makes it. Requires `until`. */
   readonly send?: WebSocketData | ((context: IterationContext) => WebSocketData);
-  /** Whether a message ends the operation. Others are skipped. `sent` is what `send` gave. */
+  /** Whether a message ends the operation. Other messages are skipped. `sent` is the message from `send`. */
   // oxlint-disable-next-line typescript/no-explicit-any -- whatever `send` gave.
   readonly until?: (message: WebSocketMessage, sent: any) => unknown;
   /** Think time after each operation, while the connection stays open. It is not latency. Default: none. */
   readonly pause?: Duration;
-  /** Time limit of an operation, with its `connect`. Default: the scenario's operationTimeout. */
+  /** Time limit of an operation, including its `connect`. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;
   /** Limit in bytes for one message of the server. Default 32 MiB. */
   readonly maxAnswerBytes?: number;
-  /** Certificates for wss://. Default: the usual authorities. */
+  /** Certificates for wss://. Default: the default certificate authorities are trusted. */
   readonly tls?: TlsOptions;
 }

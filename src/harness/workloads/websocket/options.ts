@@ -40,7 +40,7 @@ export const schema = options({
   tls: tlsOptions.optional(),
 });
 
-/** Has no message and no function. The driver takes those from the scenario's module. */
+/** The workload as plain data, without messages and functions. The driver takes those from the scenario's module. */
 export interface ValidWebSocket {
   readonly kind: 'websocket';
   readonly url: string;
@@ -51,7 +51,7 @@ export interface ValidWebSocket {
   readonly hasUntil: boolean;
   readonly hasOpened: boolean;
   readonly pauseMs: number;
-  /** Undefined to use the scenario's timeout. */
+  /** Time limit of an operation. Undefined means the scenario's timeout. */
   readonly timeoutMs: number | undefined;
   readonly maxAnswerBytes?: number | undefined;
   readonly tls?: ValidTls | undefined;

@@ -22,7 +22,7 @@ export const websocket: WorkloadKind<WebSocketWorkload, z.output<typeof schema>,
   hasFunctions: ({ hasUntil, hasOpened }) => hasUntil || hasOpened,
   problems(path, { url, service, operation, hasUntil }, { httpEndpoints, services }) {
     const problems = serviceProblems(path, service, services);
-    // Any greeting or broadcast would pass for the answer, and make every later time wrong.
+    // Without `until`, any greeting or broadcast would count as the reply, and all later times would be wrong.
     if (operation === 'round-trip' && !hasUntil)
       problems.push(`${path}.send needs until, which recognises the answer: until: (message, sent) => message.text === sent`);
     if (!url.startsWith('/') && service !== undefined)

@@ -1,14 +1,14 @@
-// Reads the status line and the headers of an HTTP/1.1 answer (RFC 9112, sections 4 to 6).
+// Reads the status line and the headers of an HTTP/1.1 response (RFC 9112, sections 4 to 6).
 
 import { errors } from 'undici';
 
 export interface AnswerHead {
   readonly status: number;
-  /** Names are in lower case. Answers with the same head share this object. */
+  /** Headers, with names in lower case. Responses with the same head share this object. */
   readonly headers: Readonly<Record<string, string | string[]>>;
-  /** Bytes of the body, if it has one. */
+  /** Length of the body in bytes, or how its end is marked. */
   readonly length: number | 'chunked' | 'until closed';
-  /** For how long the server keeps the connection afterwards. 0 if it closes it. */
+  /** How long the server keeps the connection open after this response. 0 if it closes the connection. */
   readonly keepsMs: number;
 }
 
@@ -25,7 +25,7 @@ let lastText = '';
 let lastHead: AnswerHead | undefined;
 
 /**
- * Under load most answers have the head of the one before, so that one is remembered.
+ * Parses a response head. The last head is cached, because under load most responses have the same head as the previous one.
  * @param text without the empty line at its end
  * @throws HTTPParserError
  */
@@ -36,7 +36,7 @@ export function answerHeadOf(text: string): AnswerHead {
   if (status === undefined) throw notHttp('it has no status line');
   const headers = headersOf(lines);
   const head = { status: Number(status), headers, length: lengthOf(headers), keepsMs: keepsMsOf(headers, minor === '1') };
-  // Whoever changes a list of values must not change another answer.
+  // Do not cache a head with repeated headers, because their arrays could be changed through another response.
   if (Object.keys(headers).length === lines.length) [lastText, lastHead] = [text, head];
   return head;
 }

@@ -1,13 +1,13 @@
-// Finds one answer in the bytes of a connection, however they are cut into pieces.
+// Parses one response from the bytes of a connection, however they are split into pieces.
 
 import { maxHeaderSize } from 'node:http';
 import { errors } from 'undici';
 import { type AnswerHead, answerHeadOf, notHttp } from './answer-head.ts';
 
 export interface AnswerListener {
-  /** Never called for an informational answer, such as 100 Continue. */
+  /** Receives the status and headers. Never called for an informational response, such as 100 Continue. */
   onHead(head: AnswerHead): void;
-  /** The bytes are overwritten afterwards. */
+  /** Receives a piece of the body. Its bytes are overwritten after the call. */
   onBody(piece: Buffer): void;
 }
 
@@ -18,14 +18,14 @@ const CHUNK_SIZE = /^([\da-f]{1,13})[\t ]*(;|$)/i;
 const SWITCHING_PROTOCOLS = 101;
 
 export class AnswerReader {
-  /** Undefined until the head is complete. */
+  /** The status and headers. Undefined until they are complete. */
   head: AnswerHead | undefined = undefined;
   readonly #listener: AnswerListener;
   #place: Place = 'end';
   #wantsBody = true;
   /** Text of a head or line that began in an earlier piece. */
   #begun = '';
-  /** What the last call of `#readUntil` found. */
+  /** The text that the last call of `#readUntil` found. */
   #text: string | undefined = undefined;
   #leftBytes = 0;
 
@@ -37,12 +37,15 @@ export class AnswerReader {
     return this.#place === 'end';
   }
 
-  /** Whether the end of the connection is the end of this answer. */
+  /** Whether this response ends only when the connection closes. */
   get endsByClosing(): boolean {
     return this.#place === 'until closed';
   }
 
-  /** @param wantsBody false for the answer to HEAD */
+  /**
+   * Prepares for the next response.
+   * @param wantsBody false for the response to HEAD
+   */
   expect(wantsBody: boolean): void {
     this.head = undefined;
     this.#place = 'head';
@@ -50,14 +53,14 @@ export class AnswerReader {
     this.#begun = '';
   }
 
-  /** Reads no more, as if the answer had ended. */
+  /** Stops reading, as if the response had ended. */
   stop(): void {
     this.#place = 'end';
   }
 
   /**
    * Reads the first `end` bytes.
-   * @returns false if something other than line ends follows the answer
+   * @returns false if something other than line ends follows the response
    * @throws HTTPParserError or HeadersOverflowError
    */
   read(bytes: Buffer, end: number): boolean {
@@ -66,7 +69,7 @@ export class AnswerReader {
       const place = this.#place;
       if (place === 'body' || place === 'chunk' || place === 'until closed') at = this.#readBody(bytes, at, end);
       else if (place !== 'head' && place !== 'end') at = this.#readLine(bytes, at, end);
-      // Some servers send an empty line after an answer.
+      // Some servers send an empty line after a response.
       else if ((place === 'end' || this.#begun === '') && (bytes[at] === CR || bytes[at] === LF)) at++;
       else if (place === 'head') at = this.#readHead(bytes, at, end);
       else return false;
@@ -119,7 +122,10 @@ export class AnswerReader {
     return next;
   }
 
-  /** Puts what precedes `ending` into `#text`, or keeps it for the next piece. Returns where to go on. */
+  /**
+   * Stores the text before `ending` in `#text`, or keeps it for the next piece if `ending` has not arrived. Returns the offset at
+   * which to continue.
+   */
   #readUntil(ending: string, bytes: Buffer, at: number, end: number): number {
     const begun = this.#begun;
     if (begun === '') {

@@ -1,5 +1,5 @@
-// One HTTP/1.1 connection, with one request at a time. It calls back as undici does. It exists for
-// speed: it reads into one buffer, and writes a text that was prepared (docs/internals.md).
+// An HTTP/1.1 client for one connection, with one request at a time and the same callbacks as undici. It exists for speed: it
+// reads into one buffer, and writes requests that were serialized in advance (docs/internals.md).
 
 import { isIP, type OnReadOpts, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
@@ -18,13 +18,13 @@ export interface Controller {
 export interface RequestHandler {
   /** Called just before the first byte is sent. */
   onRequestStart(controller: Controller): void;
-  /** Called at the first byte of the answer. */
+  /** Called at the first byte of the response. */
   onResponseStarted(): void;
-  /** Other answers may have the same `headers`, so copy them before anybody can change them. */
+  /** Called with the response head. Other responses may share `headers`, so copy them before passing them to user code. */
   onResponseStart(controller: Controller, status: number, headers: AnswerHead['headers']): void;
-  /** The bytes are overwritten afterwards. */
+  /** Receives a piece of the body. Its bytes are overwritten after the call. */
   onResponseData(controller: Controller, piece: Buffer): void;
-  /** The next request may be sent from here. */
+  /** Called when the response is complete. The next request may be sent from inside this call. */
   onResponseEnd(): void;
   onResponseError(controller: Controller | null, error: Error): void;
 }
@@ -44,15 +44,15 @@ interface Postponed {
   readonly handler: RequestHandler;
 }
 
-/** Margin before the end of the idle time that a server announces. We connect anew after it. */
+/** The client reconnects this long before the server's announced keep-alive timeout would close the connection. */
 const KEEP_ALIVE_MARGIN_MS = 500;
 
-/** All connections of a thread read into this, and are done with it before the next one reads. */
+/** Read buffer that all connections of a thread share. Each has finished with it before the next one reads. */
 const RECEIVED = Buffer.allocUnsafeSlow(64 * 2 ** 10);
 
 /** Connects with the first request, and again after either side has closed the connection. */
 export class Http1Client implements Controller, AnswerListener {
-  /** Clients that got an answer in this turn of the event loop. They go on when all answers are read. */
+  /** Clients that got a response in this turn of the event loop. They send their next requests after all responses are read. */
   static readonly #answered: Http1Client[] = [];
   readonly #options: Http1Options;
   readonly #connect: buildConnector.connector;
@@ -63,7 +63,7 @@ export class Http1Client implements Controller, AnswerListener {
   #secureHost: string | undefined = undefined;
   #usableUntilMs = Infinity;
   #isIdle = false;
-  /** Both are defined while a request is under way. */
+  /** The request in flight. It and `#handler` are undefined between requests. */
   #request: RequestText | undefined = undefined;
   #handler: RequestHandler | undefined = undefined;
   #isAnswering = false;
@@ -80,9 +80,9 @@ export class Http1Client implements Controller, AnswerListener {
     this.#connect = options.connector({ buffer: RECEIVED, callback });
   }
 
-  /** Call it only when no request is under way. */
+  /** Sends a request. Call it only when no request is in flight. */
   send(request: RequestText, traceparent: string | undefined, handler: RequestHandler): void {
-    // A write takes long, and would make the answers that have arrived meanwhile look slower.
+    // Postpone the write, because it is slow and would add to the latency of responses that are waiting to be read.
     if (this.#hasJustAnswered) this.#next = { request, traceparent, handler };
     else this.#begin(request, traceparent, handler);
   }
@@ -93,7 +93,7 @@ export class Http1Client implements Controller, AnswerListener {
       client.#next = undefined;
       client.#hasJustAnswered = false;
       client.#isIdle = next === undefined;
-      // An idle connection keeps no program alive.
+      // An idle connection must not keep the process alive.
       if (next === undefined) client.#socket?.unref();
       else client.#begin(next.request, next.traceparent, next.handler);
     }
@@ -192,7 +192,7 @@ export class Http1Client implements Controller, AnswerListener {
     } catch (error) {
       return this.abort(error as Error);
     }
-    // Whatever comes unasked would be taken for the next answer.
+    // Close the connection after unsolicited bytes, because they would be mistaken for the next response.
     if (handler === undefined && !isAll) this.#hangUp();
     if (handler !== undefined && this.#handler === handler && reader.hasEnded) this.#end(isAll);
   }
@@ -226,7 +226,7 @@ export class Http1Client implements Controller, AnswerListener {
   }
 }
 
-/** Whether bytes may follow that are no answer: another protocol, or a body that must not exist. */
+/** Whether bytes may follow that are not a response: another protocol, or a body that must not exist. */
 function leavesDoubt({ status, length }: AnswerHead): boolean {
   return status < 200 || (status === 204 && length !== 0 && length !== 'until closed');
 }

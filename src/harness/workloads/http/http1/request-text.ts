@@ -1,4 +1,4 @@
-// A request as HTTP/1.1 sends it. It is checked and joined once, however often it is sent.
+// Serializes a request for HTTP/1.1. A request is validated and serialized once, however often it is sent.
 
 import type { Readable } from 'node:stream';
 import { errors } from 'undici';
@@ -25,7 +25,7 @@ export interface RequestText {
   /** Value of the Host header. */
   readonly host: string;
   readonly wantsBody: boolean;
-  /** Whether it asks the server to close the connection. */
+  /** Whether the request asks the server to close the connection. */
   readonly closes: boolean;
 }
 
@@ -34,10 +34,13 @@ const SMALL_BODY_BYTES = 8 * 2 ** 10;
 
 const NO_BYTES = Buffer.alloc(0);
 
-/** Servers expect a length with these methods, even for an empty body. */
+/** The methods for which servers expect a Content-Length, even with an empty body. */
 const WITH_BODY: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH', 'QUERY', 'PROPFIND', 'PROPPATCH']);
 
-/** @throws InvalidArgumentError or RequestContentLengthMismatchError */
+/**
+ * Validates and serializes a request.
+ * @throws InvalidArgumentError or RequestContentLengthMismatchError
+ */
 export function requestTextOf({ method, path, host, headers, body }: RequestParts): RequestText {
   if (!TOKEN.test(method)) throw new errors.InvalidArgumentError('invalid request method');
   if (!/^[\x21-\xff]+$/.test(path)) throw new errors.InvalidArgumentError('invalid request path');

@@ -5,9 +5,9 @@ import type { Readable } from 'node:stream';
 import { errors } from 'undici';
 
 /**
- * Nothing is sent before the body has begun, so a file that cannot be opened bothers no server.
- * Resolves when all is written, or the socket is gone. Rejects with the stream's error.
- * @param length undefined sends chunks
+ * Writes the request. Nothing is sent until the body yields data, so a file that cannot be opened sends no partial request.
+ * Resolves when all is written, or the socket is destroyed. Rejects with the stream's error.
+ * @param length undefined means chunked encoding
  */
 export async function upload(socket: Socket, head: string, body: Buffer | Readable, length: number | undefined): Promise<void> {
   let [before, sentBytes] = [head, 0];
