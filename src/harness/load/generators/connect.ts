@@ -25,9 +25,9 @@ export interface ConnectOptions
   readonly scenario: ValidScenario;
   /** See DriverContext. Default: `random`. */
   readonly functionRandom?: Random;
-  /** Default true. */
+  /** Whether this generator sets up the system. Default true. */
   readonly preparesSystem?: boolean;
-  /** The caller fills it before the first operation. Default: there is no result. */
+  /** Holder for the result of `setup`. The caller fills it before the first operation. Default: there is no result. */
   readonly setup?: SetupResult;
 }
 
@@ -36,11 +36,11 @@ export interface Drivers {
   /** Hands an operation to the driver of its load. */
   readonly invoke: Invoke;
   readonly byLoad?: ReadonlyMap<string, Driver>;
-  /** The scenario's loads without operations that their clients lack, and with their `rows`. */
+  /** The scenario's loads, updated with the functions that their clients lack (`without`) and with their `rows`. */
   readonly loads?: ValidScenario['loads'];
   /** Runs the scenario's `setup` or `teardown`, if it has one. Never rejects. */
   runHook?(name: HookName): Promise<HookOutcome>;
-  /** Never rejects. */
+  /** Closes all drivers and connections. Never rejects. */
   close(): Promise<void>;
 }
 
@@ -61,7 +61,7 @@ export async function connectDrivers({ scenario, setup, ...options }: ConnectOpt
     await connections.close();
   };
   const loads = { ...scenario.loads };
-  // The `setup` of a user's client may need the tables of other loads.
+  // Connect the loads that create tables first, because the `setup` of a user's client may need those tables.
   const inOrder = Object.entries(loads).toSorted(([, a], [, b]) => Number(keepsData(b.workload)) - Number(keepsData(a.workload)));
   try {
     for (const [name, load] of inOrder) {
@@ -90,7 +90,7 @@ export async function connectDrivers({ scenario, setup, ...options }: ConnectOpt
   return { invoke, byLoad, loads, close, runHook: runOwnHook };
 }
 
-/** Connects on first use. After a failure, the next use tries again. */
+/** The connections that a generator's drivers share. Each is made on first use. After a failure, the next use tries again. */
 class SharedConnections {
   readonly #context: SharedContext;
   readonly #made = new Map<unknown, Promise<Closable>>();

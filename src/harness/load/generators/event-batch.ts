@@ -1,6 +1,5 @@
-// Carries a generator's events to the thread that counts for all generators: numbers in one buffer,
-// and the strings they refer to. So histograms are exact, and phases are decided where faults begin
-// and end.
+// Carries a generator's events to the thread that counts for all generators: numbers in one buffer, and the strings they refer
+// to. This keeps histograms exact, and lets the thread that runs the faults assign the phases.
 
 import { assert, known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -28,10 +27,10 @@ export type Label = Pick<Ended, 'load' | 'operation' | 'isRead' | 'outcome' | 'c
 export interface EventBatch {
   /** The events in order. Each is its kind, followed by its numbers. */
   readonly values: Float64Array<ArrayBuffer>;
-  /** New entries. Events refer to them by their index among all entries of the generator. */
+  /** New load names, and below them new labels. Events refer to them by their index among all entries of the generator. */
   readonly loads: readonly string[];
   readonly labels: readonly Label[];
-  /** Labels that are not remembered. Events of this batch refer to them by -1, -2 and so on. */
+  /** Labels that are not cached. Events of this batch refer to them by -1, -2 and so on. */
   readonly once?: readonly Label[];
   /** Request lines of requests with a trace. Events refer to them by their index in this batch. */
   readonly lines: readonly RequestLine[];
@@ -57,16 +56,16 @@ const SAMPLE = 7;
 const LENGTHS = [2, 3, 3, 7, 20, 4, 17, 4];
 const LONGEST = Math.max(...LENGTHS);
 
-/** Stands for the number of a missing trace. */
+/** Trace number that means that there is no trace. */
 const NO_TRACE = 0;
-/** Stands for a part of an exchange that did not occur. */
+/** Value for a part of an exchange that did not occur. */
 const ABSENT = -1;
 
 const FIRST_CAPACITY = 4_096;
 
 /**
- * Number of labels that both threads remember. Messages, codes and names may contain an id, so that
- * each is new. Successes have more room, so that a flood of errors does not slow them down.
+ * Limit on the labels that both threads cache. Messages, codes and names may contain an id, so that each is new. Successes have a
+ * higher limit, so that a flood of errors does not slow them down.
  */
 const MAX_LABELS = { ok: 2_000, fail: 1_000, info: 1_000 } as const;
 
@@ -80,7 +79,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
   #values = new Float64Array(FIRST_CAPACITY);
   #size = 0;
   readonly #loads = new Map<string, number>();
-  /** By load, operation, whether it reads, and result. */
+  /** The cached labels, by load, operation, `isRead`, and outcome with code. */
   readonly #labels = new Map<string, Map<string, Map<string, Ending>[]>>();
   #newLoads: string[] = [];
   #newLabels: Label[] = [];
@@ -129,7 +128,10 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     if (event.steps !== undefined) this.#recordSteps(event, event.steps);
   }
 
-  /** Earlier requests and samples are not counted. @param originMs start of the scenario */
+  /**
+   * Starts counting requests and samples. Earlier ones are ignored.
+   * @param originMs start of the scenario
+   */
   measureFrom(clock: Clock, originMs: number): void {
     this.#clock = clock;
     this.#originMs = originMs;
@@ -174,7 +176,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#values[this.#size++] = redirected === undefined ? ABSENT : this.#redirects.push(redirected) - 1;
   }
 
-  /** Requests of a load mostly share one object, so comparing with the last one suffices. */
+  /** Returns the index of a request line. Requests of a load mostly share one object, so only the last one is compared. */
   #lineOf(line: RequestLine): number {
     if (this.#lines.at(-1) !== line) this.#lines.push(line);
     return this.#lines.length - 1;
@@ -191,7 +193,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     }
   }
 
-  /** The buffer may be transferred. */
+  /** Returns the batch, and starts a new one. The caller may transfer the batch's buffer. */
   take(): EventBatch {
     const values = this.#values.slice(0, this.#size);
     const batch = {
@@ -321,7 +323,7 @@ export class EventBatchReader {
         value: third,
       });
     if (kind === REQUEST) return receiver.stepEnded(requestOf(label, second, third, exchangeOf(values, at + 4, batch)));
-    // Spreading the label would take longer than counting the operation.
+    // List the fields, because spreading the label would take longer than counting the operation.
     receiver.ended({
       load: label.load,
       operation: label.operation,
@@ -345,7 +347,7 @@ function requestOf({ load, operation, outcome, code, message }: Label, startMs: 
   return { load, operation, isRead: false, outcome, code, message, scheduledMs: startMs, sentMs, atMs, exchange };
 }
 
-/** V8 keeps one copy of each property name, and compares such strings by their address. */
+/** Interns a string by using it as a property name. V8 keeps one copy of each such string, and compares them by address. */
 function interned<Word extends string>(word: Word): Word {
   return Object.keys({ [word]: true })[0] as Word;
 }

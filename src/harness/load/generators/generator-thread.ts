@@ -7,7 +7,7 @@ import { shareLoadSecrets } from '../../../runtime/secrets.ts';
 import type { GeneratorWire } from './generator.ts';
 import type { FromGenerator, GeneratorData } from './protocol.ts';
 
-/** A thread that is blocked in a system call cannot be ended. After this time it is left behind. */
+/** Time to wait for a thread's exit before abandoning it. A thread that is blocked in a system call cannot be terminated. */
 const EXIT_WITHIN_MS = 2_000;
 
 export function generatorThread(data: GeneratorData): GeneratorWire {
@@ -30,7 +30,7 @@ export function generatorThread(data: GeneratorData): GeneratorWire {
     },
     tell: (message) => worker.postMessage(message, []),
     async terminate() {
-      // Each call of `terminate` makes the process wait for the thread again.
+      // Call `terminate` only once, because each call makes the process wait for the thread again.
       if (isEnding) return exited.promise;
       isEnding = true;
       void worker.terminate();

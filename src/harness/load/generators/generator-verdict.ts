@@ -1,4 +1,4 @@
-// Judges whether the generators were good enough for the run's numbers to count.
+// Decides whether the generators kept up well enough for the run's numbers to be valid.
 
 import { highMedianOf } from '../../../runtime/median.ts';
 import { known } from '../../../runtime/assert.ts';
@@ -9,7 +9,10 @@ import type { Measured } from '../statistics/ended.ts';
 import { defaultLimits, instrumentProblems, lagOf } from '../users/instrument.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 
-/** @param lag of all operations, in microseconds; several percentiles cannot be combined */
+/**
+ * Combines the measurements of all generators.
+ * @param lag of all operations, in microseconds, because the generators' own percentiles cannot be combined
+ */
 export function instrumentOf(lag: LatencyHistogram, generators: readonly GeneratorInstrument[]): Instrument {
   const most = (measure: (generator: GeneratorInstrument) => number) => Math.max(0, ...generators.map(measure));
   return {
@@ -29,10 +32,10 @@ export function instrumentOf(lag: LatencyHistogram, generators: readonly Generat
 const BUSY = 0.85;
 
 /**
- * Names closed loops that were limited by the generators and not by the system. A user sends its
- * next request after seeing an answer, so a busy generator sees answers late and asks too rarely.
- * Open loops have a schedule and are judged by their lag. Only moments entirely within the time of
- * a load count. Loads without any success are skipped, because refusals are quick.
+ * Names closed loops that were limited by the generators and not by the system. A user sends its next request after seeing a
+ * response, so a busy generator sees responses late and sends too few requests. Open loops have a schedule and are judged by
+ * their lag. Only moments entirely within the time of a load count. Loads without any success are skipped, because refusals are
+ * quick.
  */
 export function limitedLoads(
   generators: readonly GeneratorInstrument[],
@@ -57,13 +60,13 @@ export function limitedLoads(
   });
 }
 
-/** Share of a core below which a late generator was not busy, but kept waiting. */
+/** CPU share below which a late generator was not busy, but was waiting for a core. */
 const IDLE_CPU = 0.5;
 
 /**
- * Reasons why the run's numbers must not be used. One bad generator is enough.
- * @param wholeP99Ms lag of all operations. It counts for generators that reached it and have too
- *   few operations for a p99, so that a run does not become valid by having more generators.
+ * Returns the reasons why the generators make the run invalid. One bad generator is enough.
+ * @param wholeP99Ms p99 of the lag of all operations. It is used for a generator that has too few operations for its own p99, if
+ * its maximum lag reaches this value. Otherwise a run could become valid just by having more generators.
  */
 export function generatorProblems(
   generators: readonly GeneratorInstrument[],
@@ -77,7 +80,7 @@ export function generatorProblems(
     const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);
     // A percentile is the end of its bucket, up to a thousandth above its sample.
     const lag = each.lag.max * 1.001 >= wholeP99Ms ? { p99: wholeP99Ms, ...each.lag } : each.lag;
-    // A thread is busy compiling at first. That says nothing about a load of less than a second.
+    // Ignore the CPU limit for a load of less than a second, because a new thread is busy with JIT compilation.
     const limits = { ...defaultLimits(scenario), ...(each.moments.length === 1 && { cpu: Number.POSITIVE_INFINITY }) };
     const problems = instrumentProblems({ ...each, lag, moments }, scenario, limits, who);
     if (problems.length === 0) return [];

@@ -1,4 +1,4 @@
-// Records how one generator fared, as totals and as a series of limited length.
+// Records one generator's lag, event loop delay and CPU use, as totals and as a time series of limited length.
 
 import { LatencyHistogram } from '../../result/histogram.ts';
 import type { GeneratorInstrument, GeneratorMoment } from '../../result/schema.ts';
@@ -27,7 +27,7 @@ export class GeneratorWatch {
   #sinceMs = 0;
   #recent: { started: number; dropped: number; lagMaxMs: number | undefined } = { started: 0, dropped: 0, lagMaxMs: undefined };
 
-  /** @param number from 1 */
+  /** @param number the generator's number, from 1 */
   constructor(number: number, warmupMs: number) {
     this.#number = number;
     this.#warmupMs = warmupMs;
@@ -81,7 +81,7 @@ export class GeneratorWatch {
   }
 }
 
-/** Merges two stretches: sums for counts, averages for shares, and the worst of the rest. */
+/** Merges two stretches: sums for counts, averages for shares, and the maximum of all other fields. */
 function together(first: Stretch, second: Stretch): Stretch {
   const [a, b] = [first.moment, second.moment];
   const samples = first.samples + second.samples;

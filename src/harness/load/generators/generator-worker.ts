@@ -35,7 +35,9 @@ import { EventBatchWriter } from './event-batch.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
 import { warmUp } from './warm-up.ts';
 
-/** In short runs at 5,000 requests/s, the p99 was lower than with 100 ms. The cause is unknown. */
+/**
+ * Interval between event batches. In short runs at 5,000 requests/s, the p99 was lower than with 100 ms. The cause is unknown.
+ */
 const BATCH_EVERY_MS = 20;
 const SAMPLE_EVERY_MS = 1_000;
 /** Time limit for sending the last spans. */
@@ -43,7 +45,7 @@ const TRACES_TIMEOUT_MS = 2_000;
 
 type Post = (message: FromGenerator, transfer?: ArrayBuffer[]) => void;
 
-/** What the drivers know of their generator. */
+/** The objects that a generator shares with its drivers. */
 interface Links {
   readonly writer: EventBatchWriter;
   readonly setup: SetupResult;
@@ -58,7 +60,7 @@ class GeneratorHost {
   readonly #history: HistorySink;
   readonly #tracing: Tracing | undefined;
   readonly #metrics: DistributedMetrics;
-  /** Only for arrival rates. */
+  /** Precise timers. Only loads with an arrival rate need them. */
   readonly #alarms: Alarms | undefined;
   readonly #writer: EventBatchWriter;
   readonly #setup: SetupResult;
@@ -148,7 +150,7 @@ class GeneratorHost {
       case 'take-spans':
         for (const spans of this.#tracing?.take(message.traceIds) ?? []) {
           this.#post({ type: 'spans', spans });
-          // Lets the load continue.
+          // Yield to the event loop, so that the load continues.
           await sleep(systemClock, 0);
         }
         return this.#post({ type: 'spans', spans: [] });

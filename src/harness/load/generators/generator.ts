@@ -1,5 +1,4 @@
-// The controlling end of one generator. A crash, an exit or a long silence also counts as an
-// answer.
+// The controller's handle for one generator. A crash, an exit or a long silence rejects the pending request.
 
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { assert } from '../../../runtime/assert.ts';
@@ -10,7 +9,7 @@ import type { Span } from '../../../telemetry/span.ts';
 import type { OperationIds } from '../users/operation-ids.ts';
 import type { FromGenerator, GeneratorBatch, ToGenerator } from './protocol.ts';
 
-/** A generator could not connect, crashed, or did not answer. Its earlier reports still count. */
+/** The error for a generator that could not connect, crashed, or did not respond. Its earlier reports still count. */
 export class GeneratorError extends ExpectedError {
   override readonly name = 'GeneratorError';
   readonly code = 'generator';
@@ -18,7 +17,7 @@ export class GeneratorError extends ExpectedError {
 
 export interface GeneratorListener {
   readonly message: (message: FromGenerator) => void;
-  /** The generator is gone or cannot be reached: 'ended by itself, with code 3'. */
+  /** Called when the generator has exited or cannot be reached, with a reason such as 'ended by itself, with code 3'. */
   readonly ended: (reason: string, cause?: unknown) => void;
 }
 
@@ -33,12 +32,12 @@ export interface GeneratorWire {
 export interface GeneratorOptions {
   readonly name: string;
   readonly wire: GeneratorWire;
-  /** Undefined: nothing is traced. */
+  /** The trace ids of the generator's operations. Undefined if nothing is traced. */
   readonly ids: OperationIds | undefined;
   readonly clock: Clock;
   /** Time limit for connecting. */
   readonly startLimitMs: number;
-  /** Longest silence after that. A working event loop sends batches many times a second. */
+  /** Longest allowed silence after connecting. A working event loop sends batches many times a second. */
   readonly silenceLimitMs: number;
 }
 
@@ -52,7 +51,7 @@ interface Question {
 
 const CHECK_EVERY_MS = 500;
 
-/** Takes one question at a time. After a failure, it rejects all with the same GeneratorError. */
+/** Handles one request at a time. After a failure, it rejects all requests with the same GeneratorError. */
 export class Generator {
   readonly name: string;
   readonly ids: OperationIds | undefined;
@@ -93,7 +92,7 @@ export class Generator {
     return this.#wasEnded ? undefined : this.#failure;
   }
 
-  /** Whether it works, and has answered its last question. */
+  /** Whether the generator works, and has responded to its last request. */
   get isIdle(): boolean {
     return this.#failure === undefined && this.#question === undefined;
   }
@@ -111,7 +110,7 @@ export class Generator {
     this.#wire.tell(message);
   }
 
-  /** Returns each span of these traces once. Call it again only after the answer. Never rejects. */
+  /** Returns each span of these traces once. Call it again only after it has resolved. Never rejects. */
   takeSpans(traceIds: readonly string[]): Promise<readonly Span[]> {
     assert(this.#spans === undefined, `${this.name} is asked for spans before it has given out those that it was asked for`);
     if (this.#failure !== undefined) return Promise.resolve([]);
@@ -121,7 +120,7 @@ export class Generator {
     });
   }
 
-  /** Rejects with GeneratorError if no answer can come any more. */
+  /** Sends a message, and resolves with the response of this type. Rejects with GeneratorError if the generator has failed. */
   ask<T extends FromGenerator['type']>(message: ToGenerator, type: T): Promise<Answer<T>> {
     const answer = this.#expect(type);
     if (this.#failure === undefined) this.tell(message);
@@ -143,7 +142,7 @@ export class Generator {
   }
 
   #receive(message: FromGenerator): void {
-    // The message was on its way when we gave up.
+    // Ignore a message that was in transit when the generator failed.
     if (this.#failure !== undefined) return;
     this.#heardAtMs = this.#clock.now();
     this.#wasSilent = false;

@@ -1,4 +1,4 @@
-// The generators of a run, each with a share of every load. This end counts their operations.
+// The generators of a run, each with a share of every load. The controlling thread counts their operations.
 
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -39,17 +39,17 @@ export interface GeneratorsOptions {
   /** Folder for the histories. */
   readonly folder: string;
   readonly seed: number;
-  /** Must be the machine's clock, because threads share no other. */
+  /** The clock. It must be the machine's real clock, because threads share no other. */
   readonly clock: Clock;
-  /** Default: nothing is traced. */
+  /** Tracing options. Default: nothing is traced. */
   readonly tracing?: Omit<GeneratorTracing, 'seed'> | undefined;
-  /** Each runs as many generators as the scenario says. Default: threads of this process. */
+  /** The agents, each of which runs as many generators as the scenario says. Default: threads of this process. */
   readonly agents?: readonly Agent[] | undefined;
   /** Replaces the system at `addresses` in tests. */
   readonly drivers?: DriversModule;
   /** Time for a generator to connect. Default 90 s, as the system may take 30 s to become ready. */
   readonly startLimitMs?: number;
-  /** Silence after which a generator counts as stuck. Default 30 s, to spare slow ones. */
+  /** Silence after which a generator counts as stuck. Default 30 s, so that slow ones are not failed. */
   readonly silenceLimitMs?: number;
 }
 
@@ -76,16 +76,16 @@ export interface GenerateOptions {
   readonly onTrace?: (event: Ended, trace: OperationTrace) => void;
   /** Called for each second that all generators have reported, and for the shorter last one. */
   readonly onSecond: (second: Second) => void;
-  /** When aborted, nothing new begins. Operations under way have their graceful stop. */
+  /** When aborted, no new operations begin. Operations in flight get their graceful stop. */
   readonly signal: AbortSignal;
 }
 
 export interface GenerateReport {
-  /** From the start of the scenario to the end of the last operation. */
+  /** Time from the start of the scenario to the end of the last operation. */
   readonly durationMs: number;
   /** Reads of everything that was changed, once for each object. */
   readonly finalReads: readonly PlannedOperation[];
-  /** One for each load of each generator. */
+  /** One summary for each load of each generator. */
   readonly loads: readonly LoadSummary[];
   readonly generators: readonly GeneratorInstrument[];
 }
@@ -99,7 +99,7 @@ export interface Histories {
 }
 
 export class Generators {
-  /** What the drivers have to say. Complete after `close`. */
+  /** Notes of the drivers for the run's report. Complete after `close`. */
   readonly notes: string[] = [];
   readonly #options: GeneratorsOptions;
   readonly #threads: readonly Generator[];
@@ -111,7 +111,10 @@ export class Generators {
     this.hooks = new RunHooks(options.scenario, options.addresses, options.clock, threads);
   }
 
-  /** @throws GeneratorError if a generator cannot connect; all are then terminated */
+  /**
+   * Starts and connects all generators.
+   * @throws GeneratorError if one cannot connect; all are then terminated
+   */
   static async start(options: GeneratorsOptions): Promise<Generators> {
     const {
       addresses,
@@ -191,7 +194,7 @@ export class Generators {
     return new GenerateRun(this.#threads, this.#options.scenario.warmupMs, options).run();
   }
 
-  /** Empty if nothing is traced. */
+  /** The trace ids of each generator. Empty if nothing is traced. */
   get operationIds(): readonly OperationIds[] {
     return this.#threads.flatMap(({ ids }) => ids ?? []);
   }
@@ -246,7 +249,7 @@ export class Generators {
   async #merge(parts: readonly (readonly string[])[]): Promise<string[]> {
     // All generators have the same histories in the same order.
     const { agents = [] } = this.#options;
-    // The clocks of two agents differ by their errors.
+    // The clocks of different agents may differ by their measurement errors, which the merge must allow for.
     const errorsNs = parts.map((_, index) =>
       agents.length < 2 ? 0 : Math.ceil((agents[index % agents.length]?.clockErrorMs ?? 0) * 1e6),
     );
@@ -275,7 +278,7 @@ interface Running {
   readonly thread: Generator;
   readonly watch: GeneratorWatch;
   readonly reader: EventBatchReader;
-  /** Time up to which it has reported everything. Infinity at its end. */
+  /** Time up to which the generator has reported everything. Infinity once it has ended. */
   untilMs: number;
 }
 
@@ -338,7 +341,7 @@ class GenerateRun {
 
   readonly #stop = (): void => stopAll(this.#running.map(({ thread }) => thread));
 
-  /** Resolves with undefined if the generator failed. The others stop then. */
+  /** Runs one generator's load. If the generator fails, this stops the others and resolves with undefined. */
   async #load(running: Running, sharedOriginMs: number) {
     try {
       return await running.thread.ask({ type: 'begin', sharedOriginMs }, 'loaded');
@@ -369,7 +372,7 @@ class GenerateRun {
     this.#options.onSecond(this.#options.recorder.finishSecond());
   }
 
-  /** Errors of the recorder must not reach the generators' messages. They end the run instead. */
+  /** Runs `action`. An error of the recorder ends the run, instead of escaping into the handler of a generator's messages. */
   #guard(action: () => void): void {
     try {
       action();

@@ -32,9 +32,9 @@ export interface GeneratorData {
   readonly folder: string;
   readonly historyPart: string;
   readonly drivers: DriversModule | undefined;
-  /** Undefined: nothing is traced. */
+  /** Tracing options. Undefined if nothing is traced. */
   readonly tracing: GeneratorTracing | undefined;
-  /** Whether it runs in an agent, and so shares no memory with the run. Default false. */
+  /** Whether the generator runs in an agent, and so shares no memory with the run. Default false. */
   readonly isRemote?: boolean;
 }
 
@@ -44,23 +44,23 @@ export interface GeneratorTracing {
   readonly resource: ResourceAttributes;
   /** Share of traces that are sampled, 0 to 1. */
   readonly sample: number;
-  /** Default 'as sampled'. */
+  /** How the trace context is sent with requests. Default 'as sampled'. */
   readonly sentContext?: SentContext;
-  /** See OperationIds. */
+  /** Seed of the trace ids. See OperationIds. */
   readonly seed: string;
 }
 
-/** In this order: setup, warm-up, begin, stop, read-back, teardown, close. Most are optional. */
+/** Messages to a generator, in this order: setup, warm-up, begin, stop, read-back, teardown, close. Most are optional. */
 export type ToGenerator =
   /** Runs the scenario's `setup` or `teardown`. Only one generator is asked. */
   | { readonly type: 'hook'; readonly name: HookName }
-  /** What `setup` has returned. */
+  /** Delivers the result of `setup`. */
   | { readonly type: 'set-up'; readonly value: unknown }
   /** Starts load on separate tables, which is not counted. */
   | { readonly type: 'warm-up' }
-  /** When the scenario started, on the clock that threads share. See `sharedTimeOffsetMs`. */
+  /** Starts the load. The origin is the start of the scenario on the clock that threads share. See `sharedTimeOffsetMs`. */
   | { readonly type: 'begin'; readonly sharedOriginMs: number }
-  /** Begins nothing new. Operations under way have their graceful stop. */
+  /** Starts no new operations. Operations in flight get their graceful stop. */
   | { readonly type: 'stop' }
   /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */
   | { readonly type: 'take-spans'; readonly traceIds: readonly string[] }
@@ -74,7 +74,7 @@ export type ToGenerator =
   | { readonly type: 'close' };
 
 export type FromGenerator =
-  /** Connected. From now on, fifty batches a second are the generator's heartbeat. */
+  /** The generator has connected. From now on, fifty batches a second are the generator's heartbeat. */
   | { readonly type: 'ready' }
   | GeneratorBatch
   | ({ readonly type: 'hook-ended' } & HookOutcome)
@@ -83,7 +83,7 @@ export type FromGenerator =
   | { readonly type: 'spans'; readonly spans: readonly Span[] }
   /** Metrics of the generator and its client, in Prometheus text format. Sent once a second. */
   | { readonly type: 'metrics'; readonly text: string }
-  /** Fingerprints of the secrets that an agent's load has met. They precede messages that may quote them. */
+  /** Fingerprints of the secrets that an agent's load has seen. They precede messages that may quote them. */
   | { readonly type: 'secrets'; readonly fingerprints: Int32Array }
   /** Every operation has ended and was reported. */
   | {
@@ -105,16 +105,16 @@ export type FromGenerator =
 
 export interface GeneratorBatch {
   readonly type: 'batch';
-  /** Milliseconds since the start of the scenario up to which all is reported. 0 before it. */
+  /** Milliseconds since the start of the scenario up to which all events are reported. 0 before the start. */
   readonly untilMs: number;
   readonly events: EventBatch;
-  /** Once a second. */
+  /** The thread's own measurements. Present once a second. */
   readonly sample?: ThreadSample;
 }
 
 export interface ThreadSample {
-  /** Since the last sample. */
+  /** Measurements since the last sample. */
   readonly recent: ThreadLoad;
-  /** Since the end of the warm-up, or since the beginning while it lasts. */
+  /** Measurements since the end of the warm-up. During the warm-up, since the start. */
   readonly soFar: ThreadLoad;
 }

@@ -1,5 +1,4 @@
-// Has one generator run the scenario's `setup` and `teardown`. With agents, only generators may be
-// able to reach the system.
+// Runs the scenario's `setup` and `teardown` in one generator. With agents, only generators may be able to reach the system.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -29,7 +28,10 @@ export class RunHooks {
     this.#generators = generators;
   }
 
-  /** Runs `setup`, and hands its result to all. @throws SetupError or GeneratorError */
+  /**
+   * Runs `setup`, and sends its result to all generators.
+   * @throws SetupError or GeneratorError
+   */
   async setUp(): Promise<void> {
     const { hooks } = this.#scenario;
     if (hooks?.setup === true) {
@@ -53,7 +55,7 @@ export class RunHooks {
     }
   }
 
-  /** The system must be cleaned up even if a flow has crashed every generator. */
+  /** Runs `teardown` in this thread, because the system must be cleaned up even if a flow has crashed every generator. */
   async #tearDownHere() {
     const scenario = { ...this.#scenario, loads: {} };
     const setup = { value: this.#value };

@@ -8,14 +8,17 @@ import { formatShare } from '../../../runtime/numbers.ts';
 import type { GeneratorInstrument, Saturation, ThresholdResult } from '../../result/schema.ts';
 import type { ValidSaturation } from '../../scenario/valid-scenario.ts';
 
-/** Share of due operations to answer in time. The rest allows for edges and Poisson arrivals. */
+/** Share of a step's due operations that must complete within it. The rest allows for step boundaries and Poisson arrivals. */
 const KEEPS_UP = 0.95;
 /** Largest share of failures in a step that holds. Failures have no response time. */
 const MAX_ERRORS = 0.01;
 
 type SaturationStep = Saturation['steps'][number];
 
-/** @param generators their moments show how they fared in each step */
+/**
+ * Finds the knee.
+ * @param generators their time series show whether they kept up in each step
+ */
 export function saturationOf(
   { load, operation, p99Ms }: ValidSaturation,
   measured: readonly MeasuredStep[],
@@ -39,8 +42,8 @@ export function saturationOf(
 }
 
 /**
- * A step that held counts, even if the generator had trouble, because response times include its
- * delays. A step that did not hold then says nothing about the system.
+ * Classifies the result. A step that held counts even if the generator was late, because response times include its delays. A
+ * step that did not hold says nothing about the system if the generator was late.
  */
 function outcomeOf(steps: readonly SaturationStep[], knee: number | undefined): Saturation['outcome'] {
   if (steps.length === 0) return 'not-measured';
@@ -80,7 +83,7 @@ function judged(step: MeasuredStep, limitMs: number): Omit<SaturationStep, 'gene
   };
 }
 
-/** How the generator may have caused a step not to hold, if anything suggests that. */
+/** Returns evidence that the generator may have caused a step to fail, if there is any. */
 function generatorTrouble(
   { startMs, endMs, lag }: MeasuredStep,
   generators: readonly GeneratorInstrument[],
@@ -90,7 +93,7 @@ function generatorTrouble(
   if (lagMs > latenessMs) return `started late by ${formatDuration(lagMs)}`;
   for (const { moments } of generators) {
     const inside = moments.filter(({ atMs }) => atMs >= startMs && atMs < endMs);
-    // The median, because a single long pause shows in the lag if it mattered.
+    // Use the median, because a single long pause shows in the lag if it mattered.
     const delayMs = highMedianOf(inside.map(({ eventLoopDelay }) => eventLoopDelay.p99));
     if (delayMs > latenessMs) return `event loop late by ${formatDuration(delayMs)}`;
     const cpu = highMedianOf(inside.map((moment) => moment.cpu));
@@ -100,8 +103,8 @@ function generatorTrouble(
 }
 
 /**
- * Reasons not to use the run: the generator prevented an answer to the scenario's question. A lower
- * bound for the knee may satisfy the thresholds, though.
+ * Returns why the run is invalid, if the generator reached its limit before the system did. The run stays valid if the lower
+ * bound for the knee satisfies the thresholds.
  */
 export function saturationProblems({ outcome, knee, steps }: Saturation, thresholds: readonly ThresholdResult[]): string[] {
   if (outcome !== 'generator-limited') return [];

@@ -1,5 +1,5 @@
-// Warms up a system that already runs. It gets only the scheduled requests, because each may matter
-// to it. So the first part of the schedule is the warm-up, until response times stop falling.
+// Warms up a system that was already running. Extra requests could affect such a system, so it gets only the scheduled ones. The
+// first part of the schedule is the warm-up, until response times stop falling.
 
 import type { Second, WarmUp } from '../../result/schema.ts';
 import type { PhaseTracker } from '../../scenario/phases.ts';
@@ -26,19 +26,22 @@ export class ScheduledWarmUp {
     this.#limitMs = isFlexible(scenario) ? limitOf(scenario) : 0;
   }
 
-  /** Call it after each second. @param nowMs since the start of the scenario */
+  /**
+   * Takes the figures of each finished second.
+   * @param nowMs since the start of the scenario
+   */
   second({ p50, fail, info }: Pick<Second, 'p50' | 'fail' | 'info'>, nowMs: number): void {
     if (this.#isOver || nowMs >= this.#tracker.warmupMs) return;
     if (p50 !== undefined) this.#medians.push(p50);
     this.#settled = !isFalling(this.#medians, LOOK);
-    // Constant failures do not become faster.
+    // Also end the warm-up if a second had only failures, because waiting longer would not help.
     this.#isOver = this.#settled || (p50 === undefined && fail + info > 0);
     // The next second has begun already, and the phase of its operations is decided when it ends.
     const wantedMs = Math.min(this.#limitMs, (Math.floor(nowMs / 1_000) + 2) * 1_000);
     if (!this.#isOver && wantedMs > this.#tracker.warmupMs) this.#tracker.extendWarmUp(wantedMs);
   }
 
-  /** Undefined if the scenario fixes the length, or too little succeeded to judge. */
+  /** The result of the warm-up. Undefined if the scenario fixes its length, or too few operations succeeded to judge. */
   get report(): WarmUp | undefined {
     const [firstP50Ms] = this.#medians;
     const lastP50Ms = this.#medians.at(-1);
@@ -48,13 +51,18 @@ export class ScheduledWarmUp {
   }
 }
 
-/** A load that ends within the scenario's own warm-up, such as one that fills a cache, is no limit. */
+/**
+ * Returns the longest allowed warm-up. A load that ends within the scenario's own warm-up, such as one that fills a cache, does
+ * not limit it.
+ */
 function limitOf({ loads, warmupMs, warmupLimitMs, totalDurationMs }: ValidScenario): number {
   const measured = Object.values(loads).filter((load) => isCounted(load) || load.startTimeMs + load.durationMs > warmupMs);
   return Math.min(warmupLimitMs, totalDurationMs * LARGEST_SHARE, latestWarmupEndMs(measured));
 }
 
-/** Faults and steps of a ramp have scheduled times, and need a `baseline` of fixed length. */
+/**
+ * Whether the warm-up may be extended. Faults and steps of a ramp have scheduled times, and need a `baseline` of fixed length.
+ */
 function isFlexible({ system, faults, nemesis, saturation, warmupMs }: ValidScenario): boolean {
   return (
     factsOf(system).store?.warmUp !== true &&

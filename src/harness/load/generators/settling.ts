@@ -18,7 +18,7 @@ export function isFalling(medians: readonly number[], look: number): boolean {
   return last < before * (1 - IMPROVEMENT);
 }
 
-/** Medians of times in milliseconds, to three digits. */
+/** Computes the median of each window of times, in milliseconds, to three significant digits. */
 export class WindowedMedian {
   readonly #windowMs: number;
   readonly #onWindow: (median: number, endMs: number) => void;
@@ -32,7 +32,10 @@ export class WindowedMedian {
     this.#endMs = startMs + windowMs;
   }
 
-  /** @param atMs may rarely be earlier than before; a late value counts in the current window */
+  /**
+   * Adds a value.
+   * @param atMs may occasionally go backwards; a late value counts in the current window
+   */
   add(atMs: number, valueMs: number): void {
     if (atMs >= this.#endMs) {
       if (this.#times.count > 0) this.#onWindow(this.#times.median / 1_000, this.#endMs);

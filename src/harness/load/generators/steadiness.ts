@@ -1,6 +1,5 @@
-// Tests whether a baseline was steady. If response times rise or fall throughout, they show
-// something other than the system at work, such as its compiler, a filling cache or a growing
-// queue.
+// Tests whether a baseline was steady. If response times rise or fall throughout, they measure a transient effect, such as JIT
+// compilation, a filling cache or a growing queue.
 
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
@@ -66,14 +65,17 @@ export function steadinessOf(
   });
 }
 
-/** @param series at least 8 values in milliseconds */
+/**
+ * Tests a series of medians for a trend.
+ * @param series at least 8 values in milliseconds
+ */
 export function judge(series: readonly number[]): Omit<Steadiness, 'load'> {
   const count = Math.min(MAX_STRETCHES, series.length);
   const stretches = Array.from({ length: count }, (_, at) => {
     const [from, to] = [at, at + 1].map((edge) => Math.floor((edge * series.length) / count));
     return medianOf(series.slice(from, to));
   });
-  // Compares ratios, because a fall from 300 to 6 ms is not linear. 0 has no ratio.
+  // Use logarithms, because a fall from 300 to 6 ms is not linear. The minimum avoids the logarithm of 0.
   const { probability, change } = trendOf(stretches.map((ms) => Math.log(Math.max(ms, 0.001))));
   return {
     isSteady: probability > MAX_PROBABLE || Math.abs(change) < Math.log(SMALLEST_RATIO),

@@ -1,7 +1,6 @@
-// Puts load on separate tables before the scenario starts, which no statistic counts. New processes
-// compile their code under their first requests: on two cores the median of `steady` fell from 300
-// ms to 6 ms within 12 seconds, so its numbers showed the compiler. A closed loop is used, because
-// requests at an arrival rate would pile up.
+// Puts load on separate tables before the scenario starts. No statistic counts it. New processes compile their code under their
+// first requests: on two cores the median of `steady` fell from 300 ms to 6 ms within 12 seconds, so its numbers measured JIT
+// compilation. A closed loop is used, because requests at an arrival rate would pile up.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
@@ -18,7 +17,7 @@ import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { connectDrivers, RunAddresses } from './connect.ts';
 import { isFalling, WindowedMedian } from './settling.ts';
 
-/** Suffix of the tables and keys, so that the load finds none of them. */
+/** Suffix of the warm-up's tables and keys, which keeps them apart from those of the load. */
 export const WARM_UP_NAMESPACE = '_warm_up';
 
 const WINDOW_MS = 500;
@@ -27,7 +26,7 @@ const LOOK = 6;
 
 const EACH = { executor: 'constant-vus', vus: 8, gracefulStop: '2s' };
 
-/** Reads, writes, compare-and-sets and inserts, like all checked workloads. */
+/** Returns loads that read, write, compare-and-set and insert, as the checked workloads do. */
 function loadsFor(durationMs: number): ValidScenario['loads'] {
   return validateScenario(
     {
@@ -49,14 +48,15 @@ export interface WarmUpOptions {
   readonly share: Share;
   readonly random: Random;
   readonly connect: typeof connectDrivers;
-  /** The tracer of the load, because tracing must be compiled too, here and in the nodes. */
+  /** The tracer of the load, because the tracing code must be JIT-compiled too, here and in the nodes. */
   readonly tracer: Tracer | undefined;
   readonly signal: AbortSignal;
 }
 
 /**
- * Failures are reported, but no threshold judges them: these operations are not the scenario's, and
- * may ask more than it does. @throws errors of `connect`
+ * Runs the warm-up. Failures are reported, but no threshold judges them, because these operations are not the scenario's and may
+ * be more demanding.
+ * @throws errors of `connect`
  */
 export async function warmUp({ scenario, addresses, share, random, connect, tracer, signal }: WarmUpOptions): Promise<WarmUp> {
   const before = { ...scenario, loads: loadsFor(scenario.warmupLimitMs) };
@@ -85,7 +85,7 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
         dropped() {},
       },
       invoke: drivers.invoke,
-      // None of these traces is sampled, and nobody asks for their spans.
+      // None of these traces is sampled, and their spans are never requested.
       ids: tracer && new OperationIds(cryptoIds.traceId(), 0),
       signal: AbortSignal.any([signal, settled.signal]),
     });

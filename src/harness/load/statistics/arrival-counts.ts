@@ -22,7 +22,7 @@ export class ArrivalCounts {
     return Math.max(0, ...this.#secondsOf(load).map(({ due }) => due));
   }
 
-  /** Most arrivals dropped in consecutive seconds, each of which dropped some. */
+  /** Returns the largest number of arrivals that were dropped in an unbroken run of seconds with drops. */
   longestQueue(load: string): number {
     let [longest, queue] = [0, 0];
     for (const { dropped } of this.#secondsOf(load)) {

@@ -1,8 +1,8 @@
-// Measures how long a system served nobody although operations were due.
+// Measures how long a system completed no operation successfully although operations were due.
 
 import { InstantSet } from './instants.ts';
 
-/** All instants are milliseconds from the start of the scenario, >= 0. */
+/** Measures unavailable time. All instants are milliseconds from the start of the scenario, >= 0. */
 export class Availability {
   readonly #due = new InstantSet();
   /** When the operations that have ended began to wait. Unlike `#due`, this leaves out think time. */
@@ -17,14 +17,14 @@ export class Availability {
   }
 
   /**
-   * An operation has ended or was dropped.
+   * Records that an operation has ended or was dropped.
    * @param dueMs its schedule plus `pausedMs`, its think time
    * @param succeededMs its end, if it succeeded
    */
   settled(dueMs: number, pausedMs = 0, succeededMs = Number.POSITIVE_INFINITY): void {
     this.#underWay--;
     this.#hasPauses ||= pausedMs > 0;
-    // An instant in the millisecond of a success would be taken for a wait that follows the success.
+    // Skip an operation that succeeded in the millisecond in which it was due. It would look like a wait after that success.
     if (Math.floor(dueMs) < Math.floor(succeededMs)) this.#waited.add(dueMs);
   }
 
@@ -38,10 +38,10 @@ export class Availability {
    * time and think time do not count as unavailable.
    */
   unavailable(fromMs: number, toMs: number, gapMs: number): number {
-    // During the run, operations under way count from their schedule, unless they may be pausing.
+    // During the run, operations in flight count from their schedule, unless they may be pausing.
     const due = this.#underWay > 0 && !this.#hasPauses ? this.#due : this.#waited;
     let sum = 0;
-    // An operation that was due earlier and is still unanswered waits at `fromMs`.
+    // Start at the previous success, because an operation that was due since then is still waiting at `fromMs`.
     let successMs = this.#succeeded.previous(Math.floor(fromMs)) ?? 0;
     while (successMs < toMs) {
       const waitingMs = due.next(Math.floor(successMs));

@@ -5,12 +5,12 @@ import type { SimulatedDisksResult } from '../../result/schema.ts';
 import type { SimulatedDisks } from '../../systems/parts.ts';
 
 const EVERY_MS = 1_000;
-/** A long run has fewer intervals than seconds. */
+/** Limit on the intervals in the result. A long run gets intervals of several seconds. */
 const MAX_INTERVALS = 600;
 
 interface DiskReading {
   readonly atMs: number;
-  /** In the order of the members. */
+  /** The counts of each disk, in the order of the members. */
   readonly counts: readonly Awaited<ReturnType<SimulatedDisks['countsInService']>>[];
 }
 
@@ -62,7 +62,7 @@ export class DiskRecorder {
         const counts = await Promise.all(this.#disks.members.map((member) => this.#disks.countsInService(member)));
         this.#readings.push({ atMs: this.#elapsedMs(), counts });
       })
-      // A disk that fails reports that itself, as an event.
+      // Ignore errors, because a disk that fails reports that itself, as an event.
       .catch(() => {});
   }
 }

@@ -1,5 +1,5 @@
-// Arrivals that were never sent, because all virtual users of their load were waiting. They would
-// have waited longest, so without them a slow system looks faster than it is.
+// Judges arrivals that were never sent, because all virtual users of their load were waiting. They would have waited longest, so
+// without them a slow system looks faster than it is.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { sum } from '../../../runtime/sum.ts';
@@ -11,7 +11,7 @@ import type { ArrivalCounts } from './arrival-counts.ts';
 import type { Measured } from './ended.ts';
 import type { Dropped } from './recorder.ts';
 
-/** Implemented by Recorder. */
+/** The recorded data that these checks need. Implemented by Recorder. */
 export interface ArrivalRecord {
   readonly arrivals: ArrivalCounts;
   measured(): readonly Measured[];
@@ -19,8 +19,8 @@ export interface ArrivalRecord {
 }
 
 /**
- * Why the run is invalid: dropped arrivals that no threshold judges. Those of the warm-up alone are
- * no reason, because they falsify no time that is used.
+ * Returns why the run is invalid: dropped arrivals that no threshold judges. Drops in the warm-up do not count, because its times
+ * are not used.
  */
 export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord): string[] {
   return Object.entries(scenario.loads).flatMap(([name, load]) => {
@@ -40,8 +40,8 @@ export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord):
 }
 
 /**
- * Why the run is invalid: shared iterations that were not made in time, unless a threshold counts
- * operations. For runs that were not stopped early.
+ * Returns why the run is invalid: iterations that did not complete in time, unless a threshold counts operations. Call it only
+ * for runs that were not stopped early.
  */
 export function unfinishedProblems(scenario: ValidScenario, record: Pick<ArrivalRecord, 'measured'>): string[] {
   return Object.entries(scenario.loads).flatMap(([name, load]) => {
@@ -64,8 +64,8 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
 }
 
 /**
- * A saturation judges each of its steps. A threshold on one phase also allows drops around faults,
- * unless that phase is the warm-up.
+ * Whether a threshold or a saturation test judges the drops of this load and phase. A threshold on one phase also covers drops
+ * around faults, unless that phase is the warm-up.
  */
 function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase: Phase): boolean {
   const covers = (judged: Phase = phase) => judged === phase || (judged !== 'warmup' && phase !== 'baseline');
@@ -81,9 +81,9 @@ function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase
 const QUEUEING = 2;
 
 /**
- * How many virtual users would have held every arrival. A system that answers many as quickly as
- * one needs a user for each arrival within a response time (Little's law). If operations queue,
- * each dropped arrival would have waited too, at most until its deadline.
+ * Estimates how many virtual users would have avoided all drops. If concurrency does not slow the system, it needs a user for
+ * each arrival within one response time (Little's law). If operations queue, each dropped arrival would have waited too, at most
+ * until its deadline.
  */
 export function enoughUsers(
   load: string,

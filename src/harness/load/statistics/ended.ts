@@ -9,7 +9,7 @@ import { isRead } from '../../workloads/registry.ts';
 export interface Ended {
   readonly load: string;
   readonly operation: string;
-  /** Its real name, if a limit on names made `operation` another one. */
+  /** The operation's real name, if the limit on names has replaced it in `operation`. */
   readonly ownOperation?: string;
   readonly isRead: boolean;
   readonly outcome: Outcome;
@@ -25,7 +25,10 @@ export interface Ended {
   readonly exchange?: Exchange | undefined;
 }
 
-/** A refusal counts as a read: it does not show that the system takes writes. */
+/**
+ * Returns how statistics count an operation. A refusal counts as a successful read, because it does not show that the system
+ * accepts writes.
+ */
 export function countedAs({
   operation,
   type,
@@ -39,20 +42,20 @@ export interface Measured {
   readonly load: string;
   readonly operation: string;
   readonly outcome: Outcome;
-  /** See phaseOfOperation. */
+  /** The phase in which the operations count. See phaseOfOperation. */
   readonly phase: Phase;
   readonly count: number;
   /**
-   * How many ended in this phase while their load ran, for rates. The quickest answer counts as no
-   * time, so 10 operations a second are that rate even if each takes 3 s.
+   * Number that ended in this phase while their load ran, for rates. End times are shifted back by the shortest response time, so
+   * 10 operations a second give that rate even if each takes 3 s.
    */
   readonly completed: number;
   /** Microseconds, from the scheduled instant to the end. */
   readonly responseTime: LatencyHistogram;
   /** Microseconds, from the actual send to the end. */
   readonly serviceTime: LatencyHistogram;
-  /** Whether one of them used the network itself, unlike a whole flow or a step. */
+  /** Whether any of the operations was itself a network request, unlike a whole flow or a step. */
   readonly isRequest?: boolean;
-  /** Microseconds from the send to the first byte of the answer. */
+  /** Microseconds from the send to the first byte of the response. */
   readonly firstByte?: LatencyHistogram | undefined;
 }

@@ -1,14 +1,14 @@
-// Counts failures by code and message, in bounded memory. Every failure is counted, but codes and
-// messages may contain an id or a time, so that each is new.
+// Counts failures by code and message, in bounded memory. Every failure is counted, but only some codes and messages are kept,
+// because they may contain an id or a time.
 
 import { assert } from '../../../runtime/assert.ts';
 import type { Failure, Phase } from '../../result/schema.ts';
 import type { Ended } from './ended.ts';
 import { NameLimit } from './name-limit.ts';
 
-/** Most codes of one load. */
+/** Maximum number of distinct codes of one load. */
 export const MAX_CODES = 50;
-/** Most messages of failures with the same load, operation, outcome and code. */
+/** Maximum number of distinct messages for failures with the same load, operation, outcome and code. */
 export const MAX_MESSAGES = 5;
 /** Number of a load's messages after which only the first one of each code is kept. */
 const MAX_MESSAGES_OF_LOAD = 100;
@@ -35,7 +35,7 @@ export class FailureCounts {
     this.#codes = new NameLimit(MAX_CODES, isJudged);
   }
 
-  /** In order of appearance. Live: do not change. */
+  /** All failures, in order of appearance. This is the internal array: do not change it. */
   get all(): readonly Failure[] {
     return this.#all;
   }
@@ -60,7 +60,7 @@ export class FailureCounts {
   }
 }
 
-/** Whether the message is known, or there was room to add it. */
+/** Whether the message is kept: it is already known, or there was room to add it. */
 function keeps(load: Load, { messages }: Kind, code: string, message: string): boolean {
   if (messages.has(message)) return true;
   if (messages.size >= MAX_MESSAGES) return false;

@@ -1,4 +1,4 @@
-// The cost of each fault of a run, at the end or so far.
+// Computes the impact of each fault on the load, at the end of the run or so far.
 
 import type { RoleChange } from '../../result/schema.ts';
 import type { FaultMetric } from '../../scenario/thresholds.ts';
@@ -10,7 +10,7 @@ import type { Wait } from './success-times.ts';
 /** Shorter stretches without a success do not count as unavailability. */
 export const UNAVAILABLE_GAP_MS = 200;
 
-/** Milliseconds; a lower bound until the awaited event occurs. */
+/** A duration in milliseconds. Until `isFinal`, it is a lower bound. */
 export interface Figure {
   readonly ms: number;
   readonly isFinal: boolean;
@@ -18,19 +18,19 @@ export interface Figure {
 
 export interface FaultFigures {
   readonly span: FaultSpan;
-  /** End of its recovery, or of the run. */
+  /** End of the fault's recovery, or of the run. */
   readonly windowEndMs: number;
   /** Whether another fault or its recovery overlapped with this one. */
   readonly overlaps: boolean;
-  /** By the names that thresholds use; absent if there is nothing to measure. */
+  /** The figures, by the names that thresholds use. A figure is absent if there is nothing to measure. */
   readonly figures: Readonly<Partial<Record<FaultMetric, Figure>>>;
-  /** Undefined until the fault has ended. */
+  /** Time until response times were normal again. Undefined until the fault has ended. */
   readonly recovery: RecoveryTime | undefined;
 }
 
 export type FigureSource = Pick<Recorder, 'faults' | 'writes' | 'hasWrites' | 'availability' | 'recovery'>;
 
-/** A member began to lead, in ms from the start of the scenario. */
+/** A member became the leader. `atMs` counts from the start of the scenario. */
 export type Election = Pick<RoleChange, 'node' | 'atMs'>;
 
 type Window = Pick<FaultFigures, 'span' | 'windowEndMs'>;
@@ -61,7 +61,7 @@ export function faultFigures(source: FigureSource, elections: readonly Election[
   });
 }
 
-/** Whether the fault took that service's leader, and no other fault explains the election better. */
+/** Whether the fault caused the election: it removed that service's leader, and no other fault explains the election better. */
 function isCauseOf({ node, atMs }: Election, own: Window, all: readonly Window[]): boolean {
   const mayBe = ({ span, windowEndMs }: Window) =>
     atMs >= span.startMs && atMs <= windowEndMs && span.threat?.successors.includes(node) === true;
@@ -72,9 +72,9 @@ function isCauseOf({ node, atMs }: Election, own: Window, all: readonly Window[]
 }
 
 /**
- * A write sent before the fault took effect does not show how the system copes with it. Carrying
- * out a fault may take seconds, and it takes effect at an unknown instant of them: a kill early, a
- * rule on packets late. The instant with the longest wait hides no outage, and adds no preparation.
+ * Returns the wait for the first successful write that was sent after the fault took effect. Earlier writes do not show how the
+ * system copes. Injecting a fault may take seconds, and the instant of its effect is unknown: early for a kill, late for a packet
+ * rule. Choosing the instant with the longest wait hides no outage, and includes no preparation time.
  */
 function waitForWrite({ startMs, carriedOutMs }: FaultSpan, { writes }: FigureSource, untilMs: number): Wait & Figure {
   return {
@@ -83,7 +83,7 @@ function waitForWrite({ startMs, carriedOutMs }: FaultSpan, { writes }: FigureSo
   };
 }
 
-/** When the fault took effect. Only an outage of the writes shows that this was after its start. */
+/** Returns when the fault took effect: at its start, unless an outage of writes shows a later time. */
 function effectBefore(electedMs: number, { startMs }: FaultSpan, { sinceMs, ms }: Wait): number {
   return ms > UNAVAILABLE_GAP_MS && sinceMs <= electedMs ? sinceMs : startMs;
 }

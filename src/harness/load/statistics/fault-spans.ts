@@ -2,27 +2,27 @@
 
 import type { ThreatToLeaders } from '../../faults/schedule.ts';
 
-/** Compared by identity. */
+/** Identifies a fault. Objects are compared by identity. */
 export interface FaultName {
   readonly kind: string;
   readonly target: string;
 }
 
-/** All instants are milliseconds from the start of the scenario. */
+/** The times and counts of one fault. All instants are milliseconds from the start of the scenario. */
 export interface FaultSpan extends FaultName {
   readonly startMs: number;
-  /** When it took effect: killing a container takes about 30 ms, during which it still answers. */
+  /** When the injection finished. For example, killing a container takes about 30 ms, during which it still responds. */
   readonly carriedOutMs: number | undefined;
-  /** Absent until it is carried out. */
+  /** Which elections the fault can explain. Absent until it has been injected. */
   readonly threat?: ThreatToLeaders;
-  /** Undefined while it lasts. */
+  /** When the fault ended. Undefined while it lasts. */
   readonly endMs: number | undefined;
-  /** Ended operations that were due between its start and the end of recovery. */
+  /** Number of ended operations that were due between the fault's start and the end of its recovery. */
   readonly operations: number;
   readonly errors: number;
 }
 
-/** Operations that end this long after a recovery no longer count as its own. */
+/** Operations that end this long after a fault's recovery may no longer be counted for that fault. */
 const LONGEST_OPERATION_MS = 600_000;
 
 export class FaultSpans {
@@ -61,7 +61,7 @@ export class FaultSpans {
     }
   }
 
-  /** End of its recovery, or `untilMs` if that is earlier. */
+  /** Returns the end of the fault's recovery, or `untilMs` if that is earlier. */
   windowEndOf({ endMs }: FaultSpan, untilMs: number): number {
     return endMs === undefined ? untilMs : Math.min(untilMs, endMs + this.#recoveryMs);
   }

@@ -1,4 +1,4 @@
-// The values of thresholds on requests, checks, metrics of flows, and streamed answers.
+// The values of thresholds on requests, checks, metrics of flows, and streamed responses.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
@@ -8,7 +8,7 @@ import type { RunningTime } from './load-times.ts';
 import { listed, matches, type Measurements, type Observation, runningMsOf } from './operation-figures.ts';
 import { isEvent, type SampleCell, totalOf } from './sample-recorder.ts';
 
-/** The same measurements, in which a flow that makes requests is replaced by them. */
+/** Returns the measurements with each flow replaced by the requests that it made, if it made any. */
 export function asRequests(measurements: Measurements): Measurements {
   const keyOf = ({ load, operation }: { readonly load: string; readonly operation: string }) => `${load} ${operation}`;
   const operations = measurements.measured();
@@ -39,7 +39,7 @@ export function uncountedRequests(requests: Measurements, tags: ThresholdTags): 
   return `the flow of ${listed(loads)} made no request with http or grpc, so its iterations count instead; fetch does not fail for a status such as 500`;
 }
 
-/** Streams are named by the tag `operation`, and all others by `name`. */
+/** Returns the sample cells that match the tags. The tag `operation` selects streams, and `name` selects all other samples. */
 export function samplesFor(
   measurements: Measurements,
   isMeant: (cell: SampleCell) => boolean,
@@ -51,7 +51,7 @@ export function samplesFor(
   );
 }
 
-/** Explains that nothing of this kind had the name, which may be misspelled. */
+/** Returns a note if no sample of this kind had the name, which may be misspelled. */
 export function missingSample(
   measurements: Measurements,
   kind: SampleKind,
@@ -81,7 +81,7 @@ export function streamsWithoutEvent(measurements: Measurements, tags: ThresholdT
   return Math.max(0, Math.min(inPhase, count(requests) - totalOf(firstEvents, 'count')));
 }
 
-/** The metrics `checks` and `rate`. */
+/** Computes the metrics `checks` and `rate`. */
 export function shareFigure(
   measurements: Measurements,
   kind: 'check' | 'rate',
@@ -94,7 +94,7 @@ export function shareFigure(
   return aggregation.kind === 'count' ? count : totalOf(cells, 'sum') / count;
 }
 
-/** The metrics `counter` and `events`. A counter that was never raised is 0, with a note. */
+/** Computes the metrics `counter` and `events`. A counter that was never increased is 0, with a note. */
 export function sumFigure(
   measurements: Measurements,
   metric: 'counter' | 'events',

@@ -7,7 +7,10 @@ import type { Ended, Measured } from './ended.ts';
 import { FailureCounts } from './failure-counts.ts';
 import { type Judged, MAX_OPERATIONS, NameLimit } from './name-limit.ts';
 
-/** @param step with `startMs` from the start of the scenario */
+/**
+ * Converts a step to an Ended.
+ * @param step with `startMs` from the start of the scenario
+ */
 export function endedStep(load: string, { name, startMs, durationMs, outcome, code, message }: Step): Ended {
   const times = { scheduledMs: startMs, sentMs: startMs, atMs: startMs + durationMs };
   return { load, operation: name, isRead: false, outcome, code, message, ...times };
@@ -18,7 +21,7 @@ export class FlowRecorder {
   readonly #cells = new Map<string, { -readonly [K in keyof Measured]: Measured[K] }>();
   readonly #names: NameLimit;
   readonly #failures: FailureCounts;
-  /** By load and name. */
+  /** Whether each name belongs to a request or to a step, by load and name. */
   readonly #areRequests = new Map<string, Map<string, boolean>>();
 
   constructor(phaseAt: (ms: number) => Phase, judged: Judged) {
@@ -27,14 +30,17 @@ export class FlowRecorder {
     this.#failures = new FailureCounts(judged.code);
   }
 
-  /** The operation of `step` is its name. A request has an exchange. Returns the name that it got. */
+  /**
+   * Records a step or a request. `step.operation` is its name, and only a request has an exchange. Returns the name under which
+   * it was counted.
+   */
   ended(step: Ended): string {
     const { load, outcome, scheduledMs, sentMs, atMs, exchange } = step;
     const isRequest = exchange !== undefined;
     const operation = this.nameOf(load, step.operation, isRequest);
     const phase = this.#phaseAt(scheduledMs);
     if (outcome !== 'ok') this.#failures.add({ ...step, operation }, phase);
-    // Names of loads contain no blanks.
+    // The key is unambiguous, because names of loads contain no spaces.
     const key = `${load} ${outcome} ${phase} ${operation}`;
     let cell = this.#cells.get(key);
     if (cell === undefined) {
@@ -66,7 +72,7 @@ export class FlowRecorder {
     return this.#failures.all;
   }
 
-  /** Step measurements in order of appearance. Live: do not change. */
+  /** Step measurements in order of appearance. The objects are updated in place: do not change them. */
   measured(): Measured[] {
     return [...this.#cells.values()];
   }

@@ -1,6 +1,6 @@
 // A compact set of instants, to the millisecond.
 
-/** 64 Ki milliseconds, about a minute. Doubled as needed: a day takes 10.8 MB. */
+/** Initial size: 64 Ki milliseconds, about a minute. It doubles as needed. A day takes 10.8 MB. */
 const INITIAL_WORDS = 2_048;
 
 /** One bit per millisecond since the start of the scenario. Instants are >= 0. */

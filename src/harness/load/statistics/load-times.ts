@@ -1,5 +1,5 @@
-// When each load began operations, which is the time that rates refer to. It leaves out the rest of
-// the scenario and the wait for the last answers.
+// Tracks the period in which each load began operations, which is the time base of rates. It leaves out the rest of the scenario
+// and the wait for the last responses.
 
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { ThresholdTags } from '../../scenario/thresholds.ts';
@@ -17,7 +17,7 @@ interface Span {
   readonly endMs: number;
 }
 
-/** All instants are milliseconds from the start of the scenario. */
+/** The running periods of all loads. All instants are milliseconds from the start of the scenario. */
 export class LoadTimes {
   readonly #planned: ReadonlyMap<string, Span>;
   /** Loads that end when their iterations are used up. */
@@ -33,12 +33,12 @@ export class LoadTimes {
     this.#counted = new Set(all.flatMap(([name, load]) => (isCounted(load) ? [name] : [])));
   }
 
-  /** The user or a threshold ended the run, so nothing begins any more. The first call counts. */
+  /** Records that the user or a threshold ended the run, so that no more operations begin. The earliest time counts. */
   stopped(atMs: number): void {
     this.#stoppedMs = Math.min(this.#stoppedMs, atMs);
   }
 
-  /** An operation was under way until `atMs`, or a quick one would have been. */
+  /** Records that the load was running until `atMs`: the time at which an operation would have ended, had it been fast. */
   busy(load: string, atMs: number): void {
     if (this.#counted.has(load)) this.#lastMs.set(load, Math.max(atMs, this.#lastMs.get(load) ?? 0));
   }

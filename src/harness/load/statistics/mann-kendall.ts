@@ -6,13 +6,16 @@ import { medianOf } from '../../../runtime/median.ts';
 import { upperTail } from './normal-distribution.ts';
 
 export interface Trend {
-  /** Two-sided probability of so much order without a trend, by the normal approximation. */
+  /** Two-sided p-value: the probability of a series this ordered without a trend, by the normal approximation. */
   readonly probability: number;
   /** How much the whole series rises, in its unit; negative if it falls. */
   readonly change: number;
 }
 
-/** @param series 8 or more finite values, in time order and evenly spaced */
+/**
+ * Tests a series for a trend.
+ * @param series 8 or more finite values, in time order and evenly spaced
+ */
 export function trendOf(series: readonly number[]): Trend {
   const n = series.length;
   assert(n >= 8, `a trend takes at least 8 values, not ${n}`);

@@ -2,7 +2,7 @@
 
 import { cut } from '../../result/text-limits.ts';
 
-/** Stands for all names and codes beyond the limit. */
+/** The name under which all names and codes beyond the limit are counted. */
 export const OTHER = '(other)';
 
 /** Tells which names and codes a threshold counts. These are kept beyond the limits. */
@@ -13,7 +13,7 @@ export interface Judged {
 
 export const NOTHING_JUDGED: Judged = { operation: () => false, code: () => false };
 
-/** Most names of operations of one load, and as many of its steps. */
+/** Maximum number of operation names of one load. The same limit applies to its step names. */
 export const MAX_OPERATIONS = 100;
 
 export class NameLimit {

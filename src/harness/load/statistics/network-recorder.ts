@@ -1,4 +1,4 @@
-// How each load's requests used the network: parts of their service time, and bytes.
+// Records how each load's requests used the network: the parts of their time, and their bytes.
 
 import { LatencyHistogram } from '../../result/histogram.ts';
 import type { NetworkResult, Phase } from '../../result/schema.ts';
@@ -18,7 +18,7 @@ interface LoadNetwork {
   bytesReceived: number;
 }
 
-/** Its times leave out the warm-up. */
+/** Records network use by load. The times exclude the warm-up. */
 export class NetworkRecorder implements Listener {
   readonly #phaseAt: (ms: number) => Phase;
   readonly #loads = new Map<string, LoadNetwork>();
@@ -42,7 +42,7 @@ export class NetworkRecorder implements Listener {
     network.redirects.add(exchange.redirected);
     network.bytesSent += exchange.bytesSent ?? 0;
     network.bytesReceived += exchange.bytesReceived ?? 0;
-    // Only successes are timed: a failure is not a fast answer.
+    // Only successes are timed, because a quick failure must not count as a fast response.
     if (outcome !== 'ok' || this.#phaseAt(scheduledMs) === 'warmup') return;
     const { times } = network;
     if (exchange.waitMs !== undefined) times.wait.record(exchange.waitMs * 1_000);
@@ -58,7 +58,7 @@ export class NetworkRecorder implements Listener {
 
   dropped(): void {}
 
-  /** Leaves out loads without requests over HTTP or gRPC. */
+  /** Returns a result for each load that has used the network. */
   results(): NetworkResult[] {
     return [...this.#loads].map(([load, { times, redirects, ...counts }]) => ({
       load,

@@ -1,5 +1,5 @@
-// The values of thresholds on operations. Counts and shares cover the whole run. Only times and
-// rates per second leave out the warm-up, which excuses slow answers but no failures.
+// The values of thresholds on operations. Counts and shares cover the whole run. Only times and rates per second leave out the
+// warm-up, in which slow responses are allowed, but failures are not.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Failure, Phase, ThresholdResult } from '../../result/schema.ts';
@@ -11,7 +11,7 @@ import type { Judged } from './name-limit.ts';
 import type { Dropped } from './recorder.ts';
 import type { SampleRecorder } from './sample-recorder.ts';
 
-/** Implemented by Recorder. */
+/** The recorded data that thresholds are evaluated on. Implemented by Recorder. */
 export interface Measurements {
   measured(): readonly Measured[];
   /** Steps of user flows, which a threshold can name as an operation. */
@@ -23,8 +23,8 @@ export interface Measurements {
 }
 
 /**
- * What is known about a threshold's value. With `undecided`, the threshold has neither passed nor
- * failed, and `note` says why. Otherwise it is judged by `observed`, and fails without it.
+ * The observed value of a threshold. With `undecided`, the threshold has neither passed nor failed, and `note` says why.
+ * Otherwise it is judged by `observed`, and fails without it.
  */
 export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided' | 'untimed'>;
 
@@ -35,13 +35,13 @@ export function judgedBy(thresholds: readonly Threshold[]): Judged {
   return { operation: (name) => operations.has(name), code: (code) => codes.some((isMeant) => isMeant(code)) };
 }
 
-/** A step counts as an operation only if the threshold names it. Otherwise it is part of one. */
+/** Returns the cells that match the tags. Steps are included only if the threshold names an operation. */
 export function cellsFor(measurements: Measurements, tags: ThresholdTags): readonly Measured[] {
   const steps = tags.operation === undefined ? [] : (measurements.steps?.() ?? []);
   return [...measurements.measured(), ...steps].filter((cell) => matches(cell, tags));
 }
 
-/** Arrivals that were never sent have only a load and a phase. */
+/** Counts the dropped arrivals that match the tags. They have only a load and a phase, so other tags are ignored. */
 export function droppedFor(measurements: Measurements, tags: ThresholdTags): number {
   const { operation: _operation, outcome: _outcome, ...ofArrivals } = tags;
   return totalCount(measurements.droppedByPhase().filter((cell) => matches(cell, ofArrivals)));
@@ -73,7 +73,7 @@ export function listed(names: readonly string[]): string {
   return `${names.slice(0, MAX_LISTED).join(', ')}${names.length > MAX_LISTED ? ' and others' : ''}`;
 }
 
-/** The metric `operations`. Undefined if no load ran, because then nothing was measured. */
+/** Computes the metric `operations`. Undefined if no load ran, because then nothing was measured. */
 export function operationsFigure(
   measurements: Measurements,
   tags: ThresholdTags,
@@ -84,12 +84,12 @@ export function operationsFigure(
   const cells = cellsFor(measurements, tags);
   if (runningMs <= 0) return undefined;
   if (kind === 'count') return totalCount(cells);
-  // A failure that ends after its load is still one.
+  // Failures count even if they end after their load has ended.
   const isOfFailures = tags.outcome === 'fail' || tags.outcome === 'info';
   return (sum(cells, (cell) => (isOfFailures ? cell.count : cell.completed)) * 1_000) / runningMs;
 }
 
-/** The metric `dropped_iterations`. Undefined if no load ran. */
+/** Computes the metric `dropped_iterations`. Undefined if no load ran. */
 export function droppedFigure(
   measurements: Measurements,
   tags: ThresholdTags,
@@ -101,7 +101,7 @@ export function droppedFigure(
   return kind === 'count' ? count : (count * 1_000) / runningMs;
 }
 
-/** The metrics `operations_failed` and `errors`. Undefined if no operation ended. */
+/** Computes the metrics `operations_failed` and `errors`. Undefined if no operation ended. */
 export function failuresFigure(measurements: Measurements, tags: ThresholdTags, { kind }: Aggregation): Observation | undefined {
   const all = totalCount(ofAnyOutcome(measurements, tags));
   if (all === 0) return undefined;
@@ -114,8 +114,8 @@ export function failuresFigure(measurements: Measurements, tags: ThresholdTags, 
 }
 
 /**
- * Explains that no error had a code, which may be misspelled. Libraries often put a status or a
- * cause only into the message, where no threshold finds it.
+ * Explains that no error had the threshold's code, which may be misspelled. Libraries often put a status or a cause only into the
+ * message, where no threshold finds it.
  */
 function doubtAbout(tag: string, failures: readonly Failure[]): Observation | undefined {
   const hidden = failures.find(({ code, message = '' }) => /Error$|^ERR_/.test(code) && mentions(message, tag));

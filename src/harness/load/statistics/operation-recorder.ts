@@ -1,4 +1,4 @@
-// Records the course of each operation, in memory that depends neither on rate nor on duration.
+// Records a time series for each operation name, in memory that depends neither on rate nor on duration.
 
 import { Distribution, edgeMs } from '../../result/distribution.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
@@ -8,9 +8,9 @@ import { cut } from '../../result/text-limits.ts';
 import type { Ended } from './ended.ts';
 import { OTHER } from './name-limit.ts';
 
-/** Operations, and steps, with a course of their own. More lines cannot be told apart. */
+/** Limit on the operations, and on the steps, that get their own series. More lines in a chart could not be told apart. */
 const MAX_NAMES = 11;
-/** Beyond this, neighbouring intervals are joined. */
+/** Limit on the intervals of a series. Beyond it, neighbouring intervals are merged. */
 const MAX_INTERVALS = 300;
 
 interface Interval {
@@ -41,7 +41,7 @@ export class OperationRecorder {
     this.#add(courseOf(this.#steps, { ...step, operation: cut(step.operation, 'name') }, true), step);
   }
 
-  /** Returns the field of the result, unless there is nothing to tell apart. */
+  /** Returns the result's field `operationTimelines`, if there are at least two series. */
   result(): { operationTimelines?: OperationTimelines } {
     const all = [...this.#operations, ...this.#steps];
     if (all.length < 2) return {};
@@ -86,7 +86,7 @@ export class OperationRecorder {
   }
 }
 
-/** The list is short, so searching it is quicker than two maps. */
+/** Finds or adds the series of an operation. The list is short, so a linear search is faster than two maps. */
 function courseOf(courses: Course[], { load, operation }: Counted, isStep: boolean): Course {
   for (const course of courses) if (course.operation === operation && course.load === load) return course;
   const name = courses.length < MAX_NAMES ? { load, operation } : { load: OTHER, operation: OTHER };
@@ -109,7 +109,7 @@ function joined(one: Interval | undefined, other: Interval | undefined): Interva
   };
 }
 
-/** Interpolates within a bucket, between times that were measured where the bucket has them. */
+/** Estimates a percentile by interpolating within its bucket, whose edges are clamped to the measured minimum and maximum. */
 function percentileOf({ ok, minMs, maxMs, times: { counts } }: Interval, percentile: number): number {
   let rank = Math.ceil((ok * percentile) / 100);
   let bucket = 0;

@@ -1,8 +1,8 @@
-// When response times were back to normal after a fault: p99 within 20 % of the baseline.
+// Finds when response times were back to normal after a fault: p99 within 20 % of the baseline.
 //
-// An operation is slow if it took longer than that, failed, was dropped or has no answer yet, so
-// only due and fast ones are counted. The p99 of one second depends on too few samples. So
-// the test is whether more than one in a hundred were slow, beyond chance.
+// An operation is slow if it exceeded that limit, failed, was dropped or has no response yet. Only due and fast operations are
+// counted, and the difference is slow. One second has too few samples for a p99, so the test is whether significantly more than 1
+// % were slow.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
@@ -20,23 +20,26 @@ const HOLD_SLICES = 20;
 const FEWEST_PER_SECOND = 20;
 /** Minimum operations for a baseline p99. */
 const FEWEST_IN_BASELINE = 100;
-/** A normal window looks too slow by chance once in this many cases. */
+/** A normal window is classified as slow by chance once in this many cases. */
 const FALSE_ALARMS = 1_000;
 
 export type RecoveryTime =
-  /** From the end of the fault to the first normal window, in steps of 100 ms. */
+  /** `afterMs` is the time from the end of the fault to the first normal window, in steps of 100 ms. */
   | { readonly kind: 'recovered'; readonly afterMs: number }
   | { readonly kind: 'not-recovered' }
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** All instants are milliseconds from the start of the scenario, >= 0. */
+/** Measures the recovery of p99. All instants are milliseconds from the start of the scenario, >= 0. */
 export class P99Recovery {
   readonly #phaseAt: (ms: number) => Phase;
-  /** Operations that were due and answered between the warm-up and the first fault. */
+  /** Response times of the operations that were due and ended between the warm-up and the first fault. */
   readonly #baseline = new LatencyHistogram();
   #baselineFromMs = Number.POSITIVE_INFINITY;
   #baselineToMs = 0;
-  /** In microseconds. Fixed by the first operation due after a fault began. */
+  /**
+   * Longest response time that counts as fast, in microseconds. It is fixed by the first success that was due after a fault
+   * began.
+   */
   #limitUs: number | undefined;
   /** Operations due in each slice, after the baseline. A day takes 7 MB. */
   #due = new Uint32Array(1_024);
@@ -59,7 +62,7 @@ export class P99Recovery {
     this.#countDue(dueMs, 1);
   }
 
-  /** Returns false, and counts nothing, before the first fault. */
+  /** Changes the number of due operations in a slice. Before the first fault, it counts nothing and returns false. */
   #countDue(atMs: number, change: number): boolean {
     if (isBeforeFaults(this.#phaseAt(atMs))) return false;
     const slice = this.#sliceOf(atMs);
@@ -87,13 +90,16 @@ export class P99Recovery {
     return this.#baseline.count < FEWEST_IN_BASELINE ? undefined : (this.#limitUs ?? this.#limitNow()) / 1_000;
   }
 
-  /** @param untilMs start of the next fault, or end of the run */
+  /**
+   * Returns the recovery time after a fault.
+   * @param untilMs start of the next fault, or end of the run
+   */
   after(faultEndMs: number, untilMs: number): RecoveryTime {
     const { count } = this.#baseline;
     const perSecond = (count * 1_000) / Math.max(1, this.#baselineToMs - this.#baselineFromMs);
     if (count < FEWEST_IN_BASELINE || perSecond < FEWEST_PER_SECOND)
       return { kind: 'unknown', reason: `too few operations to compare with before the first fault (${count})` };
-    // After the last operation, as after Ctrl-C, nothing is fast or slow.
+    // Stop at the last due operation, for example after Ctrl-C, because later windows have no data.
     const endMs = Math.min(untilMs, this.#lastDueMs + SLICE_MS);
     const [first, end] = [Math.ceil(faultEndMs / SLICE_MS), Math.floor(endMs / SLICE_MS)];
     if (end - first < HOLD_SLICES) {
@@ -114,7 +120,7 @@ export class P99Recovery {
     return { kind: 'not-recovered' };
   }
 
-  /** Few operations in a window mean that users are waiting for responses, unless they have think time. */
+  /** Classifies a window. Few operations mean that users are waiting for responses, unless they have think time. */
   #judgeWindow(slice: number): 'normal' | 'slow' | 'idle' {
     let [due, fast] = [0, 0];
     for (let at = slice; at < slice + WINDOW_SLICES; at++) {
@@ -125,7 +131,7 @@ export class P99Recovery {
     return due - fast <= mostSlowByChance(due) ? 'normal' : 'slow';
   }
 
-  /** With few samples, their maximum replaces the percentile, as everywhere. */
+  /** Returns the limit from the baseline so far. With too few samples for a p99, the maximum is used. */
   #limitNow(): number {
     return (this.#baseline.percentile(99) ?? this.#baseline.max) * TOLERANCE;
   }
@@ -151,7 +157,10 @@ function grown(counts: Uint32Array<ArrayBuffer>, length: number): Uint32Array<Ar
   return larger;
 }
 
-/** The number of slow operations, at 1 % each, that chance exceeds in under 1 of 1,000 cases. */
+/**
+ * Returns the largest number of slow operations that is plausible if each is slow with probability 1 %. Chance exceeds it in
+ * under 1 of 1,000 cases.
+ */
 export function mostSlowByChance(operations: number): number {
   const share = 0.01;
   // Above this, the normal distribution is close enough, and the binomial's first term underflows.

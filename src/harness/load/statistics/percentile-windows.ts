@@ -3,13 +3,13 @@
 import { LatencyHistogram } from '../../result/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 
-/** In whole seconds from the start of the scenario; `toS` is the first one after the window. */
+/** One window, in whole seconds from the start of the scenario. `toS` is exclusive. */
 export interface PercentileWindow {
   readonly fromS: number;
   readonly toS: number;
   /** Response time at the percentile, in microseconds. */
   readonly us: number;
-  /** Seconds that its samples span, which may exceed the window: see PercentileWindows. */
+  /** Seconds that the window's samples span, which may exceed the window: see PercentileWindows. */
   readonly seconds: number;
 }
 
@@ -22,8 +22,8 @@ interface Chunk {
 const CHUNKS = 8;
 
 /**
- * Divides each phase into windows, so that none mixes times before and during a fault. The last
- * window of a phase is open until it has enough samples, and borrows from the one before.
+ * Divides each phase into windows, so that none mixes times before and during a fault. The last window of a phase is open until
+ * it has enough samples, and borrows samples from the one before.
  */
 export class PercentileWindows {
   readonly #percentile: number;

@@ -47,11 +47,11 @@ export interface Listener {
   started?(scheduledMs: number, sentMs: number): void;
   ended(event: Ended, phase: Phase): void;
   dropped(load: string, atMs: number): void;
-  /** A request inside an operation has ended. Its name is its `operation`. */
+  /** Called when a request inside an operation has ended. Its name is its `operation`. */
   requestEnded?(request: Ended): void;
-  /** A step or a request inside an operation has ended. */
+  /** Called when a step or a request inside an operation has ended. */
   stepEnded?(step: Ended): void;
-  /** The error of a step or request has failed its operation. */
+  /** Called when the error of a step or request has failed its operation. */
   uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void;
   sampled?(sample: Sample): void;
 }
@@ -63,7 +63,7 @@ type Cell = { -readonly [K in keyof Measured]: Measured[K] };
 
 /** The operations of one load that have the same name and outcome. */
 interface Group {
-  /** In the order of PHASES. */
+  /** One cell for each phase, in the order of PHASES. */
   readonly cells: (Cell | undefined)[];
   /** The shortest response time. */
   shortestMs: number;
@@ -72,7 +72,7 @@ interface Group {
 export class Recorder {
   readonly #phaseAt: (ms: number) => Phase;
   readonly #timeline: Timeline;
-  /** By load and operation, in the order of OUTCOMES. */
+  /** The groups by load and operation. Each list is in the order of OUTCOMES. */
   readonly #groups = new Map<string, Map<string, readonly Group[]>>();
   readonly #dropped: { load: string; phase: Phase; count: number }[] = [];
   readonly #failures: FailureCounts;
@@ -94,7 +94,7 @@ export class Recorder {
   readonly operations = new OperationRecorder();
   readonly recovery: P99Recovery;
   readonly samples: SampleRecorder;
-  /** Must be told when faults begin and end. */
+  /** The times of faults. The caller must report to it when faults begin and end. */
   readonly faults: FaultSpans;
   #hasWrites = false;
   readonly #listeners: readonly Listener[];
@@ -149,7 +149,7 @@ export class Recorder {
     }
   }
 
-  /** The operation of `step` is the step's name. */
+  /** Records a step or a request. `step.operation` is its name. */
   stepEnded(step: Ended): void {
     const operation = this.#flow.ended(step);
     const named = operation === step.operation ? step : { ...step, operation };
@@ -253,7 +253,7 @@ export class Recorder {
     return this.#timeline.unfinished;
   }
 
-  /** Measurements by load (in order of appearance) and operation name. Live: do not change. */
+  /** Measurements by load (in order of appearance) and operation name. The objects are updated in place: do not change them. */
   measured(): Measured[] {
     return [...this.#groups.values()]
       .flatMap((operations) => [...operations].sort(([a], [b]) => (a < b ? -1 : 1)))
@@ -286,7 +286,10 @@ export class Recorder {
     return this.#timeline.seconds();
   }
 
-  /** @param durationMs how long the loads ran, for `okPerSecond` */
+  /**
+   * Returns the totals of the run.
+   * @param durationMs how long the loads ran, for `okPerSecond`
+   */
   totals(durationMs: number): Totals {
     const { ok, fail, info } = this.#outcomes;
     const completed = sum(this.measured(), (cell) => (cell.outcome === 'ok' ? cell.completed : 0));

@@ -13,12 +13,12 @@ export class RequestLogError extends ExpectedError {
   override readonly name = 'RequestLogError';
 }
 
-/** Milliseconds from the start of the scenario. Absent fields did not occur. */
+/** One line of the log. Times are milliseconds from the start of the scenario. Fields that do not apply are absent. */
 interface Entry {
   readonly scenario: string;
   readonly load: string;
   readonly operation?: string | undefined;
-  /** When it was due, in UTC (ISO 8601). */
+  /** When the request was due, in UTC (ISO 8601). */
   readonly time: string;
   readonly scheduledMs: number;
   readonly sentMs?: number;
@@ -27,7 +27,7 @@ interface Entry {
   readonly outcome: Ended['outcome'] | 'dropped';
   readonly code?: string | undefined;
   readonly message?: string | undefined;
-  /** Without the overhead of HTTP/2 and TLS. Absent if the client does not count them. */
+  /** Bytes sent and received, without the overhead of HTTP/2 and TLS. Absent if the client does not count them. */
   readonly bytesSent?: number | undefined;
   readonly bytesReceived?: number | undefined;
 }
@@ -50,7 +50,7 @@ const COLUMNS = [
 /** Buffer size in characters. */
 const MAX_WAITING = 64 * 1_024;
 
-/** Bytes that the file gives back when the disk is full, so that the result of the run has room. */
+/** Bytes by which the log is truncated when the disk is full, so that the result of the run can be written. */
 const RESERVE_BYTES = 16 << 20;
 
 /** A length at which the file ends with a whole line. */
@@ -65,7 +65,9 @@ export class RequestLog {
   readonly #format: (entry: Entry) => string;
   #waiting = '';
   #count = 0;
-  /** The oldest is the last one that is RESERVE_BYTES before the end, or the start. */
+  /**
+   * Positions at which the file can be truncated. The oldest is the last one at least RESERVE_BYTES before the end, or the start.
+   */
   readonly #marks: Mark[] = [{ bytes: 0, requests: 0 }];
   #problem: RequestLogError | undefined;
 
@@ -89,7 +91,10 @@ export class RequestLog {
     return this.#count;
   }
 
-  /** @param startedWallMs start of the scenario, in milliseconds since the Unix epoch */
+  /**
+   * Returns a listener that logs a scenario's requests.
+   * @param startedWallMs start of the scenario, in milliseconds since the Unix epoch
+   */
   listener(scenario: string, startedWallMs: () => number): Listener {
     const timeOf = (ms: number) => new Date(startedWallMs() + ms).toISOString();
     return {
@@ -112,7 +117,7 @@ export class RequestLog {
     };
   }
 
-  /** After a failure, only `close` reports it: the run is worth more than the file. */
+  /** Writes the buffered lines. A failure is reported only by `close`, so that it does not end the run. */
   flush(): void {
     const text = this.#waiting;
     this.#waiting = '';
@@ -126,7 +131,10 @@ export class RequestLog {
     }
   }
 
-  /** @throws RequestLogError when the file is incomplete */
+  /**
+   * Flushes and closes the file.
+   * @throws RequestLogError when the file is incomplete
+   */
   close(): void {
     this.flush();
     try {
@@ -144,7 +152,7 @@ export class RequestLog {
     while ((marks[1] as Mark).bytes <= bytes - RESERVE_BYTES) marks.shift();
   }
 
-  /** Ends the file with a whole line. If it has filled the disk, it gives some room back. */
+  /** Truncates the file to a whole line after a write error. If the disk is full, it also frees RESERVE_BYTES. */
   #giveUp(error: unknown): void {
     const { code } = error as NodeJS.ErrnoException;
     const { bytes, requests } = this.#marks.at(code === 'ENOSPC' || code === 'EDQUOT' ? 0 : -1) as Mark;
@@ -169,12 +177,12 @@ function csvLine(entry: Entry): string {
   return `${COLUMNS.map((column) => cell(entry[column])).join(',')}\n`;
 }
 
-/** Beginnings that make a spreadsheet compute a cell. It may skip blanks before them. */
+/** Matches text that a spreadsheet would evaluate as a formula. A spreadsheet may skip leading spaces. */
 const FORMULA = /^(\s*[=+\-@]|[\t\r\n])/;
 
 /**
- * Quoted only if necessary (RFC 4180), or if a spreadsheet might split it at a semicolon or tab. An
- * apostrophe keeps a formula text.
+ * Formats a CSV cell. It is quoted only if necessary (RFC 4180), or if a spreadsheet might split it at a semicolon or tab. A
+ * leading apostrophe keeps a formula from being evaluated.
  */
 function cell(value: string | number | undefined): string {
   if (value === undefined) return '';

@@ -1,4 +1,4 @@
-// Records the checks and metrics of flows, and the events of streamed answers.
+// Records the checks and metrics of flows, and the events of streamed responses.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
@@ -21,7 +21,7 @@ export interface SampleCell extends Pick<Sample, 'load' | 'kind' | 'name'> {
   readonly phase: Phase;
   count: number;
   sum: number;
-  /** Empty for checks, rates and counters. */
+  /** The distribution of the values. Empty for checks, rates and counters. */
   readonly values: ValueHistogram;
 }
 
@@ -33,9 +33,9 @@ export class SampleRecorder {
     this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
   }
 
-  /** Returns the sample's cell, whose name may be another one because of the limit on names. */
+  /** Records a sample, and returns its cell. The cell has another name if the limit on names was reached. */
   add({ load, kind, name: given, value }: Sample, phase: Phase): SampleCell {
-    // Names of loads contain no blanks.
+    // The key is unambiguous, because names of loads contain no spaces.
     const name = this.#names.of(`${load} ${kind}`, given);
     const key = `${load} ${kind} ${phase} ${name}`;
     let cell = this.#cells.get(key);
@@ -47,12 +47,15 @@ export class SampleRecorder {
     return cell;
   }
 
-  /** In order of appearance. Live: do not change. */
+  /** Returns the cells in order of appearance. They are updated in place: do not change them. */
   cells(): SampleCell[] {
     return [...this.#cells.values()];
   }
 
-  /** @param runningMs how long a load ran, with its warm-up */
+  /**
+   * Returns the users' checks and metrics.
+   * @param runningMs how long a load ran, with its warm-up
+   */
   ownMetrics(runningMs: (load: string) => number): OwnMetric[] {
     return OWN_KINDS.flatMap((kind) =>
       this.#groups([kind]).map(({ load, name, cells }): OwnMetric => {
@@ -64,7 +67,10 @@ export class SampleRecorder {
     );
   }
 
-  /** @param runningMs how long a load ran, with its warm-up */
+  /**
+   * Returns the figures of streamed responses.
+   * @param runningMs how long a load ran, with its warm-up
+   */
   streams(runningMs: (load: string) => number): StreamResult[] {
     return this.#groups(STREAM_KINDS).map(({ load, name, cells }) => {
       const [firstEvent, gap, rate] = STREAM_KINDS.map((kind) => figuresOf(cells.filter((cell) => cell.kind === kind)));
@@ -83,7 +89,7 @@ export class SampleRecorder {
   }
 }
 
-/** Every event is the first of its stream, or ends a gap. */
+/** Whether a sample stands for one event of a stream: the first event, or the gap before a later one. */
 export function isEvent({ kind }: Pick<SampleCell, 'kind'>): boolean {
   return kind === 'first_event' || kind === 'event_gap';
 }
@@ -95,7 +101,7 @@ export function totalOf(cells: readonly SampleCell[], field: 'count' | 'sum'): n
   );
 }
 
-/** Leaves out the warm-up, unless that has all values. */
+/** Merges the values of the cells. The warm-up is left out, unless all values are from it. */
 export function valuesOf(cells: readonly SampleCell[]): ValueHistogram {
   const later = cells.filter(({ phase }) => phase !== 'warmup');
   const merged = new ValueHistogram();

@@ -4,7 +4,7 @@
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 
-/** Milliseconds from the start of the scenario. */
+/** A period, in milliseconds from the start of the scenario. */
 interface Interval {
   readonly fromMs: number;
   readonly toMs: number;
@@ -45,18 +45,18 @@ export class Silences {
     if (atMs - load.unansweredMs > toMs - fromMs) load.longest = { fromMs: load.unansweredMs, toMs: atMs };
   }
 
-  /** Undefined if no operation of the load has ended. */
+  /** Returns the record of a load. Undefined if none of its operations has ended. */
   of(name: string): Readonly<Load> | undefined {
     return this.#loads.get(name);
   }
 }
 
-/** Share of a load's duration at which a silence is long. Thresholds judge shorter silences. */
+/** A period without a success is long if it takes this share of a load's duration. Thresholds judge shorter ones. */
 const LONG = 0.1;
-/** With more failures, the default threshold does not hold anyway. */
+/** Share of failures from which no silence is reported, because the default threshold then fails anyway. */
 const FEW_FAILURES = 0.01;
 
-/** Why the run is invalid: closed loops that had no answer for long. Faults excuse them. */
+/** Returns why the run is invalid: closed loops that had no success for a long time. Runs with faults are exempt. */
 export function silenceProblems(
   { loads, faults, nemesis }: Pick<ValidScenario, 'loads' | 'faults' | 'nemesis'>,
   silences: Silences,

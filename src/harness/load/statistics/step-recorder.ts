@@ -8,7 +8,7 @@ import type { Listener } from './recorder.ts';
 export interface MeasuredStep extends RateStep {
   /** Operations due in the step, whether or not they began. */
   readonly due: number;
-  /** Operations answered in the step without an error, whenever they were due. */
+  /** Operations that succeeded during the step, whenever they were due. */
   readonly answered: number;
   /** Operations due in the step that ended in an error. */
   readonly errors: number;
@@ -60,7 +60,7 @@ export class StepRecorder implements Listener {
     step.dropped++;
   }
 
-  /** Steps that had ended by then. Live: do not change. */
+  /** Returns the steps that had ended by `untilMs`. They are updated in place: do not change them. */
   measured(untilMs: number): readonly MeasuredStep[] {
     return this.#steps.filter(({ endMs }) => endMs <= untilMs);
   }

@@ -1,4 +1,5 @@
-// Counts the successes and failures of every subject in each period between the edges of faults.
+// Counts the successes and failures of every subject (operation, step, request or check), in each period between the starts and
+// ends of faults.
 
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { identify, type Period, type Subject, type SubjectId } from '../../result/subjects.ts';
@@ -10,7 +11,7 @@ import { type Judged, NameLimit } from './name-limit.ts';
 import type { Listener } from './recorder.ts';
 import type { Sample } from './sample-recorder.ts';
 
-/** What the recorder must know of a load's workload. */
+/** The facts about a load's workload that the recorder needs. */
 export interface LoadSubjects {
   /** Whether the operations are whole flows, unless they use the network themselves. */
   readonly isFlow: boolean;
@@ -23,7 +24,7 @@ export class SubjectRecorder implements Listener {
   readonly #tracker: Pick<PhaseTracker, 'periodOf'>;
   readonly #loads: Readonly<Record<string, LoadSubjects>>;
   readonly #codes: NameLimit;
-  /** By load and name. Operations, the parts inside them, and checks may have the same names. */
+  /** Subjects by load and name. There are three maps, because operations, their parts and checks may have the same names. */
   readonly #operations = new Map<string, Map<string, Subject>>();
   readonly #parts = new Map<string, Map<string, Subject>>();
   readonly #checks = new Map<string, Map<string, Subject>>();
@@ -64,7 +65,7 @@ export class SubjectRecorder implements Listener {
   }
 
   dropped(): void {
-    // An arrival that was never sent has tried no subject.
+    // A dropped arrival was never sent, so it counts for no subject.
   }
 
   subjects(): Subject[] {

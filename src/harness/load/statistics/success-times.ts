@@ -1,10 +1,10 @@
-// When operations succeeded, to the millisecond and in little memory, to measure how long a fault
-// blocked everyone, and when the first success came afterwards.
+// Records when operations succeeded, to the millisecond and in little memory, to measure how long a fault blocked all operations,
+// and when the first success came afterwards.
 
 import { InstantSet } from './instants.ts';
 import { firstWhere } from '../../../runtime/bisect.ts';
 
-/** All are kept up to this number, 4 MB, then only those sent 1 ms apart, then 2 ms, and so on. */
+/** Limit on the kept successes, which take 4 MB. Beyond it, only those sent 1 ms apart are kept, then 2 ms, and so on. */
 const MAX_FIRSTS = 262_144;
 
 export interface Wait {
@@ -12,7 +12,7 @@ export interface Wait {
   readonly ms: number;
 }
 
-/** All instants are milliseconds from the start of the scenario, >= 0. */
+/** The times of successes. All instants are milliseconds from the start of the scenario, >= 0. */
 export class SuccessTimes {
   readonly #ended = new InstantSet();
   /**
@@ -24,7 +24,7 @@ export class SuccessTimes {
   #resolutionMs = 0;
   count = 0;
 
-  /** Fast if calls are nearly in the order of `endedMs`, as from several generators. */
+  /** Records a success. It is fast if calls are nearly in the order of `endedMs`, as they are from several generators. */
   record(sentMs: number, endedMs: number): void {
     this.count++;
     this.#ended.add(endedMs);
@@ -93,7 +93,9 @@ export class SuccessTimes {
   }
 }
 
-/** Index of the first late instant, or the length. Searches from the end, where most are. */
+/**
+ * Returns the index of the first instant for which `isLate` holds, or the length. Searches from the end, where most matches are.
+ */
 function firstIndex(ascending: readonly number[], isLate: (ms: number) => boolean): number {
   let low = ascending.length;
   let high = low;

@@ -44,13 +44,13 @@ export type { Observation };
 
 export interface Findings {
   readonly faults: readonly FaultFigures[];
-  /** Undefined before the checkers have run, and if they could not tell. */
+  /** Number of lost operations. Undefined before the checkers have run, and if they could not tell. */
   readonly operationsLost?: number | undefined;
   /** Metrics of members; undefined if there are none, and before the end. */
   readonly members?: MemberFigures | undefined;
-  /** What members used; undefined before the end. */
+  /** The members' use of resources. Undefined before the end. */
   readonly resources?: ResourceFigures | undefined;
-  /** For a load that rises to saturation. Absent before its end, and without any step. */
+  /** The knee of a load that rises to saturation. Absent before the load's end, and without any step. */
   readonly knee?: Knee | undefined;
 }
 
@@ -64,7 +64,7 @@ export type MemberFigures = (
 export type ResourceFigures = (metric: ResourceMetric, tags: ThresholdTags, expression: ThresholdExpression) => Observation;
 
 export interface Knee {
-  /** Per second; 0 if no step held. */
+  /** Highest rate that held, per second. 0 if no step held. */
   readonly rate: number;
   /** False if the true rate may be higher. */
   readonly exact: boolean;
@@ -144,7 +144,7 @@ function isTimed({ selector: { name, tags }, expression }: Threshold): boolean {
   return name === 'response_time' || name === 'service_time' || name === 'request_time' || name === 'first_byte';
 }
 
-/** Operations that all lie in the warm-up are judged there, because no later ones can come. */
+/** Observes a threshold at the end of the run. If all its operations were in the warm-up, it is judged on the warm-up. */
 function observeAtEnd(
   threshold: Threshold,
   measurements: Measurements,
@@ -168,7 +168,7 @@ function notes(first: string | undefined, second: string): string {
 const OF_REQUESTS: ReadonlySet<string> = new Set(['request_time', 'requests', 'requests_failed', 'first_byte']);
 const OF_STREAMS: ReadonlySet<string> = new Set(['first_event', 'event_gap', 'event_rate', 'events']);
 
-/** Undefined if nothing was measured. */
+/** Returns the observed value of a threshold. Undefined if nothing was measured. */
 function observe(
   threshold: Threshold,
   measurements: Measurements,
@@ -246,13 +246,13 @@ function figureOf(
   }
 }
 
-/** A lower bound cannot break an upper limit. */
+/** Returns the knee's rate. If only a lower bound is known, it is returned only for the operators > and >=. */
 function kneeFor(knee: Knee | undefined, { operator }: ThresholdExpression): number | undefined {
   if (knee === undefined) return undefined;
   return knee.exact || operator === '>' || operator === '>=' ? knee.rate : undefined;
 }
 
-/** Undefined if any of the faults lacks a final figure, so that the threshold fails. */
+/** Aggregates a figure over the faults. Undefined if any of them lacks a final figure, so that the threshold fails. */
 function ofFaults(
   metric: FaultMetric,
   tags: ThresholdTags,
@@ -276,7 +276,7 @@ function ofFaults(
   }
 }
 
-/** A pending operation counts with its time so far, which can only grow. */
+/** Returns the largest figure of any fault so far. A figure that is not final counts too, because it can only grow. */
 function largestSoFar(metric: FaultMetric, tags: ThresholdTags, faults: readonly FaultFigures[]): number | undefined {
   const figures = faults.filter((fault) => concerns(fault, tags)).flatMap((fault) => fault.figures[metric] ?? []);
   return figures.length === 0 ? undefined : Math.max(...figures.map(({ ms }) => ms));
@@ -294,7 +294,7 @@ function trend(histograms: readonly LatencyHistogram[], expression: ThresholdExp
 
 type Ranked = Pick<LatencyHistogram, 'count' | 'min' | 'mean' | 'max' | 'percentile' | 'enclosing95'>;
 
-/** A histogram has `per` of its units in one of the threshold's, and counts `what`. */
+/** Converts a histogram's units: `per` of them make one unit of the threshold. `what` names the counted things in notes. */
 interface Scale {
   readonly per: number;
   readonly what: string;

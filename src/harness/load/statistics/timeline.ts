@@ -21,7 +21,7 @@ interface OpenSecond {
 
 type Latencies = Pick<Second, 'p50' | 'p95' | 'p99' | 'windows' | 'max' | 'distribution'>;
 
-/** Scheduling, start and end of an operation each count in their own second. */
+/** The figures of each second. An operation's schedule, start and end each count in the second in which they occur. */
 export class Timeline {
   readonly #seconds: OpenSecond[] = [];
   readonly #phaseAt: (ms: number) => Phase;
@@ -54,7 +54,7 @@ export class Timeline {
     if (second.latencies !== undefined)
       throw new AssertionError(`an operation ended at ${atMs} ms, in a second that was already over`);
     second[outcome]++;
-    // A refusal within a millisecond must not look like speed.
+    // Only successes are timed, because an immediate refusal would look like a fast response.
     if (outcome !== 'ok') return;
     (second.responseTime ??= new LatencyHistogram()).record(responseUs);
     (second.distribution ??= new Distribution()).record(responseUs);
@@ -87,21 +87,23 @@ export class Timeline {
     return this.#seconds.map((second, at) => this.#second(second, at));
   }
 
-  /** A second without a success gets no percentile, because its neighbours' would hide that. */
+  /**
+   * Sets the percentiles of the seconds in a window. A second without a success gets none, because that would hide the outage.
+   */
   #takePercentiles(at: number, times: LatencyHistogram | undefined): void {
     for (const { name, windows } of this.#percentiles) {
       const window = windows.add(at, this.#phaseOf(at), times);
       if (window === undefined) continue;
       for (const { latencies } of this.#seconds.slice(window.fromS, window.toS)) {
         if (latencies?.max === undefined) continue;
-        // A slow neighbour must not make this second look slow.
+        // Cap the value at this second's maximum, so that a slow neighbour does not make it look slow.
         latencies[name] = Math.min(latencies.max, window.us / 1_000);
         latencies.windows = { ...latencies.windows, [name]: window.seconds };
       }
     }
   }
 
-  /** The phase at its middle, to which most of the second belongs. */
+  /** Returns the phase of a second: the phase at its middle. */
   #phaseOf(at: number): Phase {
     return this.#phaseAt(at * 1_000 + 500);
   }

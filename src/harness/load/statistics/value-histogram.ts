@@ -4,7 +4,7 @@
 import { quantileRanks95 } from '../../result/quantile-ranks.ts';
 
 const DIGITS = 4;
-/** As for latencies: with fewer values above it, a percentile is only noise. */
+/** Minimum number of values above a percentile, as for latencies. With fewer, the percentile is only noise. */
 const VALUES_ABOVE = 10;
 
 export class ValueHistogram {
@@ -15,7 +15,10 @@ export class ValueHistogram {
   min = Infinity;
   max = -Infinity;
 
-  /** @param value finite */
+  /**
+   * Adds a value.
+   * @param value must be finite
+   */
   record(value: number): void {
     const key = rounded(value);
     this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
@@ -37,7 +40,10 @@ export class ValueHistogram {
     return this.#within(this.#sum / this.count);
   }
 
-  /** Undefined if fewer than 10 values lie above it. @param p 0 to 100 */
+  /**
+   * Returns a percentile, or undefined if fewer than 10 values lie above it.
+   * @param p 0 to 100
+   */
   percentile(p: number): number | undefined {
     const above = Math.round(this.count * (100 - p) * 1e6) / 1e8;
     return above >= VALUES_ABOVE ? this.#ofRank(this.count - above) : undefined;

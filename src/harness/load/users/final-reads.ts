@@ -29,9 +29,9 @@ export interface FinalReadContext {
 }
 
 const AGAIN_AFTER_MS = 200;
-/** A queue that never runs dry is given up after so many timeouts, however much comes out. */
+/** Draining a queue that never becomes empty stops after this many timeouts, however many elements come out. */
 const MAX_DRAIN_TIMEOUTS = 10;
-/** Errors of a member that is well, but leaves reads to another. */
+/** Matches the errors of a healthy member that redirects reads to another member. */
 const DECLINES = /\bHTTP_(30\d|421)\b|\bMOVED\b|not.{0,12}(leader|primary|master)/i;
 
 /** Appends the reads to the history. Resolves with the problem, if one could not be done. */
@@ -44,11 +44,11 @@ export async function readBack(reads: readonly PlannedOperation[], context: Fina
   return undefined;
 }
 
-/** What one member has answered. */
+/** The responses of one member to the final reads. */
 interface Replica {
   readonly reader: MemberReader;
   readonly answers: Map<FinalRead, { readonly value: unknown; readonly content: string }>;
-  /** The read at which its last round stopped. */
+  /** The read that failed in the member's last round, and why. */
   failed?: { readonly read: FinalRead; readonly why: string; readonly declines: boolean } | undefined;
   limitMs: number;
 }
@@ -67,7 +67,7 @@ class FinalReads {
     this.#clock = context.clock;
     this.#options = workload as FinalReadOptions;
     this.#model = workloadKind(workload.kind).checked?.history(workload).model ?? 'own';
-    // Nobody knows when two answers of a user's own model mean the same.
+    // Members are not compared for a user's own model, because it is unknown when two of its results are equivalent.
     const asksMembers = this.#model !== 'own' && this.#options.compareMembers !== false;
     this.#readers = (asksMembers ? context.drivers?.get(load)?.members?.(context.members) : undefined) ?? [];
   }
@@ -82,7 +82,7 @@ class FinalReads {
     return undefined;
   }
 
-  /** Asks the members until they agree or their time is up, and records their last answers. */
+  /** Polls the members until they agree or their time is up, and records their last responses. */
   async #converge(reads: readonly FinalRead[]): Promise<void> {
     const { timeoutMs, scenario } = this.#context;
     const { convergeWithin } = this.#options;
@@ -102,28 +102,28 @@ class FinalReads {
       for (const replica of answering) heard.add(replica);
       const isAwaited = replicas.some(({ failed }) => failed?.declines === false);
       const differing = open.filter((read) => new Set(answering.map(({ answers }) => answers.get(read)?.content)).size > 1);
-      // Only a round that began after the time shows that it did not suffice.
+      // Give up only after a round that began after the deadline, because only that shows that the time was too short.
       const mayConverge = differing.length > 0 && roundMs < untilMs;
       if (!mayConverge && !(isAwaited && this.#clock.now() < startMs + timeoutMs)) break;
       if (!isAwaited) open = differing;
       await sleep(this.#clock, AGAIN_AFTER_MS);
     }
     await this.#record(replicas);
-    // Without members to compare, only the time says that the system has converged.
+    // With no members to compare, wait for the whole `convergeWithin`, and assume that the system has converged.
     const leftMs = startMs + (convergeWithin ?? 0) - this.#clock.now();
     if (heard.size < 2 && leftMs > 0) await sleep(this.#clock, leftMs);
   }
 
   async #ask(replica: Replica, reads: readonly FinalRead[]): Promise<void> {
     replica.failed = undefined;
-    // An earlier answer must not be compared with later ones of other members.
+    // Drop earlier responses, so that they are not compared with later ones of other members.
     for (const read of reads) replica.answers.delete(read);
     for (const read of reads) {
       const answer = await replica.reader.invoke(read, this.#signal, replica.limitMs);
       if (answer.outcome !== 'ok') {
         const why = whyOf(answer);
         replica.failed = { read, why, declines: DECLINES.test(why) };
-        // A long answer may need more time than an operation of the load.
+        // Double the timeout, because a large response may need more time than an operation of the load.
         replica.limitMs = Math.min(2 * replica.limitMs, this.#context.timeoutMs);
         return;
       }
@@ -145,7 +145,7 @@ class FinalReads {
     }
   }
 
-  /** Retries while the system may still be recovering. Resolves with the error code after that. */
+  /** Runs a final read, with retries while the system may still be recovering. Resolves with the error code if all fail. */
   async #read(read: FinalRead): Promise<string | undefined> {
     const deadlineMs = this.#clock.now() + this.#context.timeoutMs;
     for (;;) {
@@ -156,7 +156,7 @@ class FinalReads {
     }
   }
 
-  /** Takes elements out, through every member too, until nothing new has come for the stated time. */
+  /** Drains a queue, also through every member, until no new element has come for `convergeWithin`. */
   async #drain(take: FinalRead): Promise<string | undefined> {
     const { invoke, timeoutMs, scenario } = this.#context;
     const { consistency, convergeWithin: quietMs = consistency === 'at-least-once' ? CONVERGE_WITHIN_MS : 0 } = this.#options;
@@ -165,7 +165,7 @@ class FinalReads {
     let newestMs = this.#clock.now();
     const lastMs = newestMs + quietMs + MAX_DRAIN_TIMEOUTS * timeoutMs;
     const deadlineMs = () => Math.min(newestMs + quietMs + timeoutMs, lastMs);
-    /** Resolves with undefined when it is empty, or else with an error code. */
+    /** Takes elements until the queue is empty. Resolves with undefined then, or with an error code. */
     const empty = async (through: Invoke<FinalRead>, limitMs: number): Promise<string | undefined> => {
       while (this.#clock.now() < deadlineMs()) {
         const answer = await this.#call(through, take, Math.min(deadlineMs(), this.#clock.now() + limitMs));

@@ -69,7 +69,7 @@ export class HistorySink {
     return answer;
   }
 
-  /** Records the last answer of one member to a final read. */
+  /** Records the last response of one member to a final read. */
   async ofMember(node: string, read: Call, atMs: number, answer: Answer): Promise<void> {
     const ended = answer.outcome === 'ok' ? { value: resultOf(read, answer.value) } : { value: null, error: answer.code };
     this.#append(read.workload, {
@@ -80,20 +80,23 @@ export class HistorySink {
       ...ended,
       timeNs: Math.round(atMs * 1e6),
     });
-    // The answers of all members may be more than the writer holds. `close` reports its errors.
+    // Wait for the writer, because the responses of all members may exceed its buffer. `close` reports its errors.
     await this.#writers
       .get(read.workload)
       ?.drained()
       .catch(() => {});
   }
 
-  /** @throws HistoryWriteError if a history is incomplete */
+  /**
+   * Closes all histories.
+   * @throws HistoryWriteError if one is incomplete
+   */
   async close(): Promise<void> {
     await Promise.all([...this.#writers.values()].map((writer) => writer.close()));
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** A full disk ends the histories, but not the load. */
+  /** Appends an event. After a write error, such as a full disk, the histories stop but the load continues. */
   #append(kind: string, event: NewHistoryEvent): void {
     if (this.#failure !== undefined) return;
     try {
@@ -110,7 +113,7 @@ function whatOf({ workload, operation, key }: Call): { readonly f: string; reado
   return { f, ...(key !== undefined && { key: String(key) }) };
 }
 
-/** The answer. If the operation has no result, success confirms its argument. */
+/** Returns the value to record for a success: the operation's result, or its argument if it has no result. */
 function resultOf({ workload, operation, value }: Call, found: unknown): unknown {
   return (workloadKind(workload).checked?.operations[operation]?.found === undefined ? value : found) ?? null;
 }

@@ -1,4 +1,4 @@
-// Watches the load generator: if it is saturated, its numbers are not the system's.
+// Watches the load generator: if it is saturated, the numbers measure the generator and not the system.
 
 import { type EventLoopUtilization, monitorEventLoopDelay, performance } from 'node:perf_hooks';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -45,7 +45,7 @@ export function nodeSources(): InstrumentSources {
   };
 }
 
-/** The thread's measurements of itself. How late it issued operations is in the events. */
+/** A thread's measurements of itself. The lag of its operations is in the events instead. */
 export type ThreadLoad = Pick<Instrument, 'eventLoopDelay' | 'utilization' | 'cpu'>;
 
 /** Measures from construction, or from the last `begin`, until `stop`. */
@@ -129,25 +129,24 @@ function delayMs(nanoseconds: number): number {
 export interface InstrumentLimits {
   /** Limit for the p99 of schedule lag and event loop delay, in milliseconds. */
   readonly latenessMs: number;
-  /** Share of one core. */
+  /** Limit for CPU use, as a share of one core. */
   readonly cpu: number;
 }
 
 /**
- * Allows a lateness of 1/40 of an operation's timeout (50 ms by default), which is still far from
- * what the scenario itself calls slow, but at least 10 ms, which any busy machine takes.
+ * Allows a lateness of 1/40 of an operation's timeout (50 ms by default), which is still far from what the scenario itself calls
+ * slow, but at least 10 ms, which is normal on any busy machine.
  *
- * It is generous on purpose. On a CI machine with 2 cores, the cluster runs beside the generator,
- * and everyone waits for 10-25 ms while a node restarts. This hides nothing, because response times
- * count from the schedule, and the lag is reported.
+ * It is generous on purpose. On a CI machine with 2 cores, the cluster runs beside the generator, and all processes wait for
+ * 10-25 ms while a node restarts. This hides nothing, because response times count from the schedule, and the lag is reported.
  */
 export function defaultLimits({ operationTimeoutMs }: Pick<ValidScenario, 'operationTimeoutMs'>): InstrumentLimits {
   return { latenessMs: Math.max(10, operationTimeoutMs / 40), cpu: 0.95 };
 }
 
 /**
- * Why the run is invalid. Dropped iterations count here only if the generator was late as well: it
- * may have been too slow to free its users. Otherwise, dropped-arrivals.ts judges them.
+ * Returns why a generator makes the run invalid. Dropped iterations count here only if the generator was late as well: it may
+ * have been too slow to free its users. Otherwise, dropped-arrivals.ts judges them.
  * @param who name of the generator
  */
 export function instrumentProblems(

@@ -1,5 +1,5 @@
-// Gives every operation a trace. Hardly any is ever looked at, so an operation has only a number.
-// All ids of its trace follow from that, here and where its spans are made later.
+// Gives every operation a trace. Few traces are ever read, so an operation stores only a number. All ids of its trace are derived
+// from that number, here and where its spans are made later.
 
 import { type BinaryTraceparent, traceIdOf } from '../../../telemetry/binary-traceparent.ts';
 import { sentFlagOf } from '../../../telemetry/sent-context.ts';
@@ -8,7 +8,7 @@ import { traceFlagsOf } from '../../../telemetry/trace-context.ts';
 const WORD = 2 ** 32;
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
-/** `toString(16)` takes seven times as long, which shows at tens of thousands a second. */
+/** Formats 32 bits as hex. `toString(16)` takes seven times as long, which matters at tens of thousands of calls a second. */
 function hexOf(word: number): string {
   return `${HEX[word >>> 24]}${HEX[(word >>> 16) & 255]}${HEX[(word >>> 8) & 255]}${HEX[word & 255]}`;
 }
@@ -40,7 +40,7 @@ export class OperationIds {
     this.#sampledBelow = sample * WORD;
   }
 
-  /** Number of a new operation, 1 to 2^32 - 1. Starts again after four billion. */
+  /** Returns the number of a new operation, 1 to 2^32 - 1. It wraps around after that. */
   begin(): number {
     this.#begun = (this.#begun + 1) % WORD || 1;
     return this.#begun;
@@ -50,7 +50,7 @@ export class OperationIds {
     return traceIdOf(this.contextOf(number, false));
   }
 
-  /** Samplers use other bits, so a collector still keeps the share that it wants. */
+  /** Whether a trace is sampled. Collectors' samplers use other bits, so they still keep the share that they want. */
   isSampled(number: number): boolean {
     return scatter(number ^ this.#keys[2]) < this.#sampledBelow;
   }
@@ -60,7 +60,10 @@ export class OperationIds {
     return traceId.startsWith(this.#generator) && this.isSampled(Number.parseInt(traceId.slice(8, 16), 16));
   }
 
-  /** @param isRequest whether the operation is a single request to the system */
+  /**
+   * Returns the trace context of an operation.
+   * @param isRequest whether the operation is a single request to the system
+   */
   contextOf(number: number, isRequest: boolean): BinaryTraceparent {
     const high = scatter(number ^ this.#keys[0]) | 0;
     const low = scatter(number ^ this.#keys[1]) | 0;

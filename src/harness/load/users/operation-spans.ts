@@ -1,5 +1,5 @@
-// Makes the spans that the harness knows itself: the operation, and its request if it consists of
-// one. Others are measured where they happen.
+// Builds the spans that need no measurement of their own: the operation, and its request if it is a single one. Other spans are
+// measured where they happen.
 
 import { drawRequest, type RequestSpan } from '../../workloads/request-span.ts';
 import type { Span, SpanEvent } from '../../../telemetry/span.ts';
@@ -11,7 +11,7 @@ import { requestSpanIdOf, rootSpanIdOf } from './operation-ids.ts';
 export interface MetFault {
   readonly kind: string;
   readonly target: string;
-  /** Milliseconds from the start of the scenario; no end while it lasts. */
+  /** Milliseconds from the start of the scenario. `endMs` is undefined while the fault lasts. */
   readonly startMs: number;
   readonly endMs?: number | undefined;
 }
@@ -24,7 +24,7 @@ export interface OperationSurroundings {
   readonly phase: Phase;
   /** Faults that began before the operation ended, in order. */
   readonly faults: readonly MetFault[];
-  /** Only if the operation is a single request to the system. */
+  /** Describes the request's span. Set only if the operation is a single request to the system. */
   readonly requestSpan?: RequestSpan | undefined;
   /** The network's round trip in milliseconds, if it was measured. */
   readonly roundTripMs?: number | undefined;

@@ -10,15 +10,18 @@ import type { Plan } from '../../workloads/workload-kind.ts';
 import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 
 export interface OperationPlan {
-  /** @param user who carries it out, from 0 among the users of this plan; default 0 */
+  /**
+   * Returns the next operation.
+   * @param user index of its user among the users of this plan, from 0; default 0
+   */
   next(user?: number): PlannedOperation;
-  /** Receives the answer to an operation of the plan. */
+  /** Receives the result of an operation of the plan. */
   learn(operation: PlannedOperation, answer: Answer): void;
   /** Reads of everything that operations may have changed; empty if the workload is not checked. */
   finalReads(): PlannedOperation[];
 }
 
-/** Gives integers from 1 that no other plan of the run gives, whatever the order. */
+/** The position of a plan in the run. From it, the plan derives integers from 1 that no other plan uses. */
 export interface UniqueValues {
   /** Index of the plan, from 0. */
   readonly index: number;
@@ -26,7 +29,10 @@ export interface UniqueValues {
   readonly of: number;
 }
 
-/** @param random decides the operations (but see registers.ts on what a cas expects) */
+/**
+ * Creates the plan of one load.
+ * @param random decides the operations (but see registers.ts on what a cas expects)
+ */
 export function planOf(
   load: string,
   workload: ValidWorkload,

@@ -17,7 +17,7 @@ import { RunningLoad } from './running-load.ts';
 import type { LoadSummary, RunContext } from './running-load.ts';
 import { shareOfLoad } from '../statistics/share-of-load.ts';
 
-/** Receives events in order. Without `finishSecond`, something else counts seconds. */
+/** Receives events in order. Without `finishSecond`, the caller closes the seconds of the timeline itself. */
 export type LoadRecorder = Pick<Recorder, 'record' | 'scheduled' | 'dropped'> &
   Partial<Pick<Recorder, 'finishSecond' | 'unfinishedSeconds'>>;
 
@@ -28,7 +28,7 @@ export interface RunLoadsOptions {
   readonly setAlarm?: SetAlarm | undefined;
   /** Reading of `clock` at the start of the scenario, from which faults count. Default: now. */
   readonly originMs?: number;
-  /** Only its seed matters, not how many numbers were drawn before. */
+  /** The run's random numbers. Only the seed matters, not how many numbers were drawn before. */
   readonly random: Random;
   /** Carries out the operations of loads that are not in `drivers`. */
   readonly invoke: Invoke;
@@ -41,7 +41,7 @@ export interface RunLoadsOptions {
   readonly sink?: (event: LoadEvent) => void;
   /** Called after each second, and at the end for the last one, which is shorter. */
   readonly onSecond?: (second: Second) => void;
-  /** When aborted, nothing new begins. Operations under way get their graceful stop. */
+  /** When aborted, no new operations begin. Operations in flight get their graceful stop. */
   readonly signal?: AbortSignal;
 }
 
@@ -55,8 +55,8 @@ export interface LoadReport {
 }
 
 /**
- * Resolves when every operation has ended and is recorded exactly once. Rejects with what `sink`,
- * `onSecond` or the recorder throws, after it cut off everything.
+ * Runs the loads, and resolves when every operation has ended and is recorded exactly once. If `sink`, `onSecond` or the recorder
+ * throws, all operations are cut off, and it rejects with that error.
  */
 export function runLoads(options: RunLoadsOptions): Promise<LoadReport> {
   return new LoadRun(options).run();
@@ -146,7 +146,7 @@ class LoadRun {
     }
   }
 
-  /** Recorders must not throw into the middle of what they record, so this ends the run later. */
+  /** Ends the run after a recorder's error, but only in the next turn, so that the current operation is not interrupted. */
   #fail(error: unknown): void {
     this.#failure = { error };
     this.#clock.scheduleImmediate(() => this.#loads.forEach((load) => load.cutOff()));

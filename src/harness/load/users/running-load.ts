@@ -22,12 +22,12 @@ import type { OperationPlan, UniqueValues } from './plan.ts';
 export interface LoadSummary {
   readonly name: string;
   readonly scheduled: number;
-  /** scheduled = started + dropped. */
+  /** Operations that were started. scheduled = started + dropped. */
   readonly started: number;
   readonly dropped: number;
-  /** Operations still under way after the graceful stop or ramp-down, recorded as `info` unless they were pausing. */
+  /** Operations still in flight after the graceful stop or ramp-down, recorded as `info` unless they were pausing. */
   readonly cutOff: number;
-  /** Iterations of flows among `cutOff` that were pausing and are recorded as `ok`, although their rest never ran. */
+  /** Iterations of flows among `cutOff` that were pausing and are recorded as `ok`, although their remaining steps never ran. */
   readonly cutOffInPause: number;
   /** Time at which this generator took its last row of data, if that ended the load before its time or iterations. */
   readonly rowsRanOutAtMs?: number;
@@ -44,10 +44,10 @@ export interface RunContext extends UserContext {
   dropped(load: string, atMs: number): void;
 }
 
-/** Only histories need the number of a process. */
+/** Placeholder process number for events that go into no history. */
 const NO_PROCESS = -1;
 
-/** running -> stopping (nothing new begins, operations under way may finish) -> ended. */
+/** One load. States: running -> stopping (no new operations begin, those in flight may finish) -> ended. */
 export class RunningLoad {
   readonly #name: string;
   readonly #load: ValidLoad;
@@ -78,7 +78,7 @@ export class RunningLoad {
     this.#share = share;
     this.#context = context;
     this.#onEnded = onEnded;
-    // Every operation under way may listen to this signal.
+    // Every operation in flight may listen to this signal.
     setMaxListeners(0, this.#abort.signal);
     const stream = share.of === 1 ? name : `${name}/${share.index}`;
     const executor = executorOf(load);
@@ -100,7 +100,7 @@ export class RunningLoad {
     if (event.type === 'invoke' && only !== 'history') this.#stopWithoutRow();
   };
 
-  /** Begins nothing new if the next iteration would have no row of data. */
+  /** Stops the executor if the next iteration would have no row of data. Returns whether it did. */
   #stopWithoutRow(): boolean {
     this.#isOutOfRows = this.#iterationOf(this.#scheduled - this.#dropped) >= (this.#load.rows ?? Infinity);
     if (!this.#isOutOfRows) return false;
@@ -146,7 +146,7 @@ export class RunningLoad {
 
   #startEngine(begin: Parameters<Engine>[0]): Promise<void> {
     const saturate = known(this.#driver.saturate, `the driver of the load ${this.#name} has an engine`);
-    // All users of an executor come from `users`.
+    // The cast is safe, because all users of an executor come from `users`.
     const next = () => (begin() as VirtualUser | undefined)?.onAnswer;
     return saturate(this.#load, next, this.#abort.signal);
   }
@@ -160,7 +160,9 @@ export class RunningLoad {
     return this.#driver.runsUserCode === true;
   }
 
-  /** Records a failure between operations as one that takes no time. No history has it, because it calls nothing. */
+  /**
+   * Records a failure between operations as an operation of zero duration. It goes into no history, because it called nothing.
+   */
   readonly #recordLateFailure: FailureListener = (operation, { outcome, code, message, stack }) => {
     const context = this.#context;
     const atMs = context.elapsedMs();
@@ -172,7 +174,7 @@ export class RunningLoad {
     context.emit({ type: outcome, ...common, sentMs: atMs, value: undefined, ...details }, 'statistics');
   };
 
-  /** Counts no more failures. Call it when the whole run has ended. */
+  /** Stops counting late failures. Call it when the whole run has ended. */
   close(): void {
     this.#driver.watchFailures?.(undefined);
   }
@@ -182,7 +184,7 @@ export class RunningLoad {
     if (!this.#stopWithoutRow()) this.#executor.start();
   }
 
-  /** Begins nothing new. Operations under way get their graceful stop. */
+  /** Begins no new operations. Operations in flight get their graceful stop. */
   stop(): void {
     const wasWaiting = this.#isOutOfRows && this.#state === 'stopping';
     this.#isOutOfRows = false;
@@ -190,7 +192,7 @@ export class RunningLoad {
     else this.#executor.stop();
   }
 
-  /** Ends at once, and records what is under way as `info`. */
+  /** Ends the load at once, and records the operations in flight as `info`. */
   cutOff(): void {
     this.#executor.stop();
     if (this.#state === 'ended') return;
@@ -217,7 +219,7 @@ export class RunningLoad {
 
   #beginGracefulStop(): void {
     this.#state = 'stopping';
-    // The iterations with the last rows have as long as the load would have lasted.
+    // If the rows have run out, the last iterations may run until the load's planned end.
     const leftMs = this.#isOutOfRows ? this.#remainingMs() : 0;
     this.#cancelGrace();
     this.#cancelGrace = this.#context.clock.schedule(leftMs + this.#load.gracefulStopMs, () => this.cutOff());
@@ -228,9 +230,9 @@ export class RunningLoad {
     if (this.#state !== 'stopping' || this.#users.busy > 0) return;
     this.#state = 'ended';
     this.#cancelGrace();
-    // The iterations with the last rows have filled the load's time.
+    // Do not report that the rows ran out if the last iterations ran until the load's planned end.
     if (this.#plannedIterations === undefined && this.#remainingMs() === 0) this.#rowsRanOutAtMs = undefined;
-    // Nobody waits any more for operations that were cut off.
+    // Abort the operations that were cut off, because their results are no longer needed.
     if (this.#users.cutOffs > 0) this.#abort.abort(new Abandoned(`load '${this.#name}': the graceful stop is over`));
     this.#driver.loadEnded?.();
     this.#onEnded();

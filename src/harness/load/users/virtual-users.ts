@@ -18,11 +18,14 @@ export interface UserContext {
   elapsedMs(): number;
   nextProcess(): number;
   readonly ids?: OperationIds | undefined;
-  /** Must not throw. @param only its single receiver. Default: both */
+  /**
+   * Sends an event to the statistics and the history. Must not throw.
+   * @param only sends it to just one of them. Default: both
+   */
   emit(event: LoadEvent, only?: 'statistics' | 'history'): void;
 }
 
-/** What the users of a load do. */
+/** The plan and the driver that a load's users work with. */
 interface Work {
   readonly plan: OperationPlan;
   readonly driver: Driver;
@@ -31,9 +34,9 @@ interface Work {
 }
 
 /**
- * Invariants: (1) a user has at most one operation; (2) an operation that began is recorded as
- * ended exactly once, when it is answered or cut off; (3) `busy` counts those under way, and the
- * users that pause after theirs.
+ * The users of one load. Invariants: (1) a user has at most one operation; (2) an operation that began is recorded as ended
+ * exactly once, when its result arrives or it is cut off; (3) `busy` counts the operations in flight, and the users that pause
+ * after theirs.
  */
 export class VirtualUsers implements Users {
   readonly #context: UserContext;
@@ -92,7 +95,7 @@ export class VirtualUsers implements Users {
   #next(user: VirtualUser, scheduledMs: number): PlannedOperation {
     assert(user.operation === undefined, 'a user begins an operation when its last one has ended');
     const operation = this.#plan.next(user.index);
-    // Not before it was due: the pacer may be early by less than clocks can tell.
+    // The send time is never before the due time, although the pacer may be early by a rounding error.
     const sentMs = Math.max(scheduledMs, this.#context.elapsedMs());
     user.operation = operation;
     user.scheduledMs = scheduledMs;
@@ -105,7 +108,7 @@ export class VirtualUsers implements Users {
     return operation;
   }
 
-  /** A history that began an operation before its call would let checkers excuse too much. */
+  /** Records the `invoke` in the history at the time of the call. An earlier time would let checkers accept wrong histories. */
   #enterHistory(user: VirtualUser, operation: PlannedOperation): void {
     if (user.isInHistory || user.operation !== operation) return;
     user.isInHistory = true;
@@ -127,7 +130,7 @@ export class VirtualUsers implements Users {
       const call = () =>
         driver.invokeWhenReady?.(operation, this.#signal, () => this.#enterHistory(user, operation)) ??
         driver.invoke(operation, this.#signal);
-      // A request passes its own span on. Otherwise, each call makes one below the operation's.
+      // A single request uses its own span as the context. Otherwise, each call makes a child span of the operation's.
       answer = trace === undefined || ids === undefined ? call() : withContext(ids.contextOf(trace, this.#isRequest), call);
     } catch (error) {
       answer = Promise.reject(error);
@@ -135,12 +138,12 @@ export class VirtualUsers implements Users {
     answer.then(user.onAnswer, user.onRejection);
   }
 
-  /** Ends every operation under way, as `info` unless it is pausing. Ignores later answers. */
+  /** Ends every operation in flight, as `info` unless it is pausing. Later results are ignored. */
   cutOff(): void {
     for (const user of this.#users) if (user.operation !== undefined) this.#cutOff(user);
   }
 
-  /** Cuts the user off and replaces it, so that a late answer cannot reach another operation. */
+  /** Cuts the user off and replaces it, so that a late result cannot reach another operation. */
   replace(user: VirtualUser): VirtualUser {
     this.#cutOff(user);
     const successor = new VirtualUser(user.index, user.process, this.#signal, this.#ended);
@@ -159,7 +162,7 @@ export class VirtualUsers implements Users {
   }
 
   readonly #ended = (user: VirtualUser, answer: Answer): void => {
-    // Cut off before its answer came.
+    // Ignore the result of an operation that was already cut off.
     const { operation } = user;
     if (operation === undefined) return;
     this.#record(user, answer);
@@ -183,7 +186,7 @@ export class VirtualUsers implements Users {
 
   #record(user: VirtualUser, answer: Answer): void {
     const operation = known(user.operation, 'an operation that ended has begun');
-    // It may have ended before its call.
+    // The operation may have ended before it called the system, so the history may lack its `invoke`.
     this.#enterHistory(user, operation);
     const { process, scheduledMs, trace } = user;
     const { exchange, pausedMs = 0 } = answer;
@@ -203,7 +206,7 @@ export class VirtualUsers implements Users {
       operation,
       // Think time is not latency, so the operation counts as if it had begun later.
       scheduledMs: Math.min(atMs, scheduledMs + pausedMs),
-      // Service begins when the client has a connection.
+      // Service time begins when the client has a connection.
       sentMs: Math.min(atMs, user.sentMs + pausedMs + (exchange?.waitMs ?? 0)),
       value: answer.outcome === 'ok' ? answer.value : undefined,
       code,
@@ -214,7 +217,7 @@ export class VirtualUsers implements Users {
       exchange,
       steps: answer.steps?.map((step) => recordedStep(step, user.sentMs)),
     });
-    // The last operation may still happen, concurrently with whatever a process does next.
+    // Use a new process number, because the last operation may still take effect, concurrently with the next one.
     if (answer.outcome === 'info') user.process = this.#context.nextProcess();
   }
 }
@@ -224,7 +227,7 @@ export class VirtualUser implements User, Caller {
   readonly index: number;
   readonly signal: AbortSignal;
   process: number;
-  /** Undefined while the user is free. */
+  /** The operation in flight. Undefined while the user is free. */
   operation: PlannedOperation | undefined = undefined;
   /** Set while the user pauses after its operation has ended. */
   cancelPause: Cancel | undefined = undefined;
@@ -233,7 +236,7 @@ export class VirtualUser implements User, Caller {
   traceparent: string | undefined = undefined;
   scheduledMs = 0;
   sentMs = 0;
-  /** Whether the history has the beginning of the operation. */
+  /** Whether the history has the operation's `invoke` event. */
   isInHistory = true;
   /** End of the last operation, and whether it was an error. */
   endedMs = 0;
@@ -251,11 +254,11 @@ export class VirtualUser implements User, Caller {
     this.#ended(this, answer);
   }
 
-  // Made once, because promises need them for every operation.
+  // The promise callbacks are created once for each user, because every operation needs them.
 
   readonly onAnswer = (answer: Answer): void => this.answered(answer);
 
-  /** Nobody knows what happened to the operation, and a bug must not stop the run that shows it. */
+  /** Records a rejection as `info`, because its outcome is unknown, and a bug must not stop the run that reveals it. */
   readonly onRejection = (error: unknown): void =>
     this.answered({ outcome: 'info', code: codeOf(error), message: errorMessage(error) });
 }

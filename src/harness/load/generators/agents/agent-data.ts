@@ -7,7 +7,10 @@ import { entryPoint } from '../../../../runtime/entry-point.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { knownDataFiles } from '../../../workloads/users/load-files.ts';
 
-/** Never rejects: generators read and report a file that could not be read here. */
+/**
+ * Indexes the scenario's data files in a worker. Never rejects: if a file cannot be read here, the generators read it and report
+ * the error.
+ */
 export async function shareDataFiles(scenario: ValidScenario): Promise<void> {
   if (scenario.generators === 1 || Object.values(scenario.loads).every(({ inputs }) => inputs?.data === undefined)) return;
   const program = entryPoint(new URL('./data-worker.ts', import.meta.url), import.meta.url);
@@ -16,7 +19,7 @@ export async function shareDataFiles(scenario: ValidScenario): Promise<void> {
   for (const [key, file] of files) knownDataFiles.set(key, file);
 }
 
-/** Lets go of the memory of all data files below a folder. */
+/** Releases the memory of all data files below a folder. */
 export function forgetDataFiles(folder: string): void {
   for (const [key, { path }] of knownDataFiles) if (path.startsWith(folder + sep)) knownDataFiles.delete(key);
 }

@@ -1,5 +1,5 @@
-// Collects the scenario files that remote generators need: its module with all imports, and
-// the files that its loads name. Of installed packages it gives only the names and versions.
+// Collects the scenario files that remote generators need: its module with all imports, and the files that its loads name. For
+// installed packages it collects only the names and versions.
 
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { findPackageJSON } from 'node:module';
@@ -21,7 +21,7 @@ import { MAX_MESSAGE_BYTES, type ShippedFile, type ShippedPackage } from './agen
 /** Prefix of paths below the folder of the run, which only the agent knows. */
 const RUN_FOLDER = 'run-folder:';
 
-/** All files go in one message, which also has their paths. */
+/** Size limit for all files together. They go in one message, which also needs room for their paths. */
 const MAX_BYTES = MAX_MESSAGE_BYTES - 2 ** 20;
 
 export interface Shipment {
@@ -31,7 +31,10 @@ export interface Shipment {
   readonly scenario: ValidScenario;
 }
 
-/** @throws GeneratorError if the files are too large; PackagingError */
+/**
+ * Collects the files and packages to send to agents.
+ * @throws GeneratorError if the files are too large; PackagingError
+ */
 export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   const entries = [scenario.module, scenario.basedOn].filter((path) => path !== undefined).map(asLoaded);
   const { modules, packages } =
@@ -39,7 +42,7 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   const ofLinked = packages
     .filter(({ isLinked }) => isLinked)
     .flatMap((found) => ['package.json', ...publishedFiles(found)].map((path) => join(found.folder, path)));
-  // They tell ES modules from CommonJS, and define imports that begin with '#'.
+  // Include the package.json files, because they tell ES modules from CommonJS, and define imports that begin with '#'.
   const manifests = modules.flatMap((path) => findPackageJSON(pathToFileURL(path)) ?? []);
   const ofLoads = await Promise.all(
     Object.values(scenario.loads).map(async ({ workload }) => workloadKind(workload.kind).files?.paths(workload) ?? []),
@@ -79,7 +82,7 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   };
 }
 
-/** Node names a module by its path without links. */
+/** Resolves symbolic links, because Node identifies a module by its real path. */
 function asLoaded(module: string): string {
   return attempt(() => realpathSync(module)) ?? module;
 }
@@ -92,7 +95,9 @@ function checkSize(paths: readonly string[]): void {
   throw new GeneratorError(`the scenario's files have ${size}; the largest is ${files[0]?.path}`);
 }
 
-/** Generators load the module only for its code. All else of a scenario is data. */
+/**
+ * Whether generators must load the scenario's module. They need it only for its code, because everything else is sent as data.
+ */
 function isModuleNeeded({ loads, hooks }: ValidScenario): boolean {
   const hasCode = ({ executor, workload }: ValidScenario['loads'][string]) =>
     hasFunctions(workload) || !executors.isBuiltIn(executor) || !workloadKinds.isBuiltIn(workload.kind);
@@ -105,7 +110,7 @@ function shipped(found: ImportedPackage, below: (path: string) => string): Shipp
   return { name, version, path, isEager, shippedTo: isLinked ? below(folder) : undefined };
 }
 
-/** A tsconfig.json for each folder that uses aliases. The user's own may extend any other file. */
+/** Generates a tsconfig.json for each folder that uses aliases. The user's own is not sent, because it may extend other files. */
 function aliasFiles(): ShippedFile[] {
   return [...usedAliases()].map(([folder, found]) => {
     const paths = Object.entries(found).map(([specifier, path]) => [specifier, [`./${relative(folder, path)}`]] as const);
@@ -114,7 +119,7 @@ function aliasFiles(): ShippedFile[] {
   });
 }
 
-/** Scenarios in a checkout of Windtunnel import its modules by their path. */
+/** Returns a link to the agent's Windtunnel folder, because scenarios in a checkout of Windtunnel import its modules by path. */
 function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
   const way = relative(root, OUR_FOLDER).split(sep);
   // The agent links its packages already, and no file may be written through a link.

@@ -7,12 +7,12 @@ import { findVersion, hasStore } from '../../../systems/packaging/package-store.
 import { GeneratorError } from '../generator.ts';
 import type { PackageReport, ShippedPackage } from './agent-protocol.ts';
 
-/** A generator's name, and Node's words for a package that is missing. */
+/** Matches a generator's failure for a missing package, and captures the names of the generator and the package. */
 const NOT_FOUND = /^(.+?) failed: .*Cannot find (?:package|module) '((?:@[^/']+\/)?[^./'][^/']*)/;
 
 /**
  * Links each package where the scenario's modules look for it. Runs on the agent.
- * @param inFolder returns the absolute path of a shipped one
+ * @param inFolder returns the absolute path of a shipped file
  */
 export async function linkPackages(
   packages: readonly ShippedPackage[],
@@ -22,7 +22,7 @@ export async function linkPackages(
   for (const wanted of packages) {
     const found = findVersion(wanted.name, wanted.version, process.cwd());
     const isSame = found?.version === wanted.version;
-    // An agent that has the workspace itself also has the files that it reads.
+    // Prefer the agent's own copy of a workspace package, because that copy also has the files that the package reads.
     const target = wanted.shippedTo === undefined || (isSame && found.isLinked) ? found?.folder : inFolder(wanted.shippedTo);
     if (!isSame && wanted.shippedTo === undefined) differences.push({ wanted, version: found?.version });
     const link = inFolder(wanted.path);
@@ -40,8 +40,8 @@ export interface AgentReport extends PackageReport {
 /**
  * Returns notes on the packages that differ.
  * @param scenario path of its module, for the advice
- * @throws GeneratorError if an agent lacks a package. One that only a function imports may never
- *   be needed, so a project may do without it. An image is meant to have them all.
+ * @throws GeneratorError if an agent lacks a package. A package that is only imported dynamically may never be needed, so it gets
+ * just a note, except in an image, which should have all packages.
  */
 export function judgePackages(reports: readonly AgentReport[], scenario: string | undefined): string[] {
   const [problems, notes] = [new Map<string, string[]>(), new Map<string, string[]>()];
@@ -75,7 +75,10 @@ function rebuild(scenario = 'SCENARIO'): string {
   return `build the agents' image with npx --no-install windtunnel image ${word}`;
 }
 
-/** @param texts the agents of which each text is true */
+/**
+ * Joins each text with the agents to which it applies.
+ * @param texts the names of the agents, by text
+ */
 function sentences(texts: ReadonlyMap<string, readonly string[]>): string[] {
   return [...texts].map(([text, [first, ...others]]) => {
     return `the agent ${first} ${others.length === 0 ? 'has' : `and ${others.length} more have`} ${text}`;

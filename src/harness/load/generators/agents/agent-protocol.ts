@@ -17,11 +17,11 @@ export interface ShippedFile {
 export interface ShippedPackage {
   readonly name: string;
   readonly version: string;
-  /** Where its importers look for it. */
+  /** Path at which the importing modules look for the package. */
   readonly path: string;
-  /** Whether static imports lead to it. If not, it may never be needed. */
+  /** Whether the package is imported statically. If not, it may never be needed. */
   readonly isEager: boolean;
-  /** Its folder, if it is the user's own and among the files. Otherwise the agent must have it. */
+  /** The package's folder, if it is the user's own and is sent with the files. Otherwise the agent must have the package. */
   readonly shippedTo?: string | undefined;
 }
 
@@ -45,7 +45,7 @@ export type ToAgent =
 
 export type FromAgent =
   | ({ readonly type: 'hello' } & AgentFacts)
-  /** Answers 'files'. */
+  /** The response to 'files'. */
   | ({ readonly type: 'packages' } & PackageReport)
   /** Reading of the agent's monotonic clock, in milliseconds. */
   | { readonly type: 'time'; readonly machineMs: number }
@@ -77,5 +77,5 @@ export const agentService = {
 /** Limit for one message. Histories and batches are sent in much smaller parts. */
 export const MAX_MESSAGE_BYTES = 64 << 20;
 
-/** Detects a dead peer. A pulled cable reports nothing. */
+/** gRPC keepalive settings. They detect a dead peer, because a lost network link causes no error by itself. */
 export const KEEPALIVE = { 'grpc.keepalive_time_ms': 5_000, 'grpc.keepalive_timeout_ms': 10_000 };

@@ -18,9 +18,9 @@ import type { GeneratorWire } from '../generator.ts';
 import { generatorThread } from '../generator-thread.ts';
 
 export interface AgentOptions {
-  /** host:port. Port 0 takes any free one. */
+  /** Address to listen on, as host:port. Port 0 takes any free one. */
   readonly listen: string;
-  /** Required of every run, because a run brings code that is executed here. */
+  /** The token that every run must present, because a run sends code that the agent executes. */
   readonly token: string;
   readonly tls?: ServerTls | undefined;
   readonly version: string;
@@ -30,10 +30,10 @@ export interface AgentOptions {
   readonly onRun: (text: string) => void;
 }
 
-/** After a broken run, the controlling process is probably gone. If not, it soon reconnects. */
+/** Idle limit after a broken run. The controlling process is then probably gone, or it reconnects soon. */
 const LOST_LIMIT_MS = 30_000;
 
-/** Holds the scenario's files, in the folder of the run. */
+/** Name of the subfolder of a run's folder that holds the scenario's files. */
 const FILES = 'files';
 
 type Stream = ServerDuplexStream<ToAgent, FromAgent>;
@@ -52,7 +52,7 @@ export class AgentServer {
     this.#clock = clock;
   }
 
-  /** Rejects if the address is not available. */
+  /** Starts listening. Rejects if the address is not available. */
   static async start({ listen, token, tls, version, clock, idleLimitMs, onRun }: AgentOptions): Promise<AgentServer> {
     const server = new Server({ ...KEEPALIVE, 'grpc.max_receive_message_length': MAX_MESSAGE_BYTES });
     const facts: AgentFacts = { version, host: hostname(), cores: availableParallelism() };
@@ -113,7 +113,7 @@ class AgentRun {
     const ended = Promise.withResolvers<void>();
     for (const event of ['end', 'cancelled', 'error', 'close']) stream.on(event, () => ended.resolve());
     let how: 'is over' | 'broke off' = 'broke off';
-    // In order, because a generator needs its files. Only clock requests skip the queue.
+    // Handle messages in order, because a generator needs its files first. Only clock requests skip the queue.
     let before = Promise.resolve();
     stream.on('data', (message: ToAgent) => {
       if (message.type === 'time?') return this.#say({ type: 'time', machineMs: machineTimeMs() });
@@ -155,7 +155,7 @@ class AgentRun {
     const inFiles = (path: string) => this.#inFolder(join(FILES, path));
     await linkOwnPackages(this.#folder);
     const report = await linkPackages(packages, inFiles);
-    // Nothing may be written through a link. The agent's package has these files.
+    // Skip files inside linked packages. The agent's package has them, and nothing may be written through a link.
     const isLinked = (path: string) => packages.some((each) => path.startsWith(`${each.path}/`));
     for (const { path, content } of files.filter((each) => !isLinked(each.path))) {
       const file = inFiles(path);

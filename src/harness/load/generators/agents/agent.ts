@@ -1,4 +1,4 @@
-// The controlling end of an agent, connected by one stream.
+// The controller's connection to one agent, over one gRPC stream.
 
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -20,11 +20,11 @@ export interface AgentAddress {
   readonly access: ClientAccess;
   /** Name of the agent's pod, if `endpoint` is a tunnel to it. */
   readonly pod?: string | undefined;
-  /** Asks whoever runs the agent what has ended it. Undefined if that is not known. Never rejects. */
+  /** Asks the agent's platform why the agent has stopped. Resolves with undefined if that is not known. Never rejects. */
   readonly whyGone?: (() => Promise<string | undefined>) | undefined;
 }
 
-/** Readings of the agent's clock at the start. */
+/** Number of times that the agent's clock is read at the start. */
 const READINGS = 30;
 const READ_EVERY_MS = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
@@ -50,7 +50,7 @@ export class Agent {
   /** Files that are being received, by their path at the agent. */
   readonly #files = new Map<string, { readonly part: (content: Uint8Array) => void; readonly fail: (error: Error) => void }>();
   #facts: AgentFacts | undefined;
-  /** Send times of pending clock requests. Answers may wait behind batches. */
+  /** Send times of pending clock requests. Responses may wait behind batches. */
   readonly #askedMs: number[] = [];
   #heardTime = () => {};
   #first: ClockOffset | undefined;
@@ -79,7 +79,8 @@ export class Agent {
   }
 
   /**
-   * @param version our version, which the agent must match
+   * Connects, and measures the offset of the agent's clock.
+   * @param version this Windtunnel's version, which the agent must match
    * @throws GeneratorError that names the agent
    */
   static async connect(address: AgentAddress, version: string, clock: Clock, signal?: AbortSignal): Promise<Agent> {
@@ -116,7 +117,10 @@ export class Agent {
     return (this.#first?.errorMs ?? 0) + this.#driftMs;
   }
 
-  /** Resolves when the agent has them. @throws GeneratorError */
+  /**
+   * Sends the scenario's files and packages, and resolves with the agent's report on the packages.
+   * @throws GeneratorError
+   */
   async send(files: readonly ShippedFile[], packages: readonly ShippedPackage[]): Promise<PackageReport> {
     if (this.#failure !== undefined) throw this.#failure;
     this.#tell({ type: 'files', files, packages });
@@ -126,7 +130,10 @@ export class Agent {
     return this.#report.promise.finally(cancel);
   }
 
-  /** @param folder receives the generator's histories */
+  /**
+   * Returns the wire to a generator on this agent.
+   * @param folder receives the generator's histories
+   */
   generator(index: number, data: GeneratorData, folder: string): GeneratorWire {
     return {
       listen: (listener) => {
@@ -139,7 +146,7 @@ export class Agent {
         };
         this.#listeners.set(index, { message, ended: listener.ended });
         if (this.#failure === undefined) this.#tell({ type: 'start', generator: index, data });
-        // Later, so that the caller has its generator first.
+        // Report the failure asynchronously, so that the caller has finished creating its generator.
         else queueMicrotask(() => listener.ended(`on ${this.name} is gone`, this.#failure));
       },
       tell: (message) => {

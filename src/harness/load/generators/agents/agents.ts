@@ -11,7 +11,7 @@ import { GeneratorError } from '../generator.ts';
 
 export interface AgentsOptions {
   readonly addresses: readonly AgentAddress[];
-  /** Our version of Windtunnel, which all agents must share. */
+  /** The controller's version of Windtunnel, which all agents must have. */
   readonly version: string;
 }
 
@@ -40,7 +40,10 @@ export async function connectAgents(
   throw new GeneratorError(problems.join('; '));
 }
 
-/** @throws GeneratorError if agents on other machines cannot reach the system's addresses */
+/**
+ * Checks the system's addresses.
+ * @throws GeneratorError if one is a loopback address and an agent is on another machine
+ */
 export function checkReach(agents: readonly Agent[], { endpoints, httpEndpoints }: SystemAddresses): void {
   const here = [...endpoints, ...httpEndpoints].find(isLoopback);
   const far = agents.find(({ address }) => address.pod !== undefined || !isLoopback(address.endpoint));
@@ -52,7 +55,7 @@ export function checkReach(agents: readonly Agent[], { endpoints, httpEndpoints 
 
 /**
  * Sends the agents the scenario's files. Returns the scenario as they have it, and notes on their packages.
- * @throws GeneratorError if one lacks a package, or is gone
+ * @throws GeneratorError if an agent lacks a package, or is gone
  */
 export async function supplyAgents(
   agents: readonly Agent[],
@@ -63,7 +66,7 @@ export async function supplyAgents(
   return { scenario, notes: judgePackages(reports, original.module) };
 }
 
-/** Adds to the failures of generators what has ended their agents, if that is known. */
+/** Appends to each generator's failure the reason why its agent has stopped, if that is known. */
 export function withCauses(failures: readonly string[], agents: readonly Pick<Agent, 'name' | 'address'>[]): Promise<string[]> {
   return Promise.all(
     failures.map(async (failure) => {
@@ -74,7 +77,7 @@ export function withCauses(failures: readonly string[], agents: readonly Pick<Ag
   );
 }
 
-/** Reasons why the run's numbers must not be used. */
+/** Returns the reasons why agents make the run invalid: clocks that have drifted. */
 export function agentProblems(agents: readonly Agent[]): string[] {
   return agents.flatMap(({ name, result: { clockDriftMs } }) =>
     clockDriftMs > MAX_DRIFT_MS

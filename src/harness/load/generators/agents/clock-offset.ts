@@ -1,8 +1,8 @@
-// The offset between the monotonic clocks of two machines. The other clock was read between
-// question and answer, so the error is half of the round trip, and the quickest answer is the best.
+// The offset between the monotonic clocks of two machines. The other clock was read between request and response, so the error is
+// half of the round trip, and the fastest round trip is the most exact.
 
 export interface ClockOffset {
-  /** To be added to our time, in milliseconds. */
+  /** Milliseconds to add to the local time to get the other machine's time. */
   readonly offsetMs: number;
   /** The true offset differs by at most this much from `offsetMs`. */
   readonly errorMs: number;
