@@ -1,4 +1,4 @@
-// Finds where a history begins. Programs print banners and logs before it.
+// Finds where a history begins. Programs may print banners and logs before it.
 
 import { HistoryFormatError, mentionsHeader } from './event.ts';
 import type { Line } from './lines.ts';
@@ -18,14 +18,17 @@ export interface Beginning {
   readonly isEtcdLog: boolean;
 }
 
-/** Enough to see the first field of the first operation in an array. */
+/** Number of first lines that are kept: enough to see the first field of the first operation in an array. */
 const FIRST_LINES = 4;
 const MAX_LINES = 100_000;
 const MAX_CHARACTERS = 16 * 1024 * 1024;
 
 const ETCD_LOGGER = /^(INFO|WARN|ERROR|DEBUG)\s+jepsen\.\w+\s+-\s/;
 
-/** @throws HistoryFormatError if too much comes before the history */
+/**
+ * Finds the first header or operation.
+ * @throws HistoryFormatError if too much text comes before it
+ */
 export async function beginningOf(source: HistorySource): Promise<Beginning> {
   const firstLines: Line[] = [];
   const before = new SkippedLines();
@@ -37,7 +40,7 @@ export async function beginningOf(source: HistorySource): Promise<Beginning> {
       if (line.text !== '' && firstLines.length < FIRST_LINES) firstLines.push(line);
       isEtcdLog ||= ETCD_LOGGER.test(line.text);
       if (mentionsHeader(line.text) || mentionsOperation(line.text)) return { firstLines, start: line, before, isEtcdLog };
-      // A single long line is left to the reader of its format, which can say what it lacks.
+      // The limit counts only earlier lines, so a single long line reaches its format's reader, which gives a better message.
       if (line.number > MAX_LINES || characters > MAX_CHARACTERS) {
         const reason = 'not a history: there is no header and no operation in its first 100,000 lines or 16 MiB';
         throw new HistoryFormatError(source.name, line.number, line.text, reason);

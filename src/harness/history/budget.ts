@@ -6,31 +6,34 @@ import { type Cancel, type Clock, LONGEST_TIMER_MS, systemClock } from '../../ru
 import { formatDuration } from '../../runtime/duration.ts';
 import { garbageCollector } from '../../runtime/garbage-collector.ts';
 
-/** A history was given up for lack of time or memory. It may be right or wrong. */
+/** The error for a history that could not be processed for lack of time or memory. It says nothing about its correctness. */
 export class BudgetError extends Error {
   override readonly name = 'BudgetError';
 }
 
 const MIB = 1024 * 1024;
 
-/** Largest part of V8's heap limit that is for young objects, and so holds nothing for long. */
+/** Largest part of V8's heap limit that goes to the young generation, which cannot hold long-lived data. */
 const YOUNG_BYTES = 192 * MIB;
 const { heap_size_limit: heapLimit } = getHeapStatistics();
 
 /** Heap that the operations may fill. The other half is for the checker. */
 export const MAX_HEAP_BYTES = Math.max(heapLimit - YOUNG_BYTES, heapLimit / 3) / 2;
-/** The same for the whole process, in the machine or its container. */
+/** Limit on the resident size of the whole process: half the memory of the machine or container. */
 const MAX_RESIDENT_BYTES = Math.min(process.constrainedMemory() || Infinity, totalmem()) / 2;
 /** Garbage allowed above the limit, so that a nearly full heap is not collected at every chunk. */
 const SLACK = 1.2;
-/** Asking for the resident size reads a file, so only one look in so many does. */
+/** Only one check in this many reads the resident size, because that reads a file. */
 const RESIDENT_EVERY = 16;
 
-/** Heap that a checker needs for each operation that it looks at. An estimate. */
+/** Estimated heap that a checker needs for each operation. */
 const BYTES_PER_OPERATION = 500;
 const MORE_HEAP = 'NODE_OPTIONS=--max-old-space-size=MIB allows more';
 
-/** Call it before a checker takes up operations. @throws BudgetError if the heap would overflow */
+/**
+ * Checks that the heap has room for a checker to process these operations.
+ * @throws BudgetError if it would overflow
+ */
 export function requireHeapFor(operations: number): void {
   const fits = () => getHeapStatistics().used_heap_size + operations * BYTES_PER_OPERATION < 2 * MAX_HEAP_BYTES;
   if (fits()) return;
@@ -42,9 +45,9 @@ export function requireHeapFor(operations: number): void {
 }
 
 export interface BudgetOptions {
-  /** Milliseconds from now. Default: no limit. */
+  /** Time limit in milliseconds from now. Default: no limit. */
   readonly timeLimitMs?: number | undefined;
-  /** Default: half of the heap. */
+  /** Limit on heap use, in bytes. Default: half of the heap. */
   readonly mostHeapBytes?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly clock?: Clock;
@@ -71,7 +74,10 @@ export class Budget {
     this.close = timeLimitMs > LONGEST_TIMER_MS ? () => {} : clock.schedule(timeLimitMs, () => this.#expire());
   }
 
-  /** For loops in which no timer can fire. @throws BudgetError; the given signal's reason */
+  /**
+   * Checks the time limit, for loops in which no timer can fire.
+   * @throws BudgetError; the given signal's reason
+   */
   checkTime(): void {
     if (this.#clock.now() >= this.#deadlineMs) this.#expire();
     this.signal.throwIfAborted();

@@ -8,10 +8,10 @@ import { isSet } from './value.ts';
 /** Jepsen's name for the process that injects faults. */
 export const NEMESIS = 'nemesis';
 
-/** Numbers from here on are for clients whose names contain none. */
+/** First number for clients whose names contain no number. */
 const FIRST_FREE = 1_000;
 
-/** Must receive the events of one history in their order. */
+/** Numbers the clients of one history. It must receive the events in their order. */
 export class Clients {
   readonly #numbers = new Map<string, number>();
   readonly #taken = new Set<number>();
@@ -20,7 +20,7 @@ export class Clients {
   /** The function that each process invoked last. */
   readonly #invoked = new Map<number, string>();
 
-  /** Changes the event in place, because most of a million events need no change. */
+  /** Fills in the event's client number and function. It changes the event in place, because most events need no change. */
   complete(event: HistoryEvent): void {
     const { process, type } = event;
     const client = typeof process === 'number' ? process : this.#numberOf(process, type);
@@ -31,7 +31,7 @@ export class Clients {
     else if (event.f === NO_FUNCTION) change.f = this.#invoked.get(client) ?? NO_FUNCTION;
   }
 
-  /** 'worker-3' is client 3. A process with only `info` events gets no client number. */
+  /** Returns the number of a named client: 'worker-3' is client 3. A process with only `info` events gets no client number. */
   #numberOf(name: string, type: HistoryEvent['type']): number | undefined {
     const known = this.#numbers.get(name);
     if (known !== undefined || name === NEMESIS || type === 'info') return known;
@@ -68,7 +68,7 @@ export function giveClients(events: readonly HistoryEvent[], budget: Budget): Hi
   return undefined;
 }
 
-/** Whether a result can answer an invocation, where nil stands for anything. */
+/** Whether a result matches an invocation's value. nil matches anything. */
 function isAnswered(asked: unknown, answered: unknown, type: HistoryEvent['type']): boolean {
   if ((asked ?? null) === null || (type !== 'ok' && (answered ?? null) === null)) return true;
   if (typeof asked !== 'object' || typeof answered !== 'object' || answered === null) return asked === answered;

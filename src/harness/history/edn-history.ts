@@ -24,7 +24,7 @@ export async function* readEdnHistory(source: HistorySource, last: boolean): Asy
 /** Characters of a line that an error shows. */
 const SHOWN = 150;
 
-/** Parses whole lines as they arrive. A value that is cut off waits for more. */
+/** Parses whole lines as they arrive. An incomplete value is kept until more text arrives. */
 class Parser {
   readonly #name: string;
   readonly #keywords = new Map<string, string>();
@@ -39,7 +39,7 @@ class Parser {
   #close: ']' | ')' | undefined;
   #begun = false;
   #ended = false;
-  /** Characters to wait for: doubled, so that one huge value is not parsed for every chunk. */
+  /** Text length to wait for before parsing again. It doubles, so that one huge value is not parsed for every chunk. */
   #wanted = 0;
 
   constructor(name: string) {

@@ -4,17 +4,17 @@
 
 import { MAX_DEPTH, nameOf, wholeNumberOf } from './value.ts';
 
-/** Text that is not EDN. `offset` is the position of the offending character. */
+/** The error for text that is not EDN. `offset` is the position of the offending character. */
 export class EdnError extends Error {
   override readonly name = 'EdnError';
   readonly code = 'edn';
   readonly reason: string;
   readonly offset: number;
-  /** Whether more text could make it valid. */
+  /** Whether more text could make the input valid. */
   readonly isCutOff: boolean;
 
   constructor(reason: string, offset: number, isCutOff = false) {
-    // A reason may quote a token of any length.
+    // Shorten the reason, because it may quote a token of any length.
     const short = reason.length > 300 ? `${reason.slice(0, 100)}...${reason.slice(-100)}` : reason;
     super(`${short} at character ${offset}`);
     this.reason = short;
@@ -47,7 +47,7 @@ const HASH = /^0x[\da-f]+$/;
 const ARRAY_CLASS = /\[{1,9}(L[\w.$]+;|[BCDFIJSZ](?=[,}]))/y;
 const LINE_END = /[\r\n]/g;
 
-// A table instead of a regular expression, because this runs for every character of a file.
+// Character classes. They are in a table, not a regular expression, because the lookup runs for every character of a file.
 const SPACE = 1;
 const DELIMITER = 2;
 const KINDS = new Uint8Array(128);
@@ -69,7 +69,7 @@ export class EdnReader {
   readonly #text: string;
   #at = 0;
   #depth = 0;
-  // Histories repeat a few keywords a million times.
+  // Cache of keywords, because histories repeat a few of them millions of times.
   readonly #keywords: Map<string, string>;
   /** The key that last followed each key. */
   readonly #followers = new Map<string, string>();
@@ -93,8 +93,7 @@ export class EdnReader {
 
   /** The value at the current position. @throws EdnError */
   read(): unknown {
-    // Counts before it skips, because skipping reads discarded values (#_), which may be nested
-    // too.
+    // Increase the depth before skipping, because skipping reads discarded values (#_), which may be nested too.
     if (++this.#depth > MAX_DEPTH) throw new EdnError(`nested deeper than ${MAX_DEPTH}`, this.#at);
     this.#skip();
     if (this.#at >= this.#text.length) throw new EdnError('a value is missing', this.#at, true);
@@ -151,7 +150,7 @@ export class EdnReader {
   /** Moves past the name of an array's class, whose bracket never closes. */
   #arrayClass(): string | undefined {
     const following = this.#text.charCodeAt(this.#at + 1);
-    // A shortcut: only capitals and the bracket lie in this range.
+    // Fast path: only capital letters and '[' lie in this range, and a class name needs one of them next.
     if (following < 0x42 || following > 0x5b) return undefined;
     ARRAY_CLASS.lastIndex = this.#at;
     const name = ARRAY_CLASS.exec(this.#text)?.[0];
@@ -159,7 +158,7 @@ export class EdnReader {
     return name;
   }
 
-  /** With *print-meta*, a value follows its metadata: ^{:line 1} [1 2]. */
+  /** Reads a value and drops its metadata, which *print-meta* puts before it: ^{:line 1} [1 2]. */
   #withoutMetadata(): unknown {
     this.#at++;
     this.read();
@@ -203,7 +202,7 @@ export class EdnReader {
     return map;
   }
 
-  /** Most maps are operations, whose keys follow one another in the same order. */
+  /** Reads the next key, and first tries the key that followed `previous` last time. Most maps have the same key order. */
   #keyAfter(previous: string): string {
     const expected = this.#followers.get(previous);
     if (expected !== undefined && this.#text.startsWith(expected, this.#at)) {
@@ -249,7 +248,7 @@ export class EdnReader {
     return { [Array.isArray(value) && SET_TAG.test(name) ? '#set' : `#${name}`]: value };
   }
 
-  /** #<class text> is how old versions of Clojure print it. It ends where a value can end. */
+  /** Reads #<class text>, which old versions of Clojure print for an object. It ends at the first '>' before a delimiter. */
   #unreadable(begin: number): unknown {
     for (let at = this.#text.indexOf('>', begin); at >= 0; at = this.#text.indexOf('>', at + 1)) {
       const isEnd = at + 1 === this.#text.length || isDelimiter(this.#text.charCodeAt(at + 1));
@@ -269,7 +268,10 @@ export class EdnReader {
     throw new EdnError(`'##${name}' is not a number`, begin, this.#isAtEnd);
   }
 
-  /** @param raw whether to keep backslashes, as in a pattern */
+  /**
+   * Reads a string.
+   * @param raw whether to keep backslashes, as in a pattern
+   */
   #string(raw = false): string {
     const begin = this.#at;
     let value = '';
@@ -344,7 +346,7 @@ export class EdnReader {
     return /^[+-]?\d/.test(token) && !HASH.test(token) ? numberOf(token, begin) : token;
   }
 
-  /** Most atoms are short whole numbers. Moves past one; -1 when something else is here. */
+  /** Fast path for short integers, which most atoms are. Reads one, or returns -1 if something else is here. */
   #smallNumber(begin: number): number {
     let value = 0;
     let at = begin;

@@ -1,5 +1,5 @@
-// An event of an operation, as in Jepsen's model. An operation is an `invoke` followed by `ok` (it
-// happened), `fail` (it did not) or `info` (nobody knows), or by nothing if the run ended first.
+// An event of an operation, as in Jepsen's model. An operation is an `invoke` followed by `ok` (it happened), `fail` (it did not)
+// or `info` (the outcome is unknown), or by nothing if the run ended first.
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Consistency } from './promises.ts';
@@ -14,7 +14,7 @@ export const MISMATCH = 'mismatch';
 
 /** An event for the writer, which adds the index. */
 export interface NewHistoryEvent {
-  /** A process does one operation at a time. Checkers ignore those with names ('nemesis'). */
+  /** The process, which runs one operation at a time. Checkers ignore processes with names ('nemesis'). */
   readonly process: number | string;
   readonly type: EventType;
   /** The function: 'read', 'write', 'cas', 'txn' and others, depending on the model. */
@@ -68,7 +68,7 @@ export const HISTORY_MODELS = Object.keys(MODELS) as readonly HistoryModel[];
 export interface HistoryHeader {
   readonly model: HistoryModel;
   readonly seed?: number;
-  /** What the system promises. Default: the strongest promise of the model. */
+  /** Consistency that the system promises. Default: the strongest promise of the model. */
   readonly consistency?: Consistency;
   /**
    * A register's first value (default null), a counter's total (0), a semaphore's permits, or a
@@ -96,14 +96,14 @@ export class HistoryFormatError extends ExpectedError {
   }
 }
 
-/** Also finds a header that is quoted, or printed in another notation. */
+/** Matches Windtunnel's header, also if it is quoted or printed in another notation. */
 const HEADER = /windtunnel\\?["']?\s*[:=]\s*\\?["']hist/;
 
 export function mentionsHeader(line: string): boolean {
   return HEADER.test(line);
 }
 
-/** Under a header, values mean something else. So a header is never skipped. */
+/** Message for a header in the wrong place. A header is never skipped, because it changes the meaning of values. */
 export const MISPLACED_HEADER =
   "Windtunnel's header must have a line of its own, before all operations; if these are two histories, check each by itself";
 

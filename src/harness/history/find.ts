@@ -3,17 +3,17 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Jepsen writes a history in several forms, of which the first one found is read. */
+/** Jepsen's names for a history file. It writes several forms, of which the first one found is read. */
 const JEPSEN = ['history.edn', 'history.edn.gz', 'history.json', 'history.jsonl', 'history.txt', 'history.txt.gz'];
 const OURS = /^history-.+\.jsonl(\.gz)?$/;
 const ANY = /\.(edn|jsonl?)(\.gz)?$/;
-/** Where Jepsen repeats the history of each key. */
+/** Name of the folder in which Jepsen repeats the history of each key. */
 const BY_KEY = 'independent';
 
 /**
- * The path itself, or all histories in and below a folder, sorted. If none has a name that Jepsen
- * or Windtunnel gives, every EDN and JSON file in it counts. Links, such as Jepsen's `latest`, are
- * not followed. @throws Node's error when a folder cannot be read
+ * Returns the path itself if it is not a folder, or else all histories in and below a folder, sorted. If none has a name that
+ * Jepsen or Windtunnel gives, every EDN and JSON file in it counts. Links, such as Jepsen's `latest`, are not followed.
+ * @throws Node's error when a folder cannot be read
  */
 export function findHistories(path: string): string[] {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];

@@ -5,10 +5,10 @@ import type { EventType, HistoryEvent } from './event.ts';
 import { MISPLACED_HEADER } from './event.ts';
 import { largeNumberIn, nameOf } from './value.ts';
 
-/** Process of an event that names none, which is valid only in a history without any invocation. */
+/** Placeholder process for an event that names none. It is valid only in a history without any invocation. */
 const NO_PROCESS = Number.NaN;
 
-/** Function of an event that names none. The steps of a transaction already say what it does. */
+/** Placeholder function for an event that names none, such as a transaction, whose steps say what it does. */
 export const NO_FUNCTION = '';
 
 export class NotAnEventError extends Error {
@@ -17,11 +17,15 @@ export class NotAnEventError extends Error {
 
 export const NO_INDEX = Number.NaN;
 
-/** @param form a map with text (JSON) or keywords (EDN) as keys @throws NotAnEventError */
+/**
+ * Converts a map to an event.
+ * @param form a map with text (JSON) or keywords (EDN) as keys
+ * @throws NotAnEventError
+ */
 export function eventOf(form: unknown): HistoryEvent {
   if (typeof form !== 'object' || form === null || Array.isArray(form)) throw new NotAnEventError('an operation is a map');
   const map = form as Record<string, unknown>;
-  // Written out, because this runs for every event of a long history.
+  // The fields are listed one by one for speed, because this runs for every event of a long history.
   if (':type' in map) {
     return made(map[':index'], map[':process'], map[':type'], map[':f'], map[':value'], map[':time'], map[':key'], map[':error']);
   }
@@ -96,7 +100,7 @@ function typeOf(value: unknown): EventType {
   throw new NotAnEventError(`:type must be :invoke, :ok, :fail or :info, not ${JSON.stringify(value).slice(0, 100)}`);
 }
 
-/** Names without their colon. Histories repeat a few of them a million times. */
+/** Cache of function names without their colon. Histories repeat a few of them millions of times. */
 const FUNCTIONS = new Map<string, string>();
 
 function functionOf(value: unknown): string {

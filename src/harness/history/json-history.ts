@@ -1,4 +1,4 @@
-// Histories of other tools in JSON: an operation per line, one array, or what `jq` made of them.
+// Reads JSON histories of other tools: one operation per line, one array, or pretty-printed objects as from `jq`.
 
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { HistoryEvent } from './event.ts';
@@ -9,7 +9,10 @@ import type { Line } from './lines.ts';
 import { MAX_LINE_CHARACTERS, readLineBatches, tooLong } from './lines.ts';
 import type { HistorySource } from './source.ts';
 
-/** @throws HistoryFormatError with the line */
+/**
+ * Reads one operation per line.
+ * @throws HistoryFormatError with the line
+ */
 export async function* readJsonLines(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
   for await (const batch of readLineBatches(source, last)) {
     yield batch.filter(({ text }) => text.trim() !== '').map((line) => eventAt(source.name, line));
@@ -18,7 +21,7 @@ export async function* readJsonLines(source: HistorySource, last: boolean): Asyn
 
 const TOKEN = /"[^"\\]*(?:\\[^][^"\\]*)*"|[{}]/g;
 
-/** Objects that are not one per line are read as one text. V8 allows 512 million characters. */
+/** Size limit for objects that are not one per line, which are read as one string. V8 allows 512 million characters. */
 const MAX_TEXT_BYTES = Math.min(500_000_000, 4 * MAX_LINE_CHARACTERS);
 const BATCH_EVENTS = 1_000;
 

@@ -1,9 +1,9 @@
-// JSON whose whole numbers keep all their digits.
+// Parses JSON without losing digits of large integers.
 
 import { MAX_DEPTH, wholeNumberOf } from './value.ts';
 
 const WHOLE = /^-?\d+$/;
-/** Times may lose their last digits, because they are only for display. */
+/** Fields with times. They may lose their last digits, because they are only for display. */
 const TIMES: ReadonlySet<string> = new Set(['timeNs', 'time']);
 
 export class NestingError extends Error {

@@ -6,9 +6,10 @@ import { isScalar, isSet, nameOf } from './value.ts';
 import { is } from './verbs.ts';
 
 /**
+ * The ways in which values name a key.
  * - tuples: every value is [key value], as jepsen.independent makes them.
- * - bare: the same, but reads answer the value alone.
- * - asked: reads are given the key alone, and answer either.
+ * - bare: the same, but reads return the value alone.
+ * - asked: reads are given the key alone, and return either form.
  * - maps: every value is { key, value }, or { key, from, to }.
  * - none: values name no key.
  */
@@ -39,7 +40,7 @@ function isBareAnswer(event: HistoryEvent): boolean {
 
 function isTuple({ f, value }: HistoryEvent): boolean {
   if (!isPair(value) || value[0] === null || (typeof value[0] === 'object' && !Array.isArray(value[0]))) return false;
-  // Without a key, the pair of a compare-and-set is what it expects and what it writes.
+  // A compare-and-set without a key also has a pair, [from, to]. With a key, the second element is that pair.
   return !is('cas', f) || isPair(value[1]);
 }
 

@@ -15,12 +15,15 @@ export interface Line {
 }
 
 /**
- * The final read of a large set is one line. Parsed, a text can take 30 times its size, so a small
- * heap allows less.
+ * Limit on the length of a line. It is high, because the final read of a large set is one line. Parsed text can take 30 times its
+ * size, so a small heap lowers the limit.
  */
 export const MAX_LINE_CHARACTERS = Math.floor(Math.min(128 * 1024 * 1024, MAX_HEAP_BYTES / 14));
 
-/** @param what such as 'the line' */
+/**
+ * Returns the message for text that exceeds the limit.
+ * @param what its subject, such as 'the line'
+ */
 export function tooLong(what: string, most = MAX_LINE_CHARACTERS): string {
   return `${what} is longer than ${most.toLocaleString('en-US')} characters`;
 }

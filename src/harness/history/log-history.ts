@@ -14,19 +14,19 @@ import { readLineBatches } from './lines.ts';
 import type { SkippedLines } from './skipped-lines.ts';
 import type { HistorySource } from './source.ts';
 
-/** Jepsen's etcd test of 2014, whose logs Porcupine keeps. */
+/** Matches the log lines of Jepsen's etcd test of 2014, which Porcupine uses as test data. */
 const ETCD = /^INFO\s+jepsen\.util\s+-\s+/;
 const WORDS = /(?:^|\s)(\d+|:(?!type\b)[\w-]+)\s+:(invoke|ok|fail|info)\s+:([^\s"]+)(?:\s+(.*))?$/s;
 const TYPE_FIELD = /:type\s+:|"type"\s*:/;
 /** The beginning of a map, which may be a record. */
 const MAP = /(?:#[\w.]{1,200})?\{/;
 
-/** Traces of an operation in words, and in a map of any notation. */
+/** Match a fragment of an operation: as a line of words (0 :invoke :write 4), and as a map of any notation. */
 const PART_OF_WORDS = /(?<!type\s{1,9}):(invoke|ok|fail|info)\s+:[a-z]/;
 const PART_OF_MAP = /[:/"'{]type\\?["']?[\s:]{1,9}\\?["']?:?(invoke|ok|fail|info)\b/i;
-/** Words that end before their function. */
+/** Matches an operation in words that is cut off before its function. */
 const CUT_WORDS = /(^|\s)\d+\s+:(i|in|inv|invo|invok|invoke|o|ok|f|fa|fai|fail|inf|info)?(\s+:)?$/;
-/** The words of another operation, before any text or map in which they could be quoted. */
+/** Matches a second operation on the same line, before any string or map in which it could be quoted. */
 const JOINED = /^[^"{]*\d\s+:(invoke|ok|fail|info)\s+:[a-z]/;
 const OPEN_MAP = /\{\s*[":][^{}]*$/;
 
@@ -36,17 +36,17 @@ export function mentionsOperation(line: string): boolean {
 
 /**
  * Skips the lines that are not operations, and reports them to `skipped`.
- * @throws HistoryFormatError for a line that may be a damaged operation. Without it, a wrong answer
- * would count as one that never came.
+ * @throws HistoryFormatError for a line that may be a damaged operation. If it were skipped, a wrong result would count as a
+ * missing one.
  */
 export async function* readLog(
   source: HistorySource,
   last: boolean,
   skipped: SkippedLines,
 ): AsyncGenerator<readonly HistoryEvent[]> {
-  // A log of words has maps over several lines too: Jepsen prints its test and its analysis.
+  // The log's notation. A log of words may also have multi-line maps, because Jepsen prints its test and its analysis.
   let notation: 'words' | 'maps' | undefined;
-  /** The first line with a part of a map, which is damage unless words follow. */
+  /** The first line with a fragment of a map. It is an error, unless the log turns out to have its operations in words. */
   let suspect: Line | undefined;
   for await (const batch of readLineBatches(source, last)) {
     const events: HistoryEvent[] = [];
@@ -125,13 +125,16 @@ function valuesIn(text: string, type: EventType): [value: unknown, error: string
     const error = reader.read();
     return [value, typeof error === 'string' ? error : JSON.stringify(error)];
   } catch (error) {
-    // Text after the value is for people.
+    // Text after the value that is not EDN is a plain error message.
     if (error instanceof EdnError) return [value, text];
     throw error;
   }
 }
 
-/** A `:fail` without an error is etcd's own answer. With one, it is the client's opinion. */
+/**
+ * Interprets an outcome in the etcd log. A `:fail` without an error is etcd's own response. With one, it is only the client's
+ * guess.
+ */
 function etcdOutcome(type: EventType, f: string, error: string | undefined): { type: EventType; error?: string } {
   if (type === 'fail' && f === 'cas' && error === undefined) return { type, error: MISMATCH };
   if (type === 'fail' && f !== 'read' && error === 'timed-out') return { type: 'info', error };

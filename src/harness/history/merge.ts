@@ -5,19 +5,16 @@ import { readHistory, readHistoryHeader } from './reader.ts';
 import { HistoryWriter } from './writer.ts';
 
 /**
- * Writes the events of all parts into one new file, ordered by time, in constant memory. At the
- * same instant, invocations come first, so that the operations count as concurrent. The events of
- * one part keep their order.
+ * Writes the events of all parts into one new file, ordered by time, in constant memory. At the same instant, invocations come
+ * first, so that the operations count as concurrent. The events of one part keep their order.
  *
- * This is sound although clocks agree only to a microsecond. An invocation is timed before anything
- * is sent, and a completion after the answer arrives. So an operation takes effect well inside its
- * two times, and two operations that do not overlap here took effect in this order.
+ * This is sound although clocks agree only to a microsecond. An invocation is timed before anything is sent, and a completion
+ * after the response arrives. So an operation takes effect well inside its two times, and two operations that do not overlap here
+ * took effect in this order.
  *
  * @param parts at least one, with the same model and seed; the header is that of the first
- * @param errorsNs largest error of each part's clock, in nanoseconds. Closer operations count as
- * concurrent. Default: 0
- * @throws HistoryFormatError for a malformed part; HistoryWriteError when the file cannot be
- * written
+ * @param errorsNs largest error of each part's clock, in nanoseconds. Closer operations count as concurrent. Default: 0
+ * @throws HistoryFormatError for a malformed part; HistoryWriteError when the file cannot be written
  */
 export async function mergeHistories(parts: readonly string[], into: string, errorsNs: readonly number[] = []): Promise<void> {
   const header = await readHistoryHeader(parts[0] as string);
@@ -65,7 +62,7 @@ async function* widened(events: AsyncGenerator<HistoryEvent, void>, errorNs: num
 }
 
 class Lanes {
-  /** For each client, lanes of current operations, the oldest first, and free lanes. */
+  /** For each client, the lanes (extra process numbers) of its current operations, oldest first, and its free lanes. */
   readonly #clients = new Map<HistoryEvent['process'], { readonly taken: number[]; readonly free: number[]; count: number }>();
 
   begin(event: HistoryEvent): HistoryEvent {

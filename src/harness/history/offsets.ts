@@ -22,7 +22,7 @@ export function isAfter(offset: Offset, other: Offset): boolean {
   return typeof offset === 'number' && typeof other === 'number' ? offset > other : sortKeyOf(offset) > sortKeyOf(other);
 }
 
-/** Returns where a reader goes on after these records. Null is the beginning. */
+/** Returns the offset after which a reader continues, given these records. Null is the beginning. */
 export function highestOffset(after: Offset | null, records: readonly (readonly [Offset, unknown])[]): Offset | null {
   return records.reduce((highest, [offset]) => (highest === null || isAfter(offset, highest) ? offset : highest), after);
 }

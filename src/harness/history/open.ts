@@ -29,21 +29,21 @@ export interface OpenedHistory {
   readonly format: HistoryFormat;
   readonly model: HistoryModel;
   readonly seed?: number;
-  /** What the header says that the system promises. */
+  /** The consistency that the header says the system promises. */
   readonly consistency?: Consistency | undefined;
   /** Possible initial values of the object. */
   readonly initial: readonly unknown[];
   /** Whether a read of nil means "result unknown" rather than "no value". */
   readonly nilReadIsUnknown: boolean;
   readonly batches: AsyncIterable<readonly HistoryEvent[]> | Iterable<readonly HistoryEvent[]>;
-  /** Lines that are no part of the history. Complete once all batches are read. */
+  /** Lines that are not part of the history. Complete once all batches are read. */
   readonly skipped: SkippedLines;
 }
 
 export interface OpenOptions {
-  /** Default: what the history says, or what the shape of its values suggests. */
+  /** The model to use. Default: the one that the history states, or that the shape of its values suggests. */
   readonly model?: HistoryModel;
-  /** Reads everything before it decides what the history is, as needed after a MisfitError. */
+  /** Reads the whole history before detecting its model. Required after a MisfitError. */
   readonly whole?: boolean;
 }
 
@@ -51,12 +51,10 @@ export interface OpenOptions {
 const FIRST_LOOK_EVENTS = 5_000;
 
 /**
- * Opens a history, and streams it if its beginning shows what it is. A file without content is an
- * empty history.
+ * Opens a history, and streams it if its beginning is enough to detect the model. A file without content is an empty history.
  * @param from a path ('-': standard input), or a source
- * @throws HistoryFormatError for an unknown format, operations that fit no model, and damage; what
- * the source throws. While iterating, also MisfitError, after which the same source can be opened
- * as a `whole`.
+ * @throws HistoryFormatError for an unknown format, operations that fit no model, and damage; what the source throws. While
+ * iterating, also MisfitError, after which the same source can be opened as a `whole`.
  */
 export async function openHistory(from: string | HistorySource, options: OpenOptions = {}): Promise<OpenedHistory> {
   const source = typeof from === 'string' ? sourceOf(from) : from;
@@ -98,7 +96,7 @@ async function* withNamedKeys(batches: AsyncIterable<readonly HistoryEvent[]>): 
 
 type FormatReader = (source: HistorySource, last: boolean, skipped: SkippedLines) => AsyncGenerator<readonly HistoryEvent[]>;
 
-/** A colon before a keyword would be EDN: {"type" :ok}. */
+/** Matches the start of a JSON object. It checks the first value, because {"type" :ok} is EDN. */
 const JSON_OBJECT = /^\[?\s*\{\s*"[^"]*"\s*:\s*(["\d[{-]|true|false|null)/;
 
 function isJson(text: string): boolean {
@@ -173,7 +171,10 @@ function certainly(events: readonly HistoryEvent[], model: HistoryModel | undefi
   }
 }
 
-/** @throws MisfitError when the rest of the history contradicts its beginning */
+/**
+ * Yields the translated events.
+ * @throws MisfitError when the rest of the history contradicts its beginning
+ */
 async function* streamed(
   workload: Workload,
   seen: readonly HistoryEvent[],
@@ -211,8 +212,8 @@ function meaningOf(
 
 /** Whether the event's tool starts registers at 0 rather than nil. */
 function beginsWithZero(model: HistoryModel, { f, value }: HistoryEvent): boolean {
-  // Jepsen's causal registers.
+  // Jepsen's causal registers start at 0, and have the function read-init.
   if (model === 'register-map') return f === 'read-init';
-  // Knossos' multi-registers call their steps read and write, Elle r and w.
+  // Knossos' multi-registers start at 0. They call their steps read and write, whereas Elle uses r and w.
   return model === 'rw-register' && isSteps(value) && value.some(([name]) => name === ':read' || name === ':write');
 }

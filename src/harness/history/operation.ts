@@ -5,7 +5,7 @@
 export type Outcome = 'ok' | 'fail' | 'unknown';
 
 export interface Operation {
-  /** Index of the event that invoked it. */
+  /** Index of the event that invoked the operation. */
   readonly index: number;
   /** Number of the client. */
   readonly process: number;
@@ -17,19 +17,19 @@ export interface Operation {
   readonly input: unknown;
   /** The result, if the outcome is `ok`. */
   readonly output: unknown;
-  /** Whether it happened ('ok'), did not ('fail'), or may have ('unknown'). */
+  /** Whether the operation happened ('ok'), did not ('fail'), or may have ('unknown'). */
   readonly outcome: Outcome;
-  /** Error code, if it failed or its outcome is unknown. */
+  /** Error code, if the operation failed or its outcome is unknown. */
   readonly error: string | undefined;
-  /** The member that was asked, if known. */
+  /** The member that received the operation, if known. */
   readonly node: string | undefined;
-  /** Positions of its events. An operation that returns before another is called precedes it. */
+  /** Position of the invocation in the history. An operation that returns before another is called precedes it. */
   readonly calledAt: number;
-  /** Infinity if the outcome is unknown. */
+  /** Position of the completion. Infinity if the outcome is unknown. */
   readonly returnedAt: number;
-  /** Nanoseconds since the start of the run; NaN if the history has no times. */
+  /** Time of the invocation, in nanoseconds since the start of the run. NaN if the history has no times. */
   readonly calledNs: number;
-  /** NaN if no end was recorded. */
+  /** Time of the completion. NaN if none was recorded. */
   readonly returnedNs: number;
   /** Set for reads after the load, when the system has had its time to converge. */
   readonly isFinal?: true;

@@ -18,7 +18,10 @@ export function number(events: readonly HistoryEvent[], from: number): number {
   return from + events.length;
 }
 
-/** @param isNumbered whether events have an index */
+/**
+ * Whether an event may follow `previous`.
+ * @param isNumbered whether events have an index
+ */
 export function isAfter(event: HistoryEvent, previous: HistoryEvent, isNumbered: boolean): boolean {
   if (isNumbered) return event.index > previous.index;
   return Number.isNaN(event.index) && !(event.timeNs < previous.timeNs);
@@ -38,7 +41,7 @@ export function hasOwnOrder(events: readonly HistoryEvent[]): boolean {
  */
 export function arrange(all: readonly HistoryEvent[], budget: Budget): readonly HistoryEvent[] {
   const own = all.filter(isClient);
-  // Checkers ignore other events, so these must not decide the order either.
+  // Checkers ignore events that are not from clients, so try ordering without them too.
   const candidates = own.length < all.length ? [all, own] : [all];
   const numbered = candidates.find((events) => events.length > 0 && hasIndexes(events));
   const isNumbered = numbered !== undefined;
@@ -62,7 +65,7 @@ function hasIndexes(events: readonly HistoryEvent[]): boolean {
   return indexes.size === events.length && !indexes.has(Number.NaN);
 }
 
-/** In one file, the writes of one history would explain the wrong reads of the next. */
+/** Throws if the file contains two histories, because the writes of one would hide wrong reads in the other. */
 function refuseSecondHistory(events: readonly HistoryEvent[]): void {
   const invoked = new Map<number | string, number>();
   for (const event of events) {
@@ -97,7 +100,7 @@ function byTime(events: readonly HistoryEvent[] | undefined, budget: Budget): re
     : undefined;
 }
 
-/** At one instant, invocations precede completions, unless the log of one process disagrees. */
+/** Orders events with the same time. Invocations precede completions, unless a process's own order says otherwise. */
 function atOnce(events: readonly HistoryEvent[], budget: Budget): readonly HistoryEvent[] {
   if (events.length === 1) return events;
   const ordered: HistoryEvent[] = [];
@@ -114,7 +117,7 @@ function atOnce(events: readonly HistoryEvent[], budget: Budget): readonly Histo
   return ordered;
 }
 
-/** Operations of which only the results are known may all have run at once. */
+/** Adds invocations to a history that has only results. All operations become concurrent, because their order is unknown. */
 function concurrently(results: readonly HistoryEvent[]): HistoryEvent[] {
   const timeNs = Number.NaN;
   const isKeyed = results.every(({ value }) => isPair(value));

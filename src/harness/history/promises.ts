@@ -1,4 +1,4 @@
-// Names what a system can promise. check/ has their meanings.
+// The names of the consistency guarantees that a system can promise. check/ has their meanings.
 
 /** Levels of isolation, strongest first. Each implies those after it. */
 export const ISOLATION_LEVELS = [
@@ -11,10 +11,10 @@ export const ISOLATION_LEVELS = [
   'read-uncommitted',
 ] as const;
 
-/** The levels without real time at which a bank keeps its total. */
+/** The isolation levels without real-time order at which a bank's total is preserved. */
 export const WHOLE_SNAPSHOTS = ['serializable', 'repeatable-read', 'snapshot-isolation'] as const;
 
-/** What one client may see. The first implies the others. */
+/** Session guarantees, which restrict what one client may see. The first implies the others. */
 export const SESSION_GUARANTEES = [
   'causal',
   'read-your-writes',
@@ -37,7 +37,7 @@ export type Exclusion = (typeof EXCLUSIONS)[number];
 export const CONSISTENCIES = [...CONSISTENCY_MODELS, ...DELIVERIES, ...EXCLUSIONS] as const;
 export type Consistency = (typeof CONSISTENCIES)[number];
 
-/** Other names. The first two are used for operations on single objects. */
+/** Aliases of consistency models. The first two are the usual names for operations on single objects. */
 export const CONSISTENCY_ALIASES = {
   linearizable: 'strict-serializable',
   sequential: 'strong-session-serializable',

@@ -9,6 +9,7 @@ import { CONSISTENCY_NAMES, consistencyNamed } from './promises.ts';
 import type { HistorySource } from './source.ts';
 
 /**
+ * Reads the header.
  * @param headerLine number of the header's line. Earlier lines are skipped
  * @throws HistoryFormatError when that line is not a header
  */
@@ -71,7 +72,7 @@ function eventOf(path: string, line: Line, expected: number): HistoryEvent {
 
 function headerOf(path: string, line: Line): HistoryHeader {
   const refuse = (reason: string) => new HistoryFormatError(path, line.number, line.text, reason);
-  // After a banner, a file's byte-order mark is in the middle. It counts as indentation.
+  // Trim the start, which also removes a byte-order mark that follows a banner.
   const value = parse(path, { ...line, text: line.text.trimStart() });
   if (typeof value !== 'object' || value === null) throw refuse('a history begins with a header object');
   const header = value as Partial<Record<'windtunnel' | 'version' | 'model' | 'seed' | 'initial' | 'consistency', unknown>>;

@@ -1,6 +1,5 @@
-// Recognises what the operations of a foreign history worked on, by the shape of arguments and
-// results. Names of functions count only if that leaves several models. `add` belongs to a set if
-// reads answer collections, and to a counter if they answer numbers.
+// Detects the model of a foreign history from the shape of arguments and results. Function names decide only if several models
+// fit. For example, `add` belongs to a set if reads return collections, and to a counter if they return numbers.
 
 import type { HistoryEvent, HistoryModel } from './event.ts';
 import { HISTORY_MODELS, MODELS } from './event.ts';
@@ -12,7 +11,7 @@ import { elementsOf, isScalar } from './value.ts';
 import type { Verb } from './verbs.ts';
 import { is, isVerb, verbIn } from './verbs.ts';
 
-/** The operations fit no model, or not the wanted one. The message says what would fit. */
+/** The error for operations that fit no model, or not the wanted one. The message says what would fit. */
 export class UnknownWorkloadError extends Error {
   override readonly name = 'UnknownWorkloadError';
 }
@@ -20,9 +19,9 @@ export class UnknownWorkloadError extends Error {
 export interface Workload {
   readonly model: HistoryModel;
   readonly keys: Keys;
-  /** Names in the history, with their names in the model. */
+  /** Maps function names in the history to their names in the model. */
   readonly functions: ReadonlyMap<string, string>;
-  /** Whether more events cannot lead to another model. */
+  /** Whether further events cannot change the detected model. */
   readonly isCertain: boolean;
 }
 
@@ -46,7 +45,7 @@ const FUNCTIONS: Readonly<Record<HistoryModel, Readonly<Record<string, Verb>>>> 
   bank: { 'read-all': 'read', transfer: 'transfer' },
   'list-append': { txn: 'txn', read: 'read', append: 'append' },
   'rw-register': { txn: 'txn', read: 'read', write: 'write' },
-  // These are never guessed, and their functions have no other names.
+  // These models are never detected automatically, and their functions have no aliases.
   lock: {},
   log: {},
   own: {},
@@ -66,7 +65,7 @@ interface Seen {
 
 const isCollection = (shapes: ReadonlySet<Shape>) => shapes.has('list') || shapes.has('set');
 const only = (shapes: ReadonlySet<Shape>, ...allowed: readonly Shape[]) => [...shapes].every((shape) => allowed.includes(shape));
-/** Ignores missing balances, which the checker reports. */
+/** Whether a map looks like bank balances. Missing balances are ignored here, because the checker reports them. */
 const areBalances = (value: unknown) => {
   const balances = Object.values(value as object).filter((each) => each !== null);
   return balances.length > 0 && balances.every((each) => typeof each === 'number');
@@ -94,7 +93,7 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
         ? others.some(({ someGiven }) => someGiven.some((value) => hasFields(value, ['from', 'to', 'amount'])))
         : reads.some(({ answered, someAnswered }) => answered.has('map') && someAnswered.every(areBalances)),
   },
-  // Several registers at a time, each by its key.
+  // Operations on maps read or write several registers at once, each by its key.
   {
     model: 'rw-register',
     fits: ({ reads, others }) => reads.some(({ given }) => given.has('map')) || isPutTogether(others, reads),
@@ -107,7 +106,7 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
       const pairsOnly = [...usages.values()].every(
         ({ someGiven, someAnswered }) => someGiven.every(isAsked) && someAnswered.every(isVersioned),
       );
-      // A compare-and-set from nothing is a pair too, so another operation must confirm it.
+      // A compare-and-set from nil is a pair too, so another operation must confirm the model.
       return (
         pairsOnly &&
         (reads.some(({ given }) => given.has('list')) ||
@@ -144,11 +143,11 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
       only(answered, 'number') &&
       answered.size > 0 &&
       only(given, 'number') &&
-      // A counter has no increments that answer the new total.
+      // A counter has no increments that return the new total.
       others.every(({ someGiven, someAnswered }) => someAnswered.every((value) => value === 1 || someGiven.includes(value))),
   },
   {
-    // Nobody read anything. Only a counter takes the same number again and again.
+    // The history has no read results. Only a counter adds the same number repeatedly.
     model: 'counter',
     fits: ({ answered, given, others }) =>
       answered.size === 0 && only(given, 'number') && others.some(({ someGiven }) => new Set(someGiven).size < someGiven.length),
@@ -182,7 +181,7 @@ function isForeignToReads({ given, reads }: Seen): boolean {
   return elements.length > 0 && only(given, 'number', 'text') && !elements.some(isScalar);
 }
 
-/** Whether reads answer maps of keys that were only written separately. */
+/** Whether reads return maps of keys that were only written separately. */
 function isPutTogether(others: readonly Usage[], reads: readonly Usage[]): boolean {
   const keysOf = (value: unknown) => (typeof value === 'object' && value !== null ? Object.keys(value).sort().join() : '');
   const written = new Set(others.flatMap(({ someGiven }) => someGiven.map(keysOf)));
@@ -194,6 +193,7 @@ function isPutTogether(others: readonly Usage[], reads: readonly Usage[]): boole
 }
 
 /**
+ * Detects the model and the notation of keys.
  * @param wanted the model, if known; then only the notation of values is detected
  * @throws UnknownWorkloadError
  */
@@ -240,7 +240,7 @@ function summaryOf(usages: ReadonlyMap<string, Usage>): Seen {
   };
 }
 
-/** Transactions are known by their steps or maps, whatever their function is called. */
+/** Returns a function's name in the model, if it has one. Transactions are recognized by their steps or maps, not by name. */
 function nameIn(model: HistoryModel, f: string, { given, answered }: Usage): string | undefined {
   const isTransaction = given.has('steps') || answered.has('steps');
   if ((model === 'list-append' || model === 'rw-register') && isTransaction) return 'txn';

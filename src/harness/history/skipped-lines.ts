@@ -1,4 +1,4 @@
-// Counts the lines of a file that are no part of its history, so that the verdict can name them.
+// Counts the lines of a file that are not part of its history, so that the verdict can name them.
 
 import type { Line } from './lines.ts';
 

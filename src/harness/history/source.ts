@@ -9,14 +9,14 @@ import { Budget } from './budget.ts';
 
 export const STANDARD_INPUT = '-';
 
-/** The text of 128 KiB would be a large object for V8, which mostly needs a full collection. */
+/** Size of a read. At 128 KiB the text would be a large object for V8, which usually needs a full garbage collection. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** Beyond this size, compressed bytes may grow by MAX_GROWTH. Histories grow by 10 to 50. */
+/** Guards against gzip bombs: beyond this size, the output may be at most MAX_GROWTH times the input. Histories have 10 to 50. */
 const FREE_BYTES = 32 * 1024 * 1024;
 const MAX_GROWTH = 200;
 
-/** Compressed bytes that are not read. */
+/** The error for compressed input that is refused. */
 class CompressionError extends Error {
   override readonly name = 'CompressionError';
   readonly code = 'history_compression';
@@ -33,11 +33,14 @@ export interface HistorySource {
    * bytes; what the budget throws
    */
   chunks(last?: boolean): AsyncIterable<Buffer>;
-  /** Lets go of a pipe that has not ended. */
+  /** Closes a pipe that has not ended. */
   close(): void;
 }
 
-/** @param budget default: without a time limit */
+/**
+ * Returns the source for a path, or for '-'.
+ * @param budget default: without a time limit
+ */
 export function sourceOf(path: string, budget = new Budget()): HistorySource {
   const name = path === STANDARD_INPUT ? 'standard input' : path;
   const kind = path === STANDARD_INPUT ? undefined : statSync(path, { throwIfNoEntry: false });
@@ -60,7 +63,7 @@ async function* within(budget: Budget, chunks: AsyncIterable<Buffer>): AsyncGene
       yield chunk;
     }
   } catch (error) {
-    // A stream that was aborted has an error of its own.
+    // Prefer the budget's reason to the stream's own abort error.
     budget.signal.throwIfAborted();
     throw error;
   }
@@ -72,7 +75,9 @@ class Pipe {
   #stream: Readable | undefined;
   #readers = 0;
   #arriving: AsyncIterator<Buffer> | undefined;
-  /** Promises, because a reader that was left may still wait for a chunk that the next one needs. */
+  /**
+   * The chunks, by position. They are promises, because an abandoned reader may still wait for a chunk that the next one needs.
+   */
   readonly #kept = new Map<number, Promise<IteratorResult<Buffer>>>();
 
   constructor(open: () => Readable) {
@@ -137,7 +142,7 @@ async function* decompressed(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffe
       );
     yield chunk;
   }
-  // zlib stops in silence at a zero byte after its data. A crash can leave such a hole.
+  // zlib silently stops at a zero byte after its data. A crash can leave such a hole in a file.
   if (arrived > gunzip.bytesWritten) throw new CompressionError('other bytes follow the compressed ones');
 }
 

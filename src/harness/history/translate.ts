@@ -7,7 +7,7 @@ import { isSteps } from './usage.ts';
 import { elementsOf, isSet } from './value.ts';
 import { is } from './verbs.ts';
 
-/** An event that contradicts what earlier ones showed. */
+/** The error for an event that contradicts the model or order of earlier events. */
 export class MisfitError extends Error {
   override readonly name = 'MisfitError';
   readonly event: HistoryEvent;
@@ -18,7 +18,10 @@ export class MisfitError extends Error {
   }
 }
 
-/** @throws MisfitError */
+/**
+ * Translates one event.
+ * @throws MisfitError
+ */
 export function translate(event: HistoryEvent, { model, keys, functions }: Workload): HistoryEvent {
   if (typeof event.process !== 'number') return event;
   const f = functions.get(event.f);
@@ -33,7 +36,7 @@ export function translate(event: HistoryEvent, { model, keys, functions }: Workl
   return f === event.f && value === keyed.value ? keyed : { ...keyed, f, value };
 }
 
-/** Independent objects share a history, but no keys. */
+/** Prefixes a step's key with its object, because independent objects share a history, but no keys. */
 function withinKey([f, ...[key, value]]: readonly unknown[], object: string | undefined): unknown[] {
   return [f, [object, key], value];
 }

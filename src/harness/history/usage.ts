@@ -58,7 +58,7 @@ export function usagesOf(events: readonly HistoryEvent[], valueOf: (event: Histo
   return usages;
 }
 
-/** Such as 'add (number), read (nil -> list)'. */
+/** Formats the usages for a message, such as 'add (number), read (nil -> list)'. */
 export function describeUsages(usages: ReadonlyMap<string, Usage>): string {
   const shapes = (some: ReadonlySet<Shape>) => (some.size === 0 ? 'nil' : [...some].join(' or '));
   const described = [...usages].slice(0, 8).map(([f, { given, answered }]) => {

@@ -18,7 +18,7 @@ export function elementsOf(value: unknown): readonly unknown[] | undefined {
   return Array.isArray(value) ? value : isSet(value) ? value['#set'] : undefined;
 }
 
-/** Whether it is neither list, set, map nor nil. */
+/** Whether the value is not a list, set, map or nil. */
 export function isScalar(value: unknown): boolean {
   return value !== null && value !== undefined && typeof value !== 'object';
 }

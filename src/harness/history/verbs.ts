@@ -1,4 +1,4 @@
-// The names that recorders give to functions: 'read', 'kv-get' and 'readValue' all read.
+// The names that recorders give to functions, by verb. For example, 'read', 'kv-get' and 'readValue' all mean read.
 
 const VERBS = {
   read: 'read get r fetch load lookup query select scan list find',
@@ -27,10 +27,10 @@ const FOREIGN = new Set('delete remove clear swap expire and or if not absent'.s
 /** Words that may also name the object, as in 'set-add'. */
 const NOUNS = new Set('set list id lock'.split(' '));
 
-/** A cache, because names repeat a million times. */
+/** Cache of verbs by name, because names repeat millions of times. */
 const KNOWN = new Map<string, string>();
 
-/** The verb in a function's name. The whole name if it has none, or several. */
+/** Returns the verb in a function's name, or the whole name if it has no verb or several. */
 export function verbIn(name: string): string {
   let verb = KNOWN.get(name);
   if (verb === undefined) {

@@ -20,7 +20,7 @@ export interface HistoryWriterOptions {
   readonly chunkSize?: number;
   /** Characters that may wait for a slow disk before `append` returns false. Default: 16 Mi. */
   readonly maxBuffered?: number;
-  /** Longest wait of an event in memory, where a killed harness would lose it. Default: 200. */
+  /** Longest time that an event stays in memory, where it is lost if the harness is killed. Default: 200. */
   readonly flushEveryMs?: number;
   readonly clock?: Clock;
   /** Creates a file that must not exist. Default: on disk. */
@@ -32,15 +32,15 @@ async function createOnDisk(path: string): Promise<HistoryFile> {
   return { append: (text) => file.writeFile(text), sync: () => file.sync(), close: () => file.close() };
 }
 
-/** The history could not be written. Earlier events may or may not be in the file. */
+/** The error for a history that could not be written. Earlier events may or may not be in the file. */
 export class HistoryWriteError extends ExpectedError {
   override readonly name = 'HistoryWriteError';
   readonly code = 'history_write';
 }
 
 /**
- * Invariants: (1) whole lines reach the file in order; (2) at most one write is under way; (3)
- * buffered text never exceeds twice `maxBuffered`.
+ * Invariants: (1) whole lines reach the file in order; (2) at most one write is in flight; (3) buffered text never exceeds twice
+ * `maxBuffered`.
  */
 export class HistoryWriter {
   readonly path: string;
@@ -67,7 +67,10 @@ export class HistoryWriter {
     this.#clock = options.clock ?? systemClock;
   }
 
-  /** @throws RangeError for a bad option; HistoryWriteError when the file cannot be created */
+  /**
+   * Creates the file, with the header as its first line.
+   * @throws RangeError for a bad option; HistoryWriteError when the file cannot be created
+   */
   static async open(path: string, header: HistoryHeader, options: HistoryWriterOptions = {}): Promise<HistoryWriter> {
     if (!HISTORY_MODELS.includes(header.model)) throw new RangeError(`unknown history model: ${header.model}`);
     for (const name of ['chunkSize', 'maxBuffered', 'flushEveryMs'] as const) {
