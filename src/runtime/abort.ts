@@ -1,5 +1,5 @@
-// Listens to a signal that many operations share. `addEventListener` searches all listeners of a
-// signal, so its cost would grow with the number of operations under way.
+// Listens to a signal that many operations share. `addEventListener` searches all listeners of a signal, so its cost would grow
+// with the number of operations in flight.
 
 import type { Cancel } from './clock.ts';
 
@@ -57,7 +57,9 @@ export function onAbort(signal: AbortSignal, react: () => void): Cancel {
   };
 }
 
-/** Returns a controller for one operation after another. It keeps its listener between them. */
+/**
+ * Returns a controller for a sequence of operations. It keeps its signal's listener between them, to avoid adding it each time.
+ */
 export function reusableController(): AbortController {
   const controller = new AbortController();
   onAbort(controller.signal, () => {});

@@ -1,7 +1,7 @@
 // Memory shared by a thread that sets alarms and the thread that sleeps until they are due.
 
 export interface AlarmMemory {
-  /** Number of instants set so far, at index ASKED, and number reached, at index FIRED. */
+  /** Two counters: alarms requested so far, at index ASKED, and alarms fired, at index FIRED. */
   readonly counts: Int32Array<SharedArrayBuffer>;
   /** Next instant in milliseconds of the time that all threads share; Infinity for none. */
   readonly due: Float64Array<SharedArrayBuffer>;

@@ -1,7 +1,6 @@
-// Wakes a thread on time. Node's timers are about 0.5 ms late, several times what a fast server
-// takes to answer, and spinning on the event loop costs a core. So a second thread sleeps instead.
-// At 5,000 alarms a second it is 0.06 ms late at p50 and 0.17 ms at p99, for a tenth of a core in
-// both threads.
+// Wakes a thread on time. Node's timers are about 0.5 ms late, several times what a fast server takes to respond, and spinning on
+// the event loop costs a core. So a second thread sleeps instead. At 5,000 alarms a second it is 0.06 ms late at p50 and 0.17 ms
+// at p99, for a tenth of a core in both threads.
 
 import { Worker } from 'node:worker_threads';
 import { type AlarmMemory, alarmMemory, ASKED, FIRED } from './alarm-memory.ts';
@@ -11,7 +10,7 @@ import { entryPoint } from './entry-point.ts';
 /** Calls `callback` once, at `dueMs` or soon after it, but never from inside the call. */
 export type SetAlarm = (dueMs: number, callback: () => void) => Cancel;
 
-/** Node's timers overflow at 2^31 ms. */
+/** Longest delay that is passed to a timer, because Node's timers overflow at 2^31 ms. */
 const LONGEST_TIMER_MS = 2 ** 30;
 
 /** Alarms from the clock's timers. One that is due in more than 12 days (2^30 ms) fires early. */

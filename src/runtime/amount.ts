@@ -8,7 +8,7 @@ const EXPONENTS: Readonly<Record<string, number>> = { '': 0, k: 3, K: 3, M: 6 };
 /** Reads '200', '1.5k' or '2M'. Undefined for anything else. */
 export function readAmount(text: string): number | undefined {
   const [, digits, suffix = ''] = /^(\d+(?:\.\d+)?)([kKM]?)$/.exec(text.trim()) ?? [];
-  // Multiplying would make 1.1k a little more than 1,100.
+  // Parse with an exponent, because multiplying would make 1.1k a little more than 1,100.
   return digits === undefined ? undefined : Number(`${digits}e${EXPONENTS[suffix]}`);
 }
 
@@ -34,7 +34,7 @@ export function readRate(text: string): Rate | undefined {
   return (attempt(() => parseDuration(per)) ?? 0) > 0 ? { amount, per } : undefined;
 }
 
-/** A rate without a time is one per second. */
+/** Converts a rate to an amount per second. A rate without a duration is per second. */
 export function perSecondOf({ amount, per = '1s' }: Rate): number {
   return (amount * 1_000) / parseDuration(per);
 }

@@ -1,4 +1,4 @@
-// For work whose failure must not end the caller: reading /proc, text that may be JSON, observers.
+// Helpers for work whose failure must not stop the caller: reading /proc, parsing text that may be JSON, calling observers.
 
 /** Returns the result of `work`, or undefined if it throws. */
 export function attempt<T>(work: () => T): T | undefined {
@@ -9,7 +9,7 @@ export function attempt<T>(work: () => T): T | undefined {
   }
 }
 
-/** Undefined unless the text is a JSON object or array. */
+/** Parses JSON. Returns undefined unless the text is an object or array. */
 export function jsonObjectIn(text: string): Record<string, unknown> | undefined {
   const value: unknown = attempt(() => JSON.parse(text));
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;

@@ -1,4 +1,6 @@
-/** Index of the first item that is late, or `high`. All items after a late one must be late too. */
+/**
+ * Binary search. Returns the index of the first item for which `isLate` holds, or `high`. It must also hold for all later items.
+ */
 export function firstWhere<T>(items: ArrayLike<T>, isLate: (item: T) => boolean, low = 0, high = items.length): number {
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -22,13 +22,13 @@ export interface Clock {
   scheduleImmediate(callback: () => void): Cancel;
 }
 
-/** Read once, because the getter costs as much as reading the clock. */
+/** The time origin is read once, because its getter costs as much as reading the clock. */
 const { timeOrigin } = performance;
 
 export const systemClock: Clock = {
   now: () => performance.now(),
   wallTime: () => timeOrigin + performance.now(),
-  // Node cuts off fractions of a millisecond, and a timer must not fire early.
+  // Delays are rounded up, because Node drops fractions of a millisecond, and a timer must not fire early.
   schedule(delayMs, callback) {
     const timer = setTimeout(callback, Math.ceil(delayMs));
     return () => clearTimeout(timer);

@@ -3,18 +3,18 @@
 
 import type { Cancel, Clock } from './clock.ts';
 
-/** Something with a deadline. Extend it: the list uses its fields. */
+/** An item with a deadline. Extend this class, because the list stores its links in these fields. */
 export abstract class Timed {
-  /** Deadline by the list's clock; undefined while it is in no list. */
+  /** Deadline by the list's clock; undefined while the item is in no list. */
   dueMs: number | undefined = undefined;
   before: Timed | undefined = undefined;
   behind: Timed | undefined = undefined;
 
-  /** Called at the deadline, when it is no longer in the list. */
+  /** Called at the deadline, after the item was removed from the list. */
   abstract timeIsUp(): void;
 }
 
-/** Invariant: members are in the order of `dueMs`. */
+/** A list of deadlines. Invariant: members are in the order of `dueMs`. */
 export class Deadlines {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
@@ -64,7 +64,7 @@ export class Deadlines {
     this.#cancelTimer = undefined;
   }
 
-  /** The timer stays when its member leaves. When it fires, it looks at the oldest one. */
+  /** Starts the timer. It is not cancelled when its member is removed. When it fires, it checks the oldest member. */
   #wait(delayMs: number): void {
     this.#cancelTimer = this.#clock.scheduleBackground(delayMs, () => {
       const nowMs = this.#clock.now();

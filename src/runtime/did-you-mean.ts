@@ -18,7 +18,7 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
   return suggestion === undefined ? '' : `; did you mean '${suggestion}'?`;
 }
 
-/** Flags have short names, of which two letters can make another: --json and --on, --proxy and --proto. */
+/** Like `didYouMean`, but stricter, because short flags differ in few letters: --json and --on, --proxy and --proto. */
 export function didYouMeanFlag(flag: string, flags: readonly string[]): string {
   const bare = (each: string): string => each.replace(/^-+/, '').toLowerCase();
   const name = bare(flag);

@@ -21,7 +21,7 @@ export function parseDuration(input: Duration): number {
   return parts.reduce((total, part) => total + Number(part[1]) * (UNITS_MS[part[2] as string] as number), 0);
 }
 
-/** For a bare number that was probably meant as seconds. */
+/** Returns the advice for a bare number that was probably meant as seconds. */
 export function secondsAdvice(value: number): string {
   return `${value} means ${value} ms; write '${value}s' for seconds, or '${value}ms' if that is meant`;
 }

@@ -1,12 +1,12 @@
 // Ends this process although one of its threads is blocked in a system call. Node would wait for it.
 
-/** Makes the end of this process, whenever it comes, wait for no thread. The exit code stays. */
+/** Makes the process exit without waiting for its threads, whenever it exits. The exit code is preserved. */
 export function exitWithoutThreads(): void {
   if (!process.listeners('exit').includes(replaceProcess)) process.on('exit', replaceProcess);
 }
 
 function replaceProcess(code: number): void {
-  // The kernel ends all other threads of a process that starts another program.
+  // execve makes the kernel end all other threads of the process.
   try {
     process.execve?.('/bin/sh', ['sh', '-c', `exit ${Number(process.exitCode ?? code)}`], {});
   } finally {

@@ -1,4 +1,4 @@
-// Exit codes of the command line, and the errors that know theirs.
+// Exit codes of the command line, and the error classes that carry one.
 
 export const EXIT = {
   passed: 0,
@@ -13,13 +13,13 @@ export const EXIT = {
 
 /** A failure that users can fix. The command line prints its message, and ends with its code. */
 export class ExpectedError extends Error {
-  /** A getter, so that it is no field of an error that a program logs or compares. */
+  /** The exit code. It is a getter, so that it does not show when a program logs or compares the error. */
   get exitCode(): number {
     return EXIT.error;
   }
 }
 
-/** An expected error in what a scenario says. */
+/** An expected error in a scenario's options. */
 export class ConfigurationError extends ExpectedError {
   override get exitCode(): number {
     return EXIT.configuration;

@@ -1,7 +1,7 @@
 // Finds any of very many secrets in a text. The table holds hashes in memory that threads share, so
 // its size is fixed, and the time for a text does not depend on the number of secrets.
 
-/** A bucket is one cache line. Its first half is never overwritten, and its second is a queue. */
+/** Slots of a bucket, which fills one cache line. Its first half is never overwritten, and its second is a FIFO queue. */
 const SLOTS = 16;
 const BUCKETS = 2 ** 18;
 
@@ -10,10 +10,10 @@ const MAX_SECRET_LENGTH = 8_192;
 /** The first 8, 32, 128 ... characters of a secret have entries too. A search stops at a missing one. */
 const FIRST_PREFIX = 8;
 const PREFIX_GROWTH = 4;
-/** Tells the entry of a prefix from that of a whole secret. */
+/** Mask that distinguishes the entry of a prefix from that of a whole secret. */
 const PREFIX = 0x5bd1e995;
 
-/** A short number is more often a port, a year or a count than a PIN, unless such a word precedes it. */
+/** Matches a short number. It is more often a port, a year or a count than a PIN, unless a word such as 'pin' precedes it. */
 const SHORT_NUMBER = /^[\d.:-]{1,7}$/;
 const NAMES_A_SECRET = /(?:pin|otp|cv[cv]|pass(?:word|code)?|pwd|secret|token)\W{1,4}$/i;
 
@@ -36,12 +36,15 @@ export function fingerprint(secret: string, onEntry: OnEntry): void {
   onEntry(bucket, check);
 }
 
-/** Returns memory for the slots, and for the flag behind them. @param buckets a power of two */
+/**
+ * Returns memory for the slots, and for the in-use flag after them.
+ * @param buckets a power of two
+ */
 export function tableMemory(buckets: number): SharedArrayBuffer {
   return new SharedArrayBuffer((buckets * SLOTS + 1) * 4);
 }
 
-/** A full table keeps its first and its latest entries. */
+/** A hash table of secrets' fingerprints. When a bucket is full, it keeps its oldest and its newest entries. */
 export class FingerprintTable {
   readonly memory: SharedArrayBuffer;
   readonly #slots: Int32Array;
@@ -83,7 +86,7 @@ export class FingerprintTable {
       if (code <= 0x20 || (at !== afterEscape && isInWord(text.charCodeAt(at - 1)))) continue;
       const end = this.#endOfSecret(text, at);
       if (end === at) continue;
-      // A secret may begin inside another one, and end behind it.
+      // A secret may begin inside another one, and end after it.
       if (at >= from) done += text.slice(from, at) + replacement;
       from = Math.max(from, end);
     }
@@ -139,7 +142,7 @@ function isInWord(code: number): boolean {
   return (code >= 0x30 && code <= 0x39) || ((code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a);
 }
 
-/** Escapes of URLs, JSON and colours end in a letter or digit, and yet a word begins after them. */
+/** Returns the length of a URL, JSON or colour escape. These end in a letter or digit, but a new word begins after them. */
 function escapeLength(text: string, at: number): number {
   if (text[at] === '%') return 3;
   if (text[at] === '\\' && text[at + 1] !== 'u') return 2;

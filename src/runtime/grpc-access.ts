@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { type ChannelCredentials, type ChannelOptions, credentials, Metadata, ServerCredentials } from '@grpc/grpc-js';
 
-/** All values are PEM. */
+/** TLS options of a client. All values are PEM. */
 export interface TlsOptions {
   /** Authorities that may have signed the node's certificate. Default: those that Node trusts. */
   readonly ca?: string | Buffer;
@@ -15,7 +15,7 @@ export interface TlsOptions {
 }
 
 export interface ClientAccess {
-  /** True: trust the authorities that Node trusts. Default: no TLS. */
+  /** TLS options, or true to trust the authorities that Node trusts. Default: no TLS. */
   readonly tls?: boolean | TlsOptions | undefined;
   /** Sent with every session as `authorization: Bearer TOKEN`. */
   readonly token?: string | undefined;
@@ -60,8 +60,9 @@ export function metadataOf({ token }: ClientAccess): Metadata {
 export const NO_TOKEN = 'this node asks for a token, and the request has none or the wrong one';
 
 /**
+ * Whether a client has sent the right token.
  * @param authorization the header that the client sent
- * @param token undefined if the node asks for none
+ * @param token undefined if the node requires none
  */
 export function mayCall(authorization: string | undefined, token: string | undefined): boolean {
   if (token === undefined) return true;

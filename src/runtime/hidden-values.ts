@@ -19,17 +19,17 @@ const HARMLESS_HEADER =
 /** Names whose value is harmless if it consists of short words: `sort=name`. */
 const HARMLESS_NAME = /^(sort|order|sort_?by|order_?by|format|fields|include|lang|locale|type|status|version)$/i;
 const HARMLESS_VALUE = /^(true|false|null|-?\d{0,5}(\.\d{1,6})?)$/i;
-/** Passwords of examples protect nothing, and hiding them would garble logs and messages. */
+/** Matches example passwords. They protect nothing, and hiding them would garble logs and messages. */
 const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|postgres|redis|root|secret|test|token|user)$/i;
-/** Longer values keep their size, so that runs with other payloads are not taken for the same. */
+/** A hidden value longer than this shows its size, so that runs with different payloads are not treated as the same. */
 const LARGE = 4_096;
 const MIN_COOKIE_PART = 16;
-/** Ids and names explain errors, so those that `setup` returns are shown. */
+/** Matches fields with ids and names. These help to explain errors, so the ones that `setup` returns are shown. */
 const NAMES_A_THING = /(^|[_-])(ids?|names?|ID)$|[a-z](Ids?|IDs?|Names?)$|^(username|tenant)$/;
-/** A number, words, a sentence, a path, a URL or an e-mail address. */
+/** Matches values that are not tokens: a number, words, a sentence, a path, a URL or an e-mail address. */
 const NO_TOKEN = /^(-?[\d.]+|[A-Z]?[a-z_-]{1,19}|\/[a-z\d/_.-]*|[^@]+@[^@]+\.[a-z]+)$|\s|:\/\//;
 
-/** A load asks about the same few names in every iteration. */
+/** Cache of `isSecretName`, because a load checks the same few names in every iteration. */
 const knownNames = new Map<string, boolean>();
 const MAX_KNOWN_NAMES = 1_000;
 
@@ -45,7 +45,7 @@ export function isSecretName(name: string): boolean {
 function hide(name: string, value: string, onSecret: OnSecret): string {
   if (value === '' || value.startsWith(HIDDEN)) return value;
   if (value.length > LARGE) return `${HIDDEN} (${Math.round(value.length / 1_000)} kB)`;
-  // A short number under such a name is more often a status or an id than a PIN.
+  // A short number in a field that ends in 'code' or 'key' is more often a status or an id than a PIN.
   const isId = /^\d{1,5}$/.test(value) && /(code|key)$/i.test(name);
   const shortest = isSecretName(name) && !isId ? 4 : 8;
   if (value.length >= shortest && !COMMON_WORD.test(value) && !/^(true|false|null)$/i.test(value)) onSecret(value, name);
@@ -103,7 +103,7 @@ export function shownData(data: unknown, onSecret: OnSecret = ignore, name = '')
   if (typeof data === 'number' || typeof data === 'bigint') return shown(name, String(data), onSecret) === HIDDEN ? HIDDEN : data;
   if (Array.isArray(data)) return data.map((item) => shownData(item, onSecret, name));
   if (typeof data !== 'object' || data === null) return data;
-  // All that is below a secret name is secret.
+  // Everything nested under a secret name is secret.
   const nameOf = (key: string): string => (isSecretName(name) ? name : key);
   return Object.fromEntries(Object.entries(data).map(([key, item]) => [key, shownData(item, onSecret, nameOf(key))]));
 }
@@ -137,7 +137,7 @@ export function secretsOfEnvironment(environment: Readonly<Record<string, unknow
     if (/^OTEL_.*HEADERS$/.test(name)) shownQuery(value.replaceAll(',', '&'), onSecret);
     else if (/^[a-z][a-z\d+.:-]*:\/\//i.test(value)) {
       shownUrl(value.replace(/^jdbc:/, ''), onSecret);
-      // The path of a webhook is its key.
+      // The path of a webhook URL is its secret.
       if (isSecretName(name) || /hook/i.test(name)) for (const part of value.split('/').slice(3)) hide('', part, onSecret);
     } else if (isSecretName(name) || (used.includes(name) && !/^([a-z]+|[\d.]+[a-z]{0,2}|([\w.-]+:\d+,?)+)$/.test(value))) {
       if (!existsSync(value)) shownHeader(isSecretName(name) ? 'secret' : '', value, onSecret);
@@ -179,7 +179,7 @@ export function rememberSecretsOfSetup(result: unknown): void {
   });
 }
 
-/** Visits texts and numbers with their names. All that is below a secret name gets that name. */
+/** Visits all strings and numbers with their field names. Everything nested under a secret name gets that name. */
 function forEachValue(data: unknown, name: string, seen: Set<object>, visit: (name: string, value: string) => void): void {
   if (typeof data === 'string' || typeof data === 'number' || typeof data === 'bigint') return visit(name, String(data));
   if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data) || seen.has(data)) return;

@@ -1,6 +1,6 @@
 /**
- * Works through items in their order, with at most `lanes` at a time. After a failure no item
- * begins, and the promise rejects once those under way have ended.
+ * Processes items in order, at most `lanes` at a time. After a failure no further item starts, and the promise rejects once the
+ * running ones have ended.
  */
 export async function inLanes<T, R>(
   items: readonly T[],

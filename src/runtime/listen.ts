@@ -11,7 +11,7 @@ export function listen(server: Server, port = 0, host = '127.0.0.1'): Promise<nu
   });
 }
 
-/** `listen`, or something that stands in for it. */
+/** The type of `listen`, and of its replacements. */
 export type Listen = (server: Server, port: number, host: string) => Promise<number>;
 
 /** Closes a server without waiting for its requests. */

@@ -1,6 +1,6 @@
 import { ExpectedError } from './exit-code.ts';
 
-/** An optional peer dependency is not installed. The message says how to install it. */
+/** The error for an optional peer dependency that is not installed. The message says how to install it. */
 export class MissingPackageError extends ExpectedError {
   override readonly name = 'MissingPackageError';
 }

@@ -27,8 +27,8 @@ export function startTimeOf(pid: number): number | undefined {
 }
 
 /**
- * Number of this process's PID namespace, or '' if there is none. A container may have the name of
- * its host, but process ids of its own: then every process of the other side would seem to be gone.
+ * Number of this process's PID namespace, or '' if there is none. A container may share its host's name but have its own process
+ * ids. Without this number, each side would take the other's processes for dead.
  */
 export function processNamespace(): string {
   return String(attempt(() => statSync('/proc/self/ns/pid').ino) ?? '');

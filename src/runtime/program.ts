@@ -27,9 +27,9 @@ export interface StartOptions extends Pick<SpawnOptions, 'cwd' | 'uid' | 'gid' |
   readonly readsStderr?: boolean;
   /** Gives the program its own process group, which Ctrl-C in a terminal does not reach. */
   readonly detached?: boolean;
-  /** When it is aborted, also before the start, the program gets `killSignal`. */
+  /** When this signal is aborted, even before the start, the program gets `killSignal`. */
   readonly signal?: AbortSignal | undefined;
-  /** Default 'SIGTERM'. */
+  /** The signal to send on abort. Default 'SIGTERM'. */
   readonly killSignal?: NodeJS.Signals;
 }
 
@@ -53,7 +53,7 @@ const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 /** How long to wait for output after the exit, because a descendant may keep the pipes open forever. */
 const OUTPUT_GRACE_MS = 2_000;
 
-/** A program did not start, or did not exit with 0. The message ends with the last of its output. */
+/** The error for a program that did not start, or did not exit with 0. The message ends with the tail of its output. */
 export class ProgramError extends Error {
   override readonly name = 'ProgramError';
   readonly end: ProgramEnd;
@@ -73,7 +73,7 @@ export class ProgramError extends Error {
   }
 }
 
-/** Such as 'exit code 1', 'SIGKILL' or 'could not be started: spawn git ENOENT'. */
+/** Describes how a program ended, such as 'exit code 1', 'SIGKILL' or 'could not be started: spawn git ENOENT'. */
 export function describeEnd({ code, signal, startError }: ProgramEnd): string {
   return startError === undefined ? (signal ?? `exit code ${code}`) : `could not be started: ${startError.message}`;
 }
@@ -93,7 +93,7 @@ export function startProgram([program = '', ...args]: CommandLine, options: Star
   return { child, ended, stderrTail: () => tail.trim() };
 }
 
-/** Does not use the event 'close', which Node never emits after `child.disconnect()`. */
+/** Waits for the exit and the output. It does not use the event 'close', which Node never emits after `child.disconnect()`. */
 async function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
   const outputs = child.stdio.slice(1).flatMap((pipe) => pipe ?? []);
   const allRead = Promise.all([

@@ -25,7 +25,7 @@ export class Random {
     this.#a = 0;
     this.#b = seed >>> 0;
     this.#c = Math.floor(seed / 2 ** 32) >>> 0;
-    // The first numbers still resemble the seed. The author prescribes at least 12 rounds.
+    // Discard the first numbers, which still resemble the seed. The algorithm's author prescribes at least 12 rounds.
     for (let round = 0; round < 15; round++) this.uint32();
   }
 

@@ -1,6 +1,6 @@
-/** Sizes are powers of two, so that a mask wraps an index. */
+/** Initial capacity. Capacities are powers of two, so that a bit mask can wrap an index. */
 const INITIAL_SLOTS = 16;
-/** An empty queue with more slots frees them, so that a burst does not hold memory for ever. */
+/** An empty queue with more slots than this frees them, so that a burst does not hold memory for ever. */
 const KEPT_SLOTS = 1_024;
 
 /**

@@ -15,12 +15,12 @@ export function decodeSavedText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes);
 }
 
-/** Rejects like `readFile`. */
+/** Reads a text file in UTF-8 or UTF-16. Rejects like `readFile`. */
 export async function readSavedText(path: string | URL): Promise<string> {
   return decodeSavedText(await readFile(path));
 }
 
-/** Throws like `readFileSync`. */
+/** Reads a text file in UTF-8 or UTF-16. Throws like `readFileSync`. */
 export function readSavedTextSync(path: string | URL): string {
   return decodeSavedText(readFileSync(path));
 }

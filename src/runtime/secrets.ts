@@ -6,15 +6,15 @@ import { fingerprint, FingerprintTable, type OnEntry } from './fingerprint-table
 
 export const HIDDEN = '***';
 
-/** Threads inherit what was remembered before they started. */
+/** Keys of the environment data through which threads inherit the secrets that were remembered before they started. */
 const INHERITED = 'windtunnel.secrets';
 const INHERITED_TABLE = 'windtunnel.fingerprints';
-/** Bounds the time that a text takes. A large body can have any number of values. */
+/** Limit on remembered secrets, which bounds the time to search a text. A large body can have any number of values. */
 const MAX_SECRETS = 1_000;
-/** Shorter secrets are hidden only as whole words. */
+/** Secrets shorter than this are hidden only as whole words. */
 const LONG = 8;
 
-/** Values that their place in a text shows to be possible credentials. The first group stays. */
+/** Patterns for values whose context marks them as possible credentials. The first group of each match is kept. */
 const NAMED = [
   // Access logs and labels repeat queries that a user's function has made.
   /([?&][\w.%[\]-]{1,60}=)[^\s&#"'<>\\]{8,}/g,
@@ -33,7 +33,7 @@ let spellings = spellingsOf(secrets);
 const inheritedMemory = getEnvironmentData(INHERITED_TABLE) as SharedArrayBuffer | undefined;
 /** Secrets of the load. Undefined until one is remembered, or a generator starts. */
 let table = inheritedMemory && new FingerprintTable(inheritedMemory);
-/** Entries that another process has yet to get. Undefined if none wants them. */
+/** Entries that have not yet been sent to another process. Undefined if no process collects them. */
 let unreported: number[] | undefined;
 
 /** From now on, `hideSecrets` hides these values, also in threads that start later. */
@@ -45,7 +45,7 @@ export function rememberSecrets(values: Iterable<string>): void {
   setEnvironmentData(INHERITED, [...secrets]);
 }
 
-/** Call it before a thread starts. Both threads then hide the secrets that either finds in the load. */
+/** Returns the table that threads share. Call it before a thread starts, so that both hide the secrets that either finds. */
 export function shareLoadSecrets(): FingerprintTable {
   if (table === undefined) setEnvironmentData(INHERITED_TABLE, (table = new FingerprintTable()).memory);
   return table;
@@ -57,8 +57,8 @@ const addEntry: OnEntry = (bucketHash, checkHash) => {
 };
 
 /**
- * Like `rememberSecrets`, for the values of which a load has any number: those of data files, tokens
- * and cookies. They are hidden as whole words, and in all threads at once.
+ * Like `rememberSecrets`, but for values of which a load can have very many: those of data files, tokens and cookies. They are
+ * hidden as whole words, and in all threads at once.
  */
 export function rememberLoadSecret(value: string): void {
   // A load may call this in every iteration, and most values have only one spelling or a few.
@@ -95,9 +95,8 @@ export function hideLoadSecrets(text: string): string {
 }
 
 /**
- * Replaces remembered secrets and named credentials by '***', also a secret that is cut off at the
- * end of the text.
- * @param more secrets of this text alone, such as those of the request that it answers
+ * Replaces remembered secrets and named credentials by '***', also a secret that is cut off at the end of the text.
+ * @param more secrets of this text alone, such as those of the request to which it is the response
  */
 export function hideSecrets(text: string, more: readonly string[] = []): string {
   const all = more.length === 0 ? spellings : [...spellingsOf(more), ...spellings];
@@ -125,7 +124,7 @@ function formEncoded(value: string): string {
   return new URLSearchParams([['', value]]).toString().slice(1);
 }
 
-/** The forms in which programs repeat a value, the longest first. */
+/** Returns the encodings in which programs may repeat the values, longest first. */
 function spellingsOf(values: Iterable<string>): string[] {
   const all = [...values].flatMap((value) => {
     const json = JSON.stringify(value).slice(1, -1);
@@ -133,9 +132,9 @@ function spellingsOf(values: Iterable<string>): string[] {
     return [
       value,
       json,
-      // A body of JSON, quoted in JSON.
+      // A JSON body that is quoted inside JSON.
       JSON.stringify(json).slice(1, -1),
-      // PHP escapes slashes, and Python all that is not ASCII.
+      // PHP escapes slashes, and Python escapes all non-ASCII characters.
       json.replaceAll('/', '\\/'),
       json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
       percent,

@@ -10,7 +10,7 @@ import { ExpectedError } from './exit-code.ts';
 import { errorMessage } from './error-message.ts';
 import { readSavedText } from './saved-text.ts';
 
-/** The secret cannot be read or made. The message says which file. */
+/** The error for a secret that cannot be read or created. The message names the file. */
 export class SecretError extends ExpectedError {
   override readonly name = 'SecretError';
 }
@@ -60,7 +60,7 @@ export async function readOrMakeSecret(path: string): Promise<string> {
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
     const draft = `${path}.${process.pid}.${randomBytes(4).toString('hex')}`;
     await writeFile(draft, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600, flag: 'wx' });
-    // Unlike a rename, a link does not replace what is there.
+    // Use a hard link, because a rename would replace a secret that another process has just made.
     await link(draft, path).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EEXIST') throw error;
     });

@@ -7,11 +7,11 @@ import { isRunning, processNamespace, startTimeOf } from './process-identity.ts'
 
 const NAME = /^windtunnel-[a-z-]+-(\d+)-(\d+)-(\w*)-[A-Za-z0-9]{6}$/;
 
-/** Containers may share a temporary folder, but each has process ids of its own. */
+/** Folder names include the host and the PID namespace, because containers may share a temporary folder, but not process ids. */
 const HOST = hostname().replaceAll(/\W/g, '_');
 const PLACE = `${HOST}_${processNamespace()}`;
 
-/** Returns the path without symbolic links, as Node names modules. `purpose` is in lower case. */
+/** Creates a temporary folder, and returns its real path, as Node uses for modules. `purpose` must be in lower case. */
 export function makeTemporaryFolder(purpose: string): string {
   const owner = `${process.pid}-${startTimeOf(process.pid) ?? 0}-${PLACE}`;
   return realpathSync(mkdtempSync(join(tmpdir(), `windtunnel-${purpose}-${owner}-`)));

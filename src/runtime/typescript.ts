@@ -22,7 +22,7 @@ const VERSION = 'amaro 1.3.0';
 const CACHE = 'windtunnel.typescript';
 
 /**
- * Throws a SyntaxError whose stack begins with file and line. `isModule` is what the file's name or
+ * Compiles one file. Throws a SyntaxError whose stack begins with file and line. `isModule` is what the file's name or
  * package.json says. Without it the syntax decides, as with tsc.
  */
 export function compileTypeScript(source: string, path: string, isModule: boolean): Compiled {
@@ -39,7 +39,7 @@ export function compileTypeScript(source: string, path: string, isModule: boolea
 
 const MAP = '\n//# sourceMappingURL=data:';
 
-/** Keeps every line in its place if possible, and otherwise adds a source map. */
+/** Removes the types. Line numbers are preserved if possible. Otherwise a source map is added. */
 function withoutTypes(source: string, path: string): string {
   const { transformSync } = createRequire(import.meta.url)('amaro') as typeof Amaro;
   const transform = (verbatimModuleSyntax: boolean, sourceMap = false) =>

@@ -29,7 +29,7 @@ const ENDINGS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '/index.t
 
 const NOT_FOUND = new Set(['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND', 'ERR_UNSUPPORTED_DIR_IMPORT']);
 
-/** Begins a specifier with which `resolveImport` asks on behalf of another module. */
+/** Prefix of the specifiers with which `resolveImport` resolves an import on behalf of another module. */
 const ON_BEHALF = 'windtunnel-resolve:';
 
 type ImportKind = 'static' | 'dynamic' | 'require';
@@ -44,7 +44,7 @@ export function loadedUserModules(): readonly string[] {
   return [...loaded];
 }
 
-/** What a user's module has imported or required so far. */
+/** Returns the specifiers that a user's module has imported or required so far. */
 export function specifiersImportedBy(path: string): ReadonlyMap<string, ImportKind> {
   return imported.get(pathToFileURL(path).href) ?? new Map();
 }
@@ -147,7 +147,7 @@ function pathFrom(specifier: string, parent: string): string {
   return fileURLToPath(new URL(specifier, parent));
 }
 
-/** Returns the TypeScript source of ./x.js. It wins, because the output may be outdated. */
+/** Returns the TypeScript source of ./x.js, if it exists. The source is preferred, because the compiled file may be outdated. */
 function sourceOf(path: string): string | undefined {
   const source = path.replace(/\.([cm]?)js$/, '.$1ts');
   return source !== path && isFile(source) ? source : undefined;
@@ -176,7 +176,7 @@ function aliased(specifier: string, importer: string): readonly string[] {
   return (config && createPathsMatcher(config)?.(specifier)) ?? [];
 }
 
-/** A cache for get-tsconfig that answers its reads of files. It knows only UTF-8; tsc knows more. */
+/** A cache for get-tsconfig that serves its file reads, because it decodes only UTF-8, whereas tsc also accepts UTF-16. */
 class SavedTexts extends Map<string, unknown> {
   override get(key: string): unknown {
     const [, path] = /^readFileSync:(.+):utf8$/s.exec(key) ?? [];

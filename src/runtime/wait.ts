@@ -6,7 +6,7 @@ import { type Clock, sleep } from './clock.ts';
 export interface PollOptions {
   /** Pause after each unsuccessful check. */
   readonly intervalMs: number;
-  /** Default: no limit. A check that is under way is never cut off. */
+  /** Time limit. Default: none. A running check is never interrupted. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
