@@ -116,7 +116,7 @@ test.each<[unknown, string]>([
   [{ kind: 'http', url: 'http://a:port/' }, "loads.a.workload.url must be a URL, not 'http://a:port/'"],
   [
     { kind: 'http', url: '/', headers: { 'Content-Length': '5' } },
-    "loads.a.workload.headers must not have 'Content-Length': it follows from the body",
+    "loads.a.workload.headers must not have 'Content-Length': it is computed from the body",
   ],
   [
     { kind: 'http', url: '/', headers: { 'two words': 'x' } },
@@ -178,7 +178,7 @@ test('a path needs a system with HTTP servers', () => {
   expect(on(reference())).not.toThrow();
   expect(on(external({ httpEndpoints: ['127.0.0.1:80'] }))).not.toThrow();
   expect(on(external({ endpoints: ['127.0.0.1:80'] }))).toThrow(
-    "test: loads.a.workload.url must be a whole URL, not the path '/a', or the system have HTTP servers: external({ httpEndpoints: ['host:port'] })",
+    "test: loads.a.workload.url must be a whole URL, not the path '/a', or the system must have HTTP servers: external({ httpEndpoints: ['host:port'] })",
   );
 });
 

@@ -63,7 +63,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
   notes(): string[] {
     if (this.#uncounted === undefined) return [];
     return [
-      `a function of loads.${this.#load} threw after the load had ended, which no figure counts: ${this.#uncounted.message}`,
+      `a function of loads.${this.#load} threw after the load had ended, so no statistic counts the error: ${this.#uncounted.message}`,
     ];
   }
 }

@@ -19,7 +19,7 @@ export class OutOfTime extends Error {
   readonly maybeApplied: boolean;
 
   constructor(code: string, cause?: unknown) {
-    super('the time of the operation was up', { cause });
+    super('the operation timed out or was cancelled', { cause });
     this.code = code;
     this.maybeApplied = (cause as { readonly maybeApplied?: unknown } | undefined)?.maybeApplied !== false;
   }

@@ -13,7 +13,7 @@ export interface CounterClient {
 
 export const counter = defineWorkload({
   kind: 'counter',
-  summary: 'adds to a number and reads it; every answer is checked for linearizability',
+  summary: 'adds to a number and reads it; every result is checked for linearizability',
   options: {
     /** Largest amount that one operation adds, 1 to 1,000,000. Default 5. */
     maxDelta: integer(1, 1_000_000).default(5),

@@ -201,7 +201,8 @@ class EtcdStore {
     const delays = backoffDelays(BACKOFF, this.#random);
     for (;;) {
       const timeoutMs = deadlineMs - this.#clock.now();
-      if (timeoutMs <= 0) throw new EtcdError('expired', 'the time was up before it was sent', { maybeApplied: false });
+      if (timeoutMs <= 0)
+        throw new EtcdError('expired', 'the operation timed out before its request was sent', { maybeApplied: false });
       try {
         return await attempt(this.#next(), { timeoutMs, signal });
       } catch (error) {

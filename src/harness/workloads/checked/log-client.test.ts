@@ -28,7 +28,7 @@ test('offsets and values are numbers however the library has them', async () => 
 
 test.each([
   [undefined, 'poll must resolve with a list'],
-  [[5], 'a record is { offset, value }, not 5'],
+  [[5], 'a record must be { offset, value }, not 5'],
   [[{ offset: -1, value: 1 }], 'a record must have an offset'],
 ])('the answer %j is an error of the client', async (answer, message) => {
   await expect(

@@ -48,7 +48,7 @@ export function offsetFrom(given: unknown, demand: string): Offset {
 
 function recordFrom(record: LogRecord | undefined): Records[number] {
   if (typeof record !== 'object' || record === null || !('value' in record))
-    throw new TypeError(`a record is { offset, value }, not ${inspect(record, { depth: 0 })}`);
+    throw new TypeError(`a record must be { offset, value }, not ${inspect(record, { depth: 0 })}`);
   const { offset, value } = record;
   return [
     offsetFrom(offset, 'a record must have'),

@@ -14,7 +14,7 @@ export interface RegistersClient {
 
 export const registers = defineWorkload({
   kind: 'registers',
-  summary: 'reads, writes and compare-and-sets of single keys; every answer is checked for linearizability, key by key',
+  summary: 'reads, writes and compare-and-sets of single keys; every result is checked for linearizability, key by key',
   options: {
     /** Number of keys, 1 to 1,000,000. Default 100. */
     keys: integer(1, 1_000_000).default(100),

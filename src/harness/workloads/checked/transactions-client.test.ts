@@ -59,5 +59,5 @@ test('options and keys cannot change the statements', async () => {
   expect(() => sqlTransactions({ dialect: 'mysql', execute, isolation: 'read-committed' as never })).toThrow(
     "did you mean 'read committed'",
   );
-  await expect(database().client.transact([{ type: 'read', key: "a'b" }])).rejects.toThrow('a key has letters');
+  await expect(database().client.transact([{ type: 'read', key: "a'b" }])).rejects.toThrow('a key must consist of letters');
 });

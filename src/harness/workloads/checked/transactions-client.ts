@@ -111,7 +111,7 @@ export function sqlTransactions(given: SqlTransactionsOptions): TransactionsClie
 /** Quotes text for SQL. The dialects escape differently, so text that would need escaping is rejected. */
 function literal(text: string): string {
   if (/^[\w .:-]*$/.test(text)) return `'${text}'`;
-  throw new TypeError(`a key has letters, digits and '-', not ${inspect(text)}`);
+  throw new TypeError(`a key must consist of letters, digits and '-', not ${inspect(text)}`);
 }
 
 /** Extracts the list from a result with one row and one column, in any of the database libraries' row formats. */

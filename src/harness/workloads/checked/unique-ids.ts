@@ -7,7 +7,7 @@ export interface UniqueIdsClient {
 
 export const uniqueIds = defineWorkload({
   kind: 'unique-ids',
-  summary: 'asks for new ids, as of orders or tickets; no two may be the same',
+  summary: 'requests new ids, such as order or ticket numbers; no two may be the same',
   options: {},
   operations: {
     generate: { usage: 'generate()', call: (client: UniqueIdsClient) => client.generate(), found: (id) => id ?? null },

@@ -132,7 +132,7 @@ class UserClients implements Driver<Call> {
       if (error instanceof ScenarioError) throw error;
       const { code, message } = failureOf(error);
       const reason = error instanceof OutOfTime ? `it took longer than ${formatDuration(SETUP_TIMEOUT_MS)}` : message || code;
-      throw new ScenarioError([`${path} could not be made ready: ${reason}`], { cause: error });
+      throw new ScenarioError([`${path} could not be set up: ${reason}`], { cause: error });
     }
   }
 

@@ -124,11 +124,11 @@ export class GrpcCalls {
   }
 
   async #find(path: string, channel: GrpcChannel): Promise<Method> {
-    if (!/^[\w.]+\/\w+$/.test(path)) throw unsendable(`a method is written 'package.Service/Method', not '${path}'`);
+    if (!/^[\w.]+\/\w+$/.test(path)) throw unsendable(`a gRPC method must be written as 'package.Service/Method', not '${path}'`);
     const service = path.slice(0, path.indexOf('/'));
     const { services, source } = await this.#transport.describe(service, channel).catch((error: unknown) => {
       throw unsent(
-        `the server cannot be asked for '${service}': ${errorMessage(error)}; clients.grpc.proto names a .proto file`,
+        `cannot get the description of '${service}' from the server: ${errorMessage(error)}; give the .proto file as clients.grpc.proto`,
         'UNAVAILABLE',
       );
     });

@@ -41,7 +41,7 @@ export function grpcClient(source: GrpcSource, use: ClientUse): GrpcClient {
     const { maxAnswerBytes } = options;
     if (maxAnswerBytes !== undefined && !(Number.isInteger(maxAnswerBytes) && maxAnswerBytes > 0))
       throw unsendable(`maxAnswerBytes must be a whole number of bytes above 0, not ${inspect(maxAnswerBytes)}`);
-    if (use.isCancelled) throw unsent('nobody waits for this operation any more', CANCELLED);
+    if (use.isCancelled) throw unsent('the call was not sent, because its operation was cancelled', CANCELLED);
     const { signal } = (abort ??= new AbortController());
     const underWay = { cancel: () => abort?.abort() };
     use.underWay.add(underWay);

@@ -163,7 +163,7 @@ test('an unexpected status fails the flow, and is counted even if the flow goes 
 
 test.each<[(context: FlowContext) => Promise<unknown>, string]>([
   [({ http }) => http.post('/', { jsno: 1 } as never), "a request has no option 'jsno'; did you mean 'json'?"],
-  [({ http }) => http.post('/', 'text' as never), 'the options of a request are an object'],
+  [({ http }) => http.post('/', 'text' as never), 'the options of a request must be an object'],
   [
     ({ http }) => http.post('/', { form: { password: undefined } }),
     'form.password must be text, a number or a File, not undefined',
@@ -176,7 +176,7 @@ test.each<[(context: FlowContext) => Promise<unknown>, string]>([
   ],
   [
     ({ http }) => (http.get('/') as unknown as Response).text(),
-    'text is not a function; a request was still under way: is an await missing before it?',
+    'text is not a function; a request was still in flight: is an await missing before it?',
   ],
 ])('a mistake is named: %#', async (flow, message) => {
   expect((await run(flow)).answer).toMatchObject({ message: expect.stringContaining(message) });

@@ -96,7 +96,7 @@ export class ClientHttp implements FlowHttp {
     const startMs = clock.now();
     let chain: RedirectChain | undefined;
     for (;;) {
-      if (use.isCancelled) throw unsent('nobody waits for this operation any more', CANCELLED);
+      if (use.isCancelled) throw unsent('the request was not sent, because its operation was cancelled', CANCELLED);
       const { origin, pathname } = target.url;
       const headers = this.#headersOf(target, options, isStream);
       const site = this.#siteOf(origin, headers['host']);
@@ -133,8 +133,9 @@ export class ClientHttp implements FlowHttp {
     // Only flows refuse unknown options, because earlier releases accepted them from clients of checked workloads.
     if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
     if (options.format !== undefined && !FORMATS.includes(options.format))
-      throw unsendable(`the format of a stream is one of ${FORMATS.join(', ')}, not '${options.format}'`);
-    if (!/^[A-Za-z-]+$/.test(method)) throw unsendable(`a request has a method such as 'GET', not '${shownUrl(method)}'`);
+      throw unsendable(`the format of a stream must be one of ${FORMATS.join(', ')}, not '${options.format}'`);
+    if (!/^[A-Za-z-]+$/.test(method))
+      throw unsendable(`the method of a request must be a word such as 'GET', not '${shownUrl(method)}'`);
     let url = this.#shared.urlOf(given, options.service);
     if (options.query !== undefined) addQuery((url = new URL(url)), options.query);
     return { method: method.toUpperCase(), url, keepsBody: true, isForeign: false };

@@ -38,11 +38,11 @@ export function unsent(message: string, code: string): Error {
 /** Throws for a misspelled option, which would otherwise silently change the request. */
 export function refuseUnknown(options: object, known: ReadonlySet<string>): void {
   if (typeof options !== 'object' || options === null)
-    throw unsendable('the options of a request are an object, such as { json: { id: 5 } }');
+    throw unsendable('the options of a request must be an object, such as { json: { id: 5 } }');
   for (const key in options)
     if (!known.has(key))
       throw unsendable(`a request has no option '${key}'${didYouMean(key, [...known]) || `; it has ${[...known].join(', ')}`}`);
   const { name } = options as { readonly name?: unknown };
   if (name !== undefined && (typeof name !== 'string' || name.trim() === ''))
-    throw unsendable(`a request has a name such as 'login', not ${JSON.stringify(name)}`);
+    throw unsendable(`the name of a request must be text such as 'login', not ${JSON.stringify(name)}`);
 }

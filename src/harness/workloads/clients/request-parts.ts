@@ -24,7 +24,7 @@ export function bodyOf({ json, form, body }: RequestOptions): HttpBody | undefin
     if (found === undefined) throw unsendable('the body is neither text, bytes, a stream, a form nor JSON');
     return json === undefined ? found : { ...found, type: 'application/json' };
   }
-  if (json !== undefined && form !== undefined) throw unsendable('a request has json or form, not both');
+  if (json !== undefined && form !== undefined) throw unsendable('a request can have json or form, not both');
   if (json !== undefined) return { type: 'application/json', content: JSON.stringify(json) };
   if (form === undefined) return undefined;
   if (form instanceof FormData || form instanceof URLSearchParams) return httpBodyOf(form);

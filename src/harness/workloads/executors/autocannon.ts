@@ -20,7 +20,7 @@ export interface Connections {
  */
 export const autocannon = defineExecutor({
   kind: 'autocannon',
-  summary: 'closed loop over HTTP as fast as it goes, to find out what a server can do at most',
+  summary: 'closed loop over HTTP at full speed, to find the maximum throughput of a server',
   options: {
     /** Number of connections, of all generators together. */
     connections: integer(1, 10_000),

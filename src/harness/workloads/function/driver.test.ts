@@ -146,7 +146,7 @@ describe('a user flow', () => {
     });
     expect(answer).toMatchObject({
       outcome: 'info',
-      message: "step 'item 100': there are 100 names of steps already; a name must not hold an id",
+      message: "step 'item 100': there are 100 names of steps already; a name must not contain an id",
     });
   });
 

@@ -118,7 +118,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
       return this.#describeFailure(
         error,
         flow,
-        lacksAwait ? 'a request was still under way: is an await missing before it?' : undefined,
+        lacksAwait ? 'a request was still in flight: is an await missing before it?' : undefined,
       );
     } finally {
       this.#flows.delete(operation);

@@ -63,7 +63,7 @@ async function endOfBody(response: Response, { signal, keptBytes, onStream }: Bo
     // The connection is only closed when both copies are cancelled. Either may have failed already.
     void Promise.allSettled([reader.cancel(), read === response || response.body?.cancel()]);
   };
-  const abandon = () => giveUp(failure(CANCELLED, 'nobody waits for the body any more'));
+  const abandon = () => giveUp(failure(CANCELLED, 'the body was not read to its end, because the operation was cancelled'));
   signal.addEventListener('abort', abandon, { once: true });
   if (signal.aborted) abandon();
   try {

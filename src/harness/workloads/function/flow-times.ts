@@ -102,10 +102,10 @@ export class FlowTimes {
 
   #allow(name: string): void {
     if (typeof name !== 'string' || name.trim() === '')
-      throw new TypeError(`a step has a name such as 'login', not ${JSON.stringify(name)}`);
+      throw new TypeError(`the name of a step must be text such as 'login', not ${JSON.stringify(name)}`);
     if (this.#names.has(name)) return;
     if (this.#names.size >= MAX_NAMES)
-      throw new RangeError(`step '${name}': there are ${MAX_NAMES} names of steps already; a name must not hold an id`);
+      throw new RangeError(`step '${name}': there are ${MAX_NAMES} names of steps already; a name must not contain an id`);
     this.#names.add(name);
   }
 }

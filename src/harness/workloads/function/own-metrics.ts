@@ -64,6 +64,6 @@ function admit(kind: OwnKind, name: unknown, names: Set<string>): void {
       `the first argument of a ${kind} is its name, such as 'orders', not ${name === '' ? "''" : `a value of the type ${typeof name}`}`,
     );
   if (names.size >= MAX_NAMES)
-    throw new RangeError(`${kind} '${name}': there are ${MAX_NAMES} names already; a name must not hold an id`);
+    throw new RangeError(`${kind} '${name}': there are ${MAX_NAMES} names already; a name must not contain an id`);
   names.add(name);
 }

@@ -204,7 +204,7 @@ class GrpcCall implements Waiting {
     if (this.#stream === undefined)
       return this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `not sent within ${seconds} s: no connection was ready for the call`);
     if (this.#firstByteMs === undefined) this.#connection?.suspect();
-    this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `no answer within ${seconds} s`);
+    this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `no response within ${seconds} s`);
   }
 
   abort(): void {

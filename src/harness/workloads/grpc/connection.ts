@@ -64,7 +64,7 @@ export class GrpcConnection {
     this.#session = session;
     this.#cancelTimeout = clock.schedule(CONNECT_TIMEOUT_MS, () => {
       this.#wasSilent = true;
-      this.#reason = `no HTTP/2 server answered within ${CONNECT_TIMEOUT_MS / 1_000} s`;
+      this.#reason = `no HTTP/2 server responded within ${CONNECT_TIMEOUT_MS / 1_000} s`;
       this.destroy();
     });
     session.on('remoteSettings', ({ maxConcurrentStreams = Infinity }) => this.#settle(maxConcurrentStreams));
@@ -154,7 +154,7 @@ export class GrpcConnection {
   get #closed(): string {
     if (this.#state !== 'connecting') return CLOSED;
     const advice = this.#options.tls === undefined ? '; does it expect TLS?' : '';
-    return `the server closed the connection without a word${advice}`;
+    return `the server closed the connection before the HTTP/2 handshake${advice}`;
   }
 
   #connect(): Socket {

@@ -130,11 +130,14 @@ async function describeServices(
   } catch (error) {
     const reason = errorMessage(error);
     const advice = reason.includes('no connection')
-      ? 'does it run, and is this its address?'
+      ? 'is the server running, and is this its address?'
       : `give the .proto file as loads.${load}.workload.proto, or with --proto`;
-    throw new ScenarioError([`loads.${load}.workload: the server cannot be asked for '${method}': ${reason}; ${advice}`], {
-      cause: error,
-    });
+    throw new ScenarioError(
+      [`loads.${load}.workload: cannot get the description of '${method}' from the server: ${reason}; ${advice}`],
+      {
+        cause: error,
+      },
+    );
   }
 }
 

@@ -82,9 +82,11 @@ function decompressed(message: Buffer, encoding: string, maxBytes: number): Buff
       throw tooLarge('that is larger when decompressed', maxBytes);
     throw new FrameError(`the server sent a message that is not valid ${encoding}`);
   }
-  throw new FrameError(`the server sent a message compressed with '${encoding.slice(0, 100)}', which was not offered`);
+  throw new FrameError(
+    `the server sent a message compressed with '${encoding.slice(0, 100)}', which the client does not support`,
+  );
 }
 
 function tooLarge(what: string, maxBytes: number): FrameError {
-  return new FrameError(`the server sent a message ${what}; at most ${maxBytes} are read (maxAnswerBytes raises that)`, true);
+  return new FrameError(`the server sent a message ${what}; the limit is ${maxBytes} bytes (maxAnswerBytes raises it)`, true);
 }

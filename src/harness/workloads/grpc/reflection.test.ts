@@ -100,10 +100,10 @@ test('a name that the server does not have is refused with those it has', async 
 
 test('a server without reflection needs the .proto file, and one that is not there needs something else', async () => {
   await expect(caller(await serverWith('v9'))).rejects.toThrow(
-    "loads.a.workload: the server cannot be asked for 'windtunnel.test.Types/Echo': it does not describe its services (it has no server reflection); give the .proto file as loads.a.workload.proto, or with --proto",
+    "loads.a.workload: cannot get the description of 'windtunnel.test.Types/Echo' from the server: it does not describe its services (it has no server reflection); give the .proto file as loads.a.workload.proto, or with --proto",
   );
   await expect(caller(await closedPort())).rejects.toThrow(
-    /asking for its services failed: UNAVAILABLE no connection: connect ECONNREFUSED [^;]*; does it run, and is this its address\?$/,
+    /server reflection failed: UNAVAILABLE no connection: connect ECONNREFUSED [^;]*; is the server running, and is this its address\?$/,
   );
 });
 

@@ -106,8 +106,7 @@ class Reflection {
         signal: new AbortController().signal,
       });
       if (code === grpcStatus.UNIMPLEMENTED) continue;
-      if (code !== grpcStatus.OK)
-        throw new ReflectionError(`asking for its services failed: ${grpcStatus[code]} ${message}`.trim());
+      if (code !== grpcStatus.OK) throw new ReflectionError(`server reflection failed: ${grpcStatus[code]} ${message}`.trim());
       this.#method = method;
       return answer;
     }

@@ -53,7 +53,7 @@ export class Replies {
   add(message: Buffer): boolean {
     checkMessage(message);
     if (this.#count > 0 && !this.#method.replyStream)
-      throw new FrameError('the server sent several replies, but the method has one');
+      throw new FrameError('the server sent several replies, but the method returns only one');
     if (this.#kept !== undefined) {
       const maxBytes = Math.max(MAX_KEPT_BYTES, (this.#limits.maxAnswerBytes ?? 0) + OVERHEAD_BYTES);
       this.#keptBytes += message.length + OVERHEAD_BYTES;

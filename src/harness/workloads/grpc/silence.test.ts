@@ -112,7 +112,7 @@ test('a server that accepts a connection and says nothing is not waited for with
   expect(await first).toMatchObject({
     code: grpcStatus.UNAVAILABLE,
     wasSent: false,
-    message: 'no connection: no HTTP/2 server answered within 5 s',
+    message: 'no connection: no HTTP/2 server responded within 5 s',
   });
 });
 

@@ -54,7 +54,7 @@ export function statusOfOtherAnswer(headers: ResponseHeaders): Status | undefine
   const content = type === undefined ? 'no content type' : `the content type ${shortened(type)}`;
   return {
     code: OF_HTTP.get(status) ?? grpcStatus.UNKNOWN,
-    message: `the server answered with HTTP status ${status} and ${content}`,
+    message: `the server responded with HTTP status ${status} and ${content}`,
   };
 }
 

@@ -63,7 +63,7 @@ describe.each([
     const { address } = await listen((stream) => reply(stream, mebibytes(5)));
     expect(await call(address, { proto })).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
-      message: expect.stringContaining('maxAnswerBytes raises that'),
+      message: expect.stringContaining('maxAnswerBytes raises it'),
     });
     expect(await call(address, { proto }, { maxAnswerBytes: 6 << 20 })).toMatchObject({ outcome: 'ok' });
   });

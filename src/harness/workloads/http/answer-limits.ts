@@ -43,7 +43,7 @@ export class AnswerRoom {
     const togetherBytes = TOGETHER * Math.max(this.#maxBytes, DEFAULT_MAX_ANSWER_BYTES);
     if (this.#bytes + bytes > this.#maxBytes) throw new AnswerTooLarge('the body has', this.#maxBytes);
     if (this.#bytes + bytes > SMALL_BYTES && heldBytes + bytes > togetherBytes)
-      throw new AnswerTooLarge('the bodies of all answers under way have', togetherBytes);
+      throw new AnswerTooLarge('the bodies of all responses in flight have', togetherBytes);
     this.#bytes += bytes;
     heldBytes += bytes;
   }

@@ -17,7 +17,7 @@ test.each([
 test('what broke off says whether an answer had begun, and OpenSSL only what is wrong', () => {
   const reset = Object.assign(new Error('other side closed'), { code: 'UND_ERR_SOCKET' });
   expect(messageOf(reset, 0)).toBe('other side closed');
-  expect(messageOf(reset, 200)).toBe('other side closed, after an answer with status 200 had begun');
+  expect(messageOf(reset, 200)).toBe('other side closed, after a response with status 200 had begun');
   const source = 'C016:error:0A00010B:SSL routines:tls_validate_record_header:wrong version number:../deps/tlsany_meth.c:78:\n';
   const tls = Object.assign(new Error(source), { code: 'ERR_SSL_WRONG_VERSION_NUMBER', reason: 'wrong version number' });
   expect(messageOf(tls, 0)).toBe('wrong version number');

@@ -189,7 +189,7 @@ export class AutocannonConnection {
     const { parser } = this.#client;
     const keptBytes = parser.trailers.reduce((sum, text) => sum + text.length, parser.line.length);
     if (!this.#state.invalid && !parser.hadError && Math.max(parser.headerSize, keptBytes) <= LARGEST_HEADERS_BYTES) return;
-    conn.destroy(Object.assign(new Error('the server sent an invalid answer'), { code: INVALID_RESPONSE }));
+    conn.destroy(Object.assign(new Error('the server sent an invalid response'), { code: INVALID_RESPONSE }));
   }
 }
 

@@ -160,7 +160,7 @@ test('answers under way share a limit, which spares small ones; all earlier ones
   for (const room of rooms) room.take(DEFAULT_MAX_ANSWER_BYTES);
   const late = new AnswerRoom(DEFAULT_MAX_ANSWER_BYTES);
   late.take(1_000);
-  expect(() => late.take(100_000)).toThrow('the bodies of all answers under way have more than 256 MiB');
+  expect(() => late.take(100_000)).toThrow('the bodies of all responses in flight have more than 256 MiB');
   for (const room of rooms) room.release();
   late.take(100_000);
   late.release();

@@ -44,7 +44,7 @@ export function decompressed(body: Buffer, headers: Headers, maxBytes: number, p
   const given = headers['content-encoding'];
   if (given === undefined || body.length === 0) return body;
   const names = String(given).toLowerCase().split(',');
-  if (names.length > MAX_CODINGS) throw new Error(`the answer has ${names.length} encodings; the limit is ${MAX_CODINGS}`);
+  if (names.length > MAX_CODINGS) throw new Error(`the response has ${names.length} encodings; the limit is ${MAX_CODINGS}`);
   return names.reduceRight((bytes, name) => {
     const coding = CODINGS.get(name.trim());
     if (coding === undefined) return bytes;

@@ -123,7 +123,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     this.#idleMs = this.#connection?.began(this.#sentAgainMs) ?? 0;
     if (this.#closed !== undefined) this.#resent = 1;
     // The request was abandoned while its connection was being made.
-    if (this.#isOver) controller.abort(new Error('nobody waits for the answer'));
+    if (this.#isOver) controller.abort(new Error('the request was cancelled'));
   }
 
   onResponseStarted(): void {
@@ -204,7 +204,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
 
   #giveUp(code: string): void {
     const [connection, controller] = [this.#connection, this.#controller];
-    const begun = this.#status === 0 ? undefined : `an answer with status ${this.#status} began and did not end`;
+    const begun = this.#status === 0 ? undefined : `a response with status ${this.#status} began and did not end`;
     const answer = unanswered(this.#outgoing, code, this.#sentMs !== undefined, begun);
     const exchange = this.#measured();
     this.#close();

@@ -15,7 +15,7 @@ import { httpTransportProblems } from './transport-options.ts';
 export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp, NumberedAction> = {
   describes: 'workload',
   kind: 'http',
-  summary: 'HTTP requests to any endpoint; answers are judged by their status, and by a check of your own',
+  summary: 'HTTP requests to any endpoint; responses are judged by their status, and by a check of your own',
   schema,
   valid: validHttp,
   operationNames: ({ method, isMade }) => (isMade === true ? [...new Set([...METHODS, method])] : [method]),
@@ -24,7 +24,7 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
     const { url, headers, service } = workload;
     const problems = Object.entries(headers).flatMap(([name, value]) => {
       if (/^(content-length|transfer-encoding)$/i.test(name))
-        return [`${path}.headers must not have '${name}': it follows from the body`];
+        return [`${path}.headers must not have '${name}': it is computed from the body`];
       return isHeader(name, value)
         ? []
         : [
@@ -37,7 +37,7 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
       problems.push(`${path}.url must be a path on the service '${service}', not '${shownUrl(url)}'`);
     if (url.startsWith('/') && service === undefined && httpEndpoints?.length === 0)
       problems.push(
-        `${path}.url must be a whole URL, not the path '${shownUrl(url)}', or the system have HTTP servers: external({ httpEndpoints: ['host:port'] }), or --http-endpoint host:port`,
+        `${path}.url must be a whole URL, not the path '${shownUrl(url)}', or the system must have HTTP servers: external({ httpEndpoints: ['host:port'] }), or --http-endpoint host:port`,
       );
     return [...problems, ...httpTransportProblems(path, workload), ...serviceProblems(path, service, services)];
   },

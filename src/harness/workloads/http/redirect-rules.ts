@@ -11,7 +11,7 @@ export function resolveLocation(location: string, base: URL): URL {
   // Servers write UTF-8, but headers are read as Latin-1, so each such character stands for one byte.
   const encoded = location.replaceAll(/[\u0080-\u00ff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
   const url = URL.parse(encoded, base.href);
-  if (url === null || !/^https?:$/.test(url.protocol)) throw new Error('a redirect leads to no http or https URL');
+  if (url === null || !/^https?:$/.test(url.protocol)) throw new Error('the Location of a redirect is not an http or https URL');
   return url;
 }
 

@@ -37,7 +37,7 @@ const schema = options({
 export const sql: WorkloadKind<SqlWorkload, z.output<typeof schema>, ValidSql, SqlAction> = {
   describes: 'workload',
   kind: 'sql',
-  summary: 'SQL statements of your own; their speed is measured, their answers are not checked',
+  summary: 'SQL statements of your own; their speed is measured, their results are not checked',
   schema,
   valid: (input) => ({
     ...input,

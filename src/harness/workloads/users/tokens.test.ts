@@ -25,6 +25,6 @@ test('a token is renewed before it expires, or when it was refused', async () =>
 test('users that share a token wait for one renewal, and try again after its failure', async () => {
   const { renew, tokenOf } = issuing();
   const per = 'generator';
-  await expect(tokenOf(0)(() => Promise.resolve('bare' as never), { per })).rejects.toThrow('must return its text as `value`');
+  await expect(tokenOf(0)(() => Promise.resolve('bare' as never), { per })).rejects.toThrow('must return the token as `value`');
   expect(await Promise.all([0, 1, 2].map((user) => tokenOf(user)(renew, { per })))).toEqual(['t1', 't1', 't1']);
 });

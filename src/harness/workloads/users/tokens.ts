@@ -49,6 +49,8 @@ export class Tokens {
 
 function checked(token: Token | undefined): { readonly value: string; readonly lifeMs: number } {
   if (typeof token?.value !== 'string')
-    throw new TypeError("the function of a token must return its text as `value`, such as { value: 'abc', expiresIn: '5m' }");
+    throw new TypeError(
+      "the function that renews a token must return the token as `value`, such as { value: 'abc', expiresIn: '5m' }",
+    );
   return { value: token.value, lifeMs: token.expiresIn === undefined ? Infinity : parseDuration(token.expiresIn) };
 }

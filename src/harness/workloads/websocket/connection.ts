@@ -50,7 +50,7 @@ export class Connection {
       .on('pong', () => this.#settle('pong'))
       .on('message', (data: Buffer) => this.#received(data))
       .on('unexpected-response', (_, { statusCode }) =>
-        this.end(coded(`HTTP_${statusCode}`, `the server answered the upgrade with the status ${statusCode}`)),
+        this.end(coded(`HTTP_${statusCode}`, `the server responded to the upgrade with the status ${statusCode}`)),
       )
       .on('error', (error: NodeJS.ErrnoException) =>
         this.end(error.code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH' ? coded(ANSWER_TOO_LARGE, TOO_LARGE) : error),

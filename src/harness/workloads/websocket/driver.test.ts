@@ -207,7 +207,7 @@ test('wss:// trusts only the given authority', async () => {
 });
 
 test.each([
-  [{ url: 'ws://a', send: 'hello' }, /send needs until/],
+  [{ url: 'ws://a', send: 'hello' }, /send requires until/],
   [{ url: 'http://a' }, /begins with ws:\/\/ or wss:\/\//],
   [{ url: 'ws://a', send: 1n, until: isEcho }, /send must be text, bytes, JSON/],
 ])('a wrong workload is refused: %o', async (workload, message) => {

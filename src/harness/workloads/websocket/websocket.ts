@@ -24,7 +24,7 @@ export const websocket: WorkloadKind<WebSocketWorkload, z.output<typeof schema>,
     const problems = serviceProblems(path, service, services);
     // Without `until`, any greeting or broadcast would count as the reply, and all later times would be wrong.
     if (operation === 'round-trip' && !hasUntil)
-      problems.push(`${path}.send needs until, which recognises the answer: until: (message, sent) => message.text === sent`);
+      problems.push(`${path}.send requires until, which recognises the reply: until: (message, sent) => message.text === sent`);
     if (!url.startsWith('/') && service !== undefined)
       problems.push(`${path}.url must be a path on the service '${service}', not '${shownUrl(url)}'`);
     if (url.startsWith('/') && service === undefined && httpEndpoints?.length === 0)

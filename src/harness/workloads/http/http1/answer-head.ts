@@ -18,7 +18,7 @@ export const FIELD_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
 const PADDING = /^[\t ]+|[\t ]+$/g;
 
 export function notHttp(reason: string): Error {
-  return new errors.HTTPParserError(`the answer is not HTTP/1.1: ${reason}`);
+  return new errors.HTTPParserError(`the response is not HTTP/1.1: ${reason}`);
 }
 
 let lastText = '';
@@ -47,7 +47,7 @@ function headersOf(lines: readonly string[]): AnswerHead['headers'] {
     const colon = line.indexOf(':');
     const name = line.slice(0, Math.max(0, colon));
     const value = line.slice(colon + 1).replace(PADDING, '');
-    if (!TOKEN.test(name)) throw notHttp('a header has no proper name');
+    if (!TOKEN.test(name)) throw notHttp('a header has an invalid name');
     if (!FIELD_VALUE.test(value)) throw notHttp(`the header ${name} has a control character`);
     const key = name.toLowerCase();
     const earlier = Object.hasOwn(headers, key) ? headers[key] : undefined;

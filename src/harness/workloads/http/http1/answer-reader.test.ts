@@ -108,7 +108,7 @@ test.each([
   for (const pieces of [[text], text.split('')]) {
     const reader = new AnswerReader({ onHead() {}, onBody() {} });
     reader.expect(true);
-    expect(() => pieces.map((piece) => reader.read(Buffer.from(piece), piece.length))).toThrow('the answer is not HTTP/1.1');
+    expect(() => pieces.map((piece) => reader.read(Buffer.from(piece), piece.length))).toThrow('the response is not HTTP/1.1');
   }
 });
 

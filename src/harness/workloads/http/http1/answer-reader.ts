@@ -109,7 +109,7 @@ export class AnswerReader {
     const next = this.#readUntil('\r\n', bytes, at, end);
     const line = this.#text;
     if (this.#place === 'chunk end' && (line === undefined ? this.#begun !== '\r' : line !== ''))
-      throw notHttp('a chunk is longer than it says');
+      throw notHttp('a chunk is longer than its stated size');
     if (line === undefined) return next;
     if (this.#place === 'chunk end') this.#place = 'chunk size';
     else if (this.#place === 'trailer') this.#place = line === '' ? 'end' : 'trailer';
