@@ -89,7 +89,7 @@ export function generatorProblems(
       causes.push(`${who} used ${each.cpu.toFixed(2)} of a core: other work on its machine kept it waiting`);
     if (functions.length > 0)
       causes.push(
-        `${who} also runs the functions of ${functions.join(', ')}: while one computes, nothing else is issued or answered`,
+        `${who} also runs the functions of ${functions.join(', ')}: while one of them uses the CPU, no request is sent and no response is read`,
       );
     return [...problems, ...causes];
   });

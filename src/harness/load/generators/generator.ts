@@ -170,7 +170,7 @@ export class Generator {
   #checkSilence(): void {
     const silentMs = this.#clock.now() - this.#heardAtMs;
     if (silentMs <= this.#silenceLimitMs) return;
-    if (this.#wasSilent) this.#fail(`did not answer for ${formatDuration(silentMs)}: its event loop is blocked`);
+    if (this.#wasSilent) this.#fail(`did not respond for ${formatDuration(silentMs)}: its event loop is blocked`);
     this.#wasSilent = true;
   }
 

@@ -265,7 +265,7 @@ describe('the end', () => {
   test.each([
     ['crashing', /crashed: a bug of the driver/],
     ['exiting', /ended by itself, with code 3/],
-    ['blocked', /did not answer for .*: its event loop is blocked/],
+    ['blocked', /did not respond for .*: its event loop is blocked/],
   ])('a generator that is %s ends the run, which keeps what was measured and says why', async (driver, reason) => {
     const load = arrivals(100, '10m', { workload: reads });
     const { failures, recorder, report, histories, seconds } = await generate(
@@ -299,7 +299,7 @@ describe('the end', () => {
 
 test.each([
   ['refusing', /the generator failed: nobody is there/],
-  ['neverConnecting', /did not answer for/],
+  ['neverConnecting', /did not respond for/],
   ['thatDoesNotExist', /exports thatDoesNotExist/],
 ])('a driver that is %s', async (driver, reason) => {
   const failure = generate(

@@ -104,7 +104,7 @@ describe('the knee', () => {
     expect(found.steps[1]?.achieved).toBeCloseTo(200, 0);
     // Beyond the knee, the system answers no more than it can.
     expect(found.steps[2]?.achieved).toBeCloseTo(250, -1);
-    expect(found.steps[2]?.reasons).toEqual([expect.stringMatching(/^p99 (1\.9|2\.0)s$/), '83% answered in time']);
+    expect(found.steps[2]?.reasons).toEqual([expect.stringMatching(/^p99 (1\.9|2\.0)s$/), '83% completed in time']);
     expect(saturationProblems(found, [])).toEqual([]);
   });
 
@@ -194,7 +194,7 @@ describe('a generator in trouble', () => {
     const nothing = await saturate({ serviceMs: 20, trouble: () => ({ eventLoopDelay: { p99: 80, max: 90 } }) });
     expect(nothing.outcome).toBe('generator-limited');
     expect(saturationProblems(nothing, [])).toEqual([
-      'the generator, not the system, was the limit at 100/s (event loop late by 80.0ms): nothing is known of the knee; use more generators or a faster machine',
+      'the generator, not the system, was the limit at 100/s (event loop late by 80.0ms): the knee is unknown; use more generators or a faster machine',
     ]);
   });
 

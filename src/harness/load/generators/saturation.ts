@@ -62,9 +62,9 @@ function judged(step: MeasuredStep, limitMs: number): Omit<SaturationStep, 'gene
   const reasons: string[] = [];
   // With too few operations for a p99, all of them must be below the limit.
   const [name, slowest] = p99 === undefined ? (['max', max] as const) : (['p99', p99] as const);
-  if (slowest === undefined) reasons.push('nothing was answered');
+  if (slowest === undefined) reasons.push('no operation succeeded');
   else if (slowest >= limitMs) reasons.push(`${name} ${formatDuration(slowest)}`);
-  if (step.answered < step.due * KEEPS_UP) reasons.push(`${Math.floor((step.answered * 100) / step.due)}% answered in time`);
+  if (step.answered < step.due * KEEPS_UP) reasons.push(`${Math.floor((step.answered * 100) / step.due)}% completed in time`);
   if (step.errors > step.due * MAX_ERRORS) reasons.push(`${formatShare(step.errors / step.due)} failed`);
   if (step.dropped > 0) reasons.push(`${step.dropped.toLocaleString('en')} dropped`);
   return {
@@ -111,7 +111,7 @@ export function saturationProblems({ outcome, knee, steps }: Saturation, thresho
   const undecided = thresholds.some(({ metric, passed }) => metric.trim() === 'knee' && !passed);
   if (knee !== undefined && !undecided) return [];
   const next = steps.find(({ rate, generator }) => generator !== undefined && (knee === undefined || rate > knee));
-  const known = knee === undefined ? 'nothing is known of the knee' : `the knee is only known to be at least ${knee}/s`;
+  const known = knee === undefined ? 'the knee is unknown' : `the knee is only known to be at least ${knee}/s`;
   return [
     `the generator, not the system, was the limit at ${next?.rate ?? 0}/s (${next?.generator ?? 'late'}): ${known}; use more generators or a faster machine`,
   ];

@@ -75,7 +75,7 @@ export class RequestLog {
   constructor(path: string) {
     const kind = extname(path);
     if (kind !== '.csv' && kind !== '.jsonl')
-      throw new RequestLogError(`the requests are written to a file that ends in .csv or .jsonl, not '${path}'`);
+      throw new RequestLogError(`the file for the requests must end in .csv or .jsonl, not '${path}'`);
     this.path = path;
     this.#format = kind === '.csv' ? csvLine : jsonLine;
     try {

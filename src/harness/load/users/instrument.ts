@@ -170,7 +170,9 @@ export function instrumentProblems(
       `${who} started operations late: schedule lag ${name} ${formatDuration(lateMs)}, limit ${limit}${worst(moments, ({ lagMax = 0 }) => lagMax)}`,
     );
     if (dropped > 0)
-      problems.push(`${dropped} iterations were dropped while ${who} was late: they cannot be told from the system's`);
+      problems.push(
+        `${dropped} iterations were dropped while ${who} was late: it is unknown whether the generator or the system caused that`,
+      );
   }
   if (eventLoopDelay.p99 > limits.latenessMs)
     problems.push(

@@ -116,7 +116,7 @@ test('Ctrl-C ends the wait for one that does not answer', async () => {
   agent.child.kill('SIGSTOP');
   const interruption = new AbortController();
   const running = run([agent], '5s', { signal: interruption.signal, onStep: () => interruption.abort() });
-  await expect(running).rejects.toThrow('had not answered when the run was interrupted');
+  await expect(running).rejects.toThrow('had not responded when the run was interrupted');
 });
 
 test('one stands still: the same, as soon as it has been silent for too long', async () => {
@@ -140,7 +140,7 @@ test('the clock of one drifts: the run goes on, and is INVALID', async () => {
   const result = await run(agents, '4s');
   expect(result).toMatchObject({ status: 'complete', verdicts: { fast: 'invalid' }, totals: { scheduled: 160 } });
   expect(result.invalid.filter((reason) => reason.includes('the clock of'))).toEqual([
-    expect.stringMatching(`the clock of the agent ${agents[0]?.endpoint} moved by`),
+    expect.stringMatching(`the clock of the agent ${agents[0]?.endpoint} drifted by`),
   ]);
   const [drifting, ...steady] = result.instrument.agents ?? [];
   expect(drifting?.clockDriftMs).toBeGreaterThan(20);

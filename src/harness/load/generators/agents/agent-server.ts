@@ -59,7 +59,7 @@ export class AgentServer {
     const begin = (stream: Stream) => {
       const [authorization] = stream.metadata.get('authorization');
       if (!mayCall(authorization?.toString(), token)) {
-        stream.emit('error', { code: status.UNAUTHENTICATED, details: 'the agent has another token' });
+        stream.emit('error', { code: status.UNAUTHENTICATED, details: 'the token does not match that of the agent' });
         return;
       }
       const peer = stream.getPeer();

@@ -85,8 +85,8 @@ export class Agent {
    */
   static async connect(address: AgentAddress, version: string, clock: Clock, signal?: AbortSignal): Promise<Agent> {
     const agent = new Agent(address, clock);
-    const cancel = clock.schedule(CONNECT_TIMEOUT_MS, () => agent.#fail('did not answer'));
-    const interrupt = () => agent.#fail('had not answered when the run was interrupted');
+    const cancel = clock.schedule(CONNECT_TIMEOUT_MS, () => agent.#fail('did not respond'));
+    const interrupt = () => agent.#fail('had not responded when the run was interrupted');
     const stopListening = signal && onAbort(signal, interrupt);
     if (signal?.aborted) interrupt();
     try {
@@ -126,7 +126,7 @@ export class Agent {
     this.#tell({ type: 'files', files, packages });
     if (packages.length === 0) return { isImage: false, differences: [] };
     this.#report = Promise.withResolvers();
-    const cancel = this.#clock.schedule(FILES_TIMEOUT_MS, () => this.#fail("did not take the scenario's files"));
+    const cancel = this.#clock.schedule(FILES_TIMEOUT_MS, () => this.#fail("did not confirm the scenario's files in time"));
     return this.#report.promise.finally(cancel);
   }
 
@@ -266,7 +266,7 @@ export class Agent {
 }
 
 function reasonOf({ code, details }: ServiceError): string {
-  if (code === status.UNAUTHENTICATED) return `refuses us: ${details}`;
+  if (code === status.UNAUTHENTICATED) return `refused the run: ${details}`;
   if (code === status.UNAVAILABLE) return `cannot be reached: ${details}`;
   return `lost the connection (${details})`;
 }

@@ -121,7 +121,7 @@ test('TLS, another token, another version, and nobody there', async () => {
   expect(agent?.result.cores).toBeGreaterThan(0);
   const plain = await serve({ version: '9.9.9' });
   await expect(connect([plain.endpoint], { token: 'a' })).rejects.toThrow(
-    `${plain.endpoint} refuses us: the agent has another token`,
+    `${plain.endpoint} refused the run: the token does not match that of the agent`,
   );
   await expect(connect([plain.endpoint])).rejects.toThrow(`${plain.endpoint} has version 9.9.9 of Windtunnel, not ${VERSION}`);
   await plain.server.close();

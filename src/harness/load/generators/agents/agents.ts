@@ -81,7 +81,9 @@ export function withCauses(failures: readonly string[], agents: readonly Pick<Ag
 export function agentProblems(agents: readonly Agent[]): string[] {
   return agents.flatMap(({ name, result: { clockDriftMs } }) =>
     clockDriftMs > MAX_DRIFT_MS
-      ? [`the clock of the agent ${name} moved by ${formatDuration(clockDriftMs)} against ours: its times cannot be compared`]
+      ? [
+          `the clock of the agent ${name} drifted by ${formatDuration(clockDriftMs)} from the local clock: its times cannot be compared`,
+        ]
       : [],
   );
 }
