@@ -55,7 +55,7 @@ export const MODELS = {
   semaphore: 'acquire, release (a number of permits); --initial says how many there are',
   lock: 'acquire, hold, write, release ({ owner }); with leases and fencing tokens',
   log: 'append (a unique value), poll ({ after }), read-all; by offset',
-  'unique-ids': 'generate (an id that nobody else gets)',
+  'unique-ids': 'generate (a unique id)',
   timestamps: 'generate (a number that is higher than those given out before)',
   bank: 'transfer ({ from, to, amount }), read-all (the balances)',
   'list-append': 'txn of [append, key, element] and [r, key, list]',

@@ -25,7 +25,7 @@ export class MisfitError extends Error {
 export function translate(event: HistoryEvent, { model, keys, functions }: Workload): HistoryEvent {
   if (typeof event.process !== 'number') return event;
   const f = functions.get(event.f);
-  if (f === undefined) throw new MisfitError(event, `${event.f} was not there before`);
+  if (f === undefined) throw new MisfitError(event, `the function ${event.f} did not occur earlier in the history`);
   const keyed = keys === 'none' ? event : withKey(event, keys);
   if (f === event.f && (model === 'register' || model === 'register-map')) return keyed;
   if (model === 'counter' && f === 'subtract') return { ...keyed, f: 'add', value: -((keyed.value ?? 1) as number) };

@@ -103,7 +103,9 @@ export class HistoryWriter {
     if (this.#closing !== undefined) throw new HistoryWriteError(`${this.path} is closed`);
     const line = JSON.stringify({ index: this.#count, ...event, value: event.value ?? null });
     if (this.#buffered + line.length > 2 * this.#maxBuffered) {
-      throw new HistoryWriteError(`${this.path}: the disk does not keep up; ${this.#buffered} characters wait`);
+      throw new HistoryWriteError(
+        `${this.path}: the disk does not keep up; ${this.#buffered} characters are waiting to be written`,
+      );
     }
     this.#count++;
     this.#add(line);
