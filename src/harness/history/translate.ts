@@ -7,7 +7,7 @@ import { isSteps } from './usage.ts';
 import { elementsOf, isSet } from './value.ts';
 import { is } from './verbs.ts';
 
-/** An event that contradicts what earlier ones showed. */
+/** The error for an event that contradicts the model or order of earlier events. */
 export class MisfitError extends Error {
   override readonly name = 'MisfitError';
   readonly event: HistoryEvent;
@@ -18,11 +18,14 @@ export class MisfitError extends Error {
   }
 }
 
-/** @throws MisfitError */
+/**
+ * Translates one event.
+ * @throws MisfitError
+ */
 export function translate(event: HistoryEvent, { model, keys, functions }: Workload): HistoryEvent {
   if (typeof event.process !== 'number') return event;
   const f = functions.get(event.f);
-  if (f === undefined) throw new MisfitError(event, `${event.f} was not there before`);
+  if (f === undefined) throw new MisfitError(event, `the function ${event.f} did not occur earlier in the history`);
   const keyed = keys === 'none' ? event : withKey(event, keys);
   if (f === event.f && (model === 'register' || model === 'register-map')) return keyed;
   if (model === 'counter' && f === 'subtract') return { ...keyed, f: 'add', value: -((keyed.value ?? 1) as number) };
@@ -33,7 +36,7 @@ export function translate(event: HistoryEvent, { model, keys, functions }: Workl
   return f === event.f && value === keyed.value ? keyed : { ...keyed, f, value };
 }
 
-/** Independent objects share a history, but no keys. */
+/** Prefixes a step's key with its object, because independent objects share a history, but no keys. */
 function withinKey([f, ...[key, value]]: readonly unknown[], object: string | undefined): unknown[] {
   return [f, [object, key], value];
 }

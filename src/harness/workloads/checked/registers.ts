@@ -14,7 +14,7 @@ export interface RegistersClient {
 
 export const registers = defineWorkload({
   kind: 'registers',
-  summary: 'reads, writes and compare-and-sets of single keys; every answer is checked for linearizability, key by key',
+  summary: 'reads, writes and compare-and-sets of single keys; every result is checked for linearizability, key by key',
   options: {
     /** Number of keys, 1 to 1,000,000. Default 100. */
     keys: integer(1, 1_000_000).default(100),
@@ -26,7 +26,7 @@ export const registers = defineWorkload({
     }).default({ read: 5, write: 4, cas: 1 }),
     /** How operations choose a key. `zipfian` has exponent 0.99, as in YCSB. Default 'uniform'. */
     distribution: distribution(),
-    /** What the system promises: a model of docs/reference/histories.md. Default 'linearizable'. */
+    /** Consistency model that the system promises, from docs/reference/histories.md. Default 'linearizable'. */
     consistency: consistencyModel().optional(),
     ...finalReadOptions,
   },

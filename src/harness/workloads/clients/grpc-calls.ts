@@ -83,7 +83,7 @@ export class GrpcCalls {
     const endMs = clock.now();
     const exchange = { ...result.exchange, line: { method: path, url: channel.endpoint } };
     let answer = replies.judge({ ...result, exchange });
-    // A server may report a deadline of its own, which no option of ours changes.
+    // A server may report its own deadline. The advice to raise the timeout would not help then.
     if (answer.outcome !== 'ok' && answer.code === 'DEADLINE_EXCEEDED' && !result.isStated)
       answer = { ...answer, message: `${result.message}; ${adviseOnTimeout(timeout)}` };
     const code = answer.outcome === 'ok' ? undefined : answer.code;
@@ -124,11 +124,11 @@ export class GrpcCalls {
   }
 
   async #find(path: string, channel: GrpcChannel): Promise<Method> {
-    if (!/^[\w.]+\/\w+$/.test(path)) throw unsendable(`a method is written 'package.Service/Method', not '${path}'`);
+    if (!/^[\w.]+\/\w+$/.test(path)) throw unsendable(`a gRPC method must be written as 'package.Service/Method', not '${path}'`);
     const service = path.slice(0, path.indexOf('/'));
     const { services, source } = await this.#transport.describe(service, channel).catch((error: unknown) => {
       throw unsent(
-        `the server cannot be asked for '${service}': ${errorMessage(error)}; clients.grpc.proto names a .proto file`,
+        `cannot get the description of '${service}' from the server: ${errorMessage(error)}; give the .proto file as clients.grpc.proto`,
         'UNAVAILABLE',
       );
     });
@@ -136,7 +136,7 @@ export class GrpcCalls {
   }
 }
 
-/** Calls `make`, and turns a ScenarioError into the error of a call that was written wrongly. */
+/** Calls `make`, and turns a ScenarioError into the TypeError of an invalid call. */
 function usable<T>(make: () => T): T {
   try {
     return make();

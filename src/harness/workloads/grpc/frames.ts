@@ -19,7 +19,10 @@ export class FrameError extends Error {
   }
 }
 
-/** @param message encoded, not compressed */
+/**
+ * Adds the five-byte prefix to a message.
+ * @param message encoded, not compressed
+ */
 export function frameOf(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
   frame[0] = 0;
@@ -79,9 +82,11 @@ function decompressed(message: Buffer, encoding: string, maxBytes: number): Buff
       throw tooLarge('that is larger when decompressed', maxBytes);
     throw new FrameError(`the server sent a message that is not valid ${encoding}`);
   }
-  throw new FrameError(`the server sent a message compressed with '${encoding.slice(0, 100)}', which was not offered`);
+  throw new FrameError(
+    `the server sent a message compressed with '${encoding.slice(0, 100)}', which the client does not support`,
+  );
 }
 
 function tooLarge(what: string, maxBytes: number): FrameError {
-  return new FrameError(`the server sent a message ${what}; at most ${maxBytes} are read (maxAnswerBytes raises that)`, true);
+  return new FrameError(`the server sent a message ${what}; the limit is ${maxBytes} bytes (maxAnswerBytes raises it)`, true);
 }

@@ -27,7 +27,7 @@ const CODINGS: ReadonlyMap<string, Coding> = new Map([
 
 const MAX_CODINGS = 5;
 
-/** Some servers leave out the header of zlib (RFC 1950, section 2.2). */
+/** Decompresses 'deflate' with or without the zlib header (RFC 1950, section 2.2), because some servers omit it. */
 function inflate(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
   const header = bytes.length < 2 ? 0 : bytes.readUInt16BE(0);
   const hasHeader = (header & 0x0f00) === 0x0800 && header % 31 === 0;
@@ -44,7 +44,7 @@ export function decompressed(body: Buffer, headers: Headers, maxBytes: number, p
   const given = headers['content-encoding'];
   if (given === undefined || body.length === 0) return body;
   const names = String(given).toLowerCase().split(',');
-  if (names.length > MAX_CODINGS) throw new Error(`the answer has ${names.length} encodings; the limit is ${MAX_CODINGS}`);
+  if (names.length > MAX_CODINGS) throw new Error(`the response has ${names.length} encodings; the limit is ${MAX_CODINGS}`);
   return names.reduceRight((bytes, name) => {
     const coding = CODINGS.get(name.trim());
     if (coding === undefined) return bytes;
