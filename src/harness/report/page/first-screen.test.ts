@@ -47,7 +47,7 @@ describe('the first screen', () => {
   });
 
   test('says when a percentile is only a bound', () => {
-    expect(shown({ headline: [{ ...entry, p99: undefined }] }).first).toContain('p99 ≤120ms too few answers');
+    expect(shown({ headline: [{ ...entry, p99: undefined }] }).first).toContain('p99 ≤120ms too few responses');
     expect(shown({ headline: [{ ...entry, dropped: 3 }] }).first).toContain('p99 ≥80.0ms dropped arrivals');
   });
 

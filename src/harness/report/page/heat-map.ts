@@ -25,7 +25,7 @@ export function heatMapPart(scenario: ScenarioResult, charts: ChartPlaces, group
   const rows = rowsOf(columns);
   if (rows === undefined)
     return scenario.timeline.some(({ max }) => max !== undefined)
-      ? markup`<p class="note">No heat map of the response times: this result was made by a version that did not keep how they are spread.</p>`
+      ? markup`<p class="note">No heat map of the response times: this result is from a version that did not store their distribution.</p>`
       : undefined;
   const columnS = points[0]?.seconds.length ?? 1;
   const map: HeatMap = {

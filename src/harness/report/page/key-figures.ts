@@ -39,7 +39,7 @@ export const KEY_FIGURES: readonly KeyFigure[] = [
     note: ({ ended, failed }) => `${formatCount(failed)} of ${formatCount(ended)} failed`,
     ofSecond: ({ fail, info }) => fail + info,
   },
-  percentileFigure('p50', () => 'half of the answers were faster'),
+  percentileFigure('p50', () => 'half of the responses were faster'),
   percentileFigure('p99', (entry) => `the slowest took ${percentileText({ ...entry, p99: entry.max }, 'p99')}`),
 ];
 
@@ -52,7 +52,7 @@ function percentileFigure(name: 'p50' | 'p99', note: KeyFigure['note']): KeyFigu
     note(entry) {
       if (entry.max === undefined) return 'nothing succeeded';
       if (entry.dropped > 0) return 'dropped arrivals have no time';
-      return entry[name] === undefined ? 'too few answers: this is the slowest' : note(entry);
+      return entry[name] === undefined ? 'too few responses: this is the slowest' : note(entry);
     },
     ofSecond: (second) => percentileOf(second, name) ?? second.max,
   };

@@ -71,7 +71,7 @@ describe('it answers', () => {
     expect(text).toContain('connect-src &#39;self&#39;');
     expect(text).toContain('"isLive":true');
     expect(text).toContain('running');
-    expect(text).toContain('under way: the verdicts come');
+    expect(text).toContain('in progress: the verdicts come');
     expect(await ask('/', { headers: { host: `LocalHost:${port}` } })).toMatchObject({ status: 200 });
   });
 

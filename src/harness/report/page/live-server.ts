@@ -126,7 +126,7 @@ export class LiveServer {
 
   #answer({ method, url, headers }: IncomingMessage, response: ServerResponse): void {
     // Blocks DNS rebinding: a foreign page sends its own host name.
-    if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and answers to no other name`);
+    if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and accepts no other host name`);
     else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'only GET');
     else if (this.#getView === undefined) refuse(response, 503, 'the run has not begun');
     else if (url === '/') this.#sendPage(this.#getView, response);

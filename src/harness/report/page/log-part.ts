@@ -11,7 +11,7 @@ export function logPart({ logPatterns = [] }: ScenarioResult, link: FileLink): P
   const list = (patterns: readonly LogPattern[]) => markup`<ul class="logged">${patterns.map((each) => item(each, link))}</ul>`;
   const telling = logPatterns.filter(({ around }) => around !== undefined);
   const others = logPatterns.filter(({ around }) => around === undefined);
-  const rest = markup`<details><summary>${others.length} more, which go with no fault, failure or slow stretch</summary>${list(others)}</details>`;
+  const rest = markup`<details><summary>${others.length} more, unrelated to any fault, failure or slow period</summary>${list(others)}</details>`;
   return markup`<section class="part"><h3>Logs <span class="note">errors and warnings during the load, by pattern</span></h3>
 ${telling.length === 0 ? list(others) : [list(telling), others.length > 0 && rest]}</section>`;
 }

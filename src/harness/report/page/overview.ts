@@ -51,7 +51,7 @@ export function verdictBoard(run: Run, running: RunningState | undefined): Marku
 ${scenarios.map((scenario, at) => markup`<article class="verdicts">${!isOne && inShort(scenario, at)}${at < judged ? verdictList(scenario, at) : UNDER_WAY}</article>`)}</div></section>`;
 }
 
-const UNDER_WAY = markup`<p class="note">under way: the verdicts come when its load has ended and its answers have been checked</p>`;
+const UNDER_WAY = markup`<p class="note">in progress: the verdicts come when its load has ended and its responses have been checked</p>`;
 
 function outcome(run: Run): Markup {
   const { exit, status, scenarios } = run;
@@ -59,7 +59,7 @@ function outcome(run: Run): Markup {
   const { passed, words, reasons } = outcomeOf(run, scenarios.length === 1 ? 'invalid' : undefined);
   return outcomeBanner(passed ? 'good' : 'bad', words, exit.code, [
     reasonList(reasons),
-    run.unfinished === true && markup`<p>Unfinished: the run was killed, or still goes on. This is what it had measured.</p>`,
+    run.unfinished === true && markup`<p>Unfinished: the run was killed, or is still running. This is what it had measured.</p>`,
     status === 'interrupted' &&
       exit.code !== EXIT.interrupted &&
       markup`<p>Interrupted: this is what had been measured until then.</p>`,

@@ -44,7 +44,9 @@ describe('what it says', () => {
     expect(text).toMatch(/Not judged explained\? – partial .* changed\? – unchecked/);
     const [, first = ''] = /.*What happened (.*?) Over time/.exec(text) ?? [];
     expect(first).toMatch(/crash of leader \(n2\) at 10\.0s, for 5\.0s: no request succeeded for 655ms/);
-    expect(first).toMatch(/the fault ok\/s failed p50 p95 p99 before 500 0% [\d.]+ms [\d.]+ms [\d.]+ms during 482\.1 2\.22%/);
+    expect(first).toMatch(
+      /phase ok\/s failed p50 p95 p99 before the fault 500 0% [\d.]+ms [\d.]+ms [\d.]+ms during 482\.1 2\.22%/,
+    );
   });
 
   test('a violation is explained in full, and every trouble is named', () => {

@@ -25,7 +25,7 @@ export function renderTrendsPage(original: Trends): string {
 <ul class="facts"><li>${trends.results.length} results</li><li>${trends.series.length} series</li></ul></header>
 <main id="history">
 <noscript><p class="alarm">The charts need scripts, which this browser does not run. The tables are here.</p></noscript>
-<section><h2>How to read it</h2><p class="note">The points are the results in their order. The dashed line is the median of each level, the thin lines are the noise band of the last one: three robust standard deviations. A level is suspected to have changed where a permutation test says so; of series that only scatter, at most ${formatPercent(trends.falseRate)} show one, and a machine that was busy for a while makes more. Series of fewer than ${trends.leastPoints} points are not looked at. Information, not a gate.</p></section>
+<section><h2>How to read it</h2><p class="note">The points are the results in their order. The dashed line is the median of each level, the thin lines are the noise band of the last one: three robust standard deviations. A level is suspected to have changed where a permutation test says so; among series without a real change, at most ${formatPercent(trends.falseRate)} show one, and a machine that was busy for a while causes more false alarms. Series of fewer than ${trends.leastPoints} points are not tested. Information, not a gate.</p></section>
 ${trends.machines.map((_, machine) => machinePart(trends, machine, plotted, charts))}
 ${refusedPart(trends)}
 </main>`.text;

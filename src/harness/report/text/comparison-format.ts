@@ -65,7 +65,7 @@ export function openingOf({ correctness, exit, measurements, moreFailures = [] }
   readonly words: string;
 } {
   const isWrong = correctness.some(({ head }) => head === 'violated');
-  if (exit.code !== 0) return { symbol: '✗', mood: 'bad', words: isWrong ? 'answers became wrong' : 'regression' };
+  if (exit.code !== 0) return { symbol: '✗', mood: 'bad', words: isWrong ? 'correctness violated' : 'regression' };
   const byWorsening = measurements.toSorted((a, b) => worseningOf(b) - worseningOf(a));
   const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
   const suspect = byWorsening.find(looksMuchSlower);
@@ -141,11 +141,13 @@ export function countsText(counts: Comparison['counts']): string {
 
 /** Explains how the machine's speed was corrected for. Undefined if it is unknown or the same. */
 export function speedText({ machine, drift, measurements }: Comparison): string | undefined {
-  const limit = measurements.some(({ kind }) => kind === 'scenario') ? ' In a scenario, it may only weaken a change.' : '';
+  const limit = measurements.some(({ kind }) => kind === 'scenario')
+    ? ' For scenarios, the correction can only make a change smaller.'
+    : '';
   if (machine !== undefined)
-    return `The same work took the machine ${ratioText(machine)} as long while HEAD was recorded; "corrected" is without that.${limit}`;
+    return `The same work took the machine ${ratioText(machine)} as long while HEAD was recorded; "corrected" removes that factor.${limit}`;
   if (drift === undefined || Math.abs(Math.log(drift.ratio)) < 0.03) return undefined;
-  return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: what moves all alike is rather the machine than the code. "corrected" is without that.`;
+  return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: a change in all of them probably comes from the machine, not the code. "corrected" removes that factor.`;
 }
 
 /** Label of a result, such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */

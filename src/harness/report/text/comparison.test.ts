@@ -148,10 +148,10 @@ describe('the text', () => {
     });
     const text = renderComparison(lost, { colour: false, width: 100 });
     expect(text).toContain(
-      `✗ answers became wrong (exit code 95)\n    - ${reason}\n  carts: correctness was violated and is valid\n`,
+      `✗ correctness violated (exit code 95)\n    - ${reason}\n  carts: correctness was violated and is valid\n`,
     );
     const markdown = renderComparisonMarkdown(lost);
-    expect(markdown).toContain('❌ answers became wrong');
+    expect(markdown).toContain('❌ correctness violated');
     expect(markdown).toContain(reason.replaceAll(':', '&#58;'));
   });
 

@@ -60,14 +60,14 @@ test('the option that ends an operation is named', () => {
     failure('b', 1, { code: 'deadline-exceeded', message: 'late' }),
   ];
   const samples = failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures }).map(({ sample }) => sample);
-  expect(samples[0]).toBe('no answer within operationTimeout (2.0s): raise it if answers may take longer');
-  expect(samples[1]).toMatch(/^late; no answer within operationTimeout/);
+  expect(samples[0]).toBe('no response within operationTimeout (2.0s): raise it if responses may take longer');
+  expect(samples[1]).toMatch(/^late; no response within operationTimeout/);
   const told = [failure('a', 3, { code: 'DEADLINE_EXCEEDED', message: 'no answer within 2 s' })];
   expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures: told })[0]?.sample).toBe(samples[0]);
   const loads = { a: { workload: { kind: 'http', timeoutMs: 300 } }, b: { workload: { kind: 'http' } } };
   const rows = failureRows({ configuration: { operationTimeoutMs: 2_000, loads }, errors: [], failures });
   expect(rows.map(({ sample }) => sample)).toEqual([
-    'no answer within its timeout (300ms): raise it if answers may take longer',
+    'no response within its timeout (300ms): raise it if responses may take longer',
     samples[1],
   ]);
 });
@@ -83,7 +83,7 @@ test.each([
   ['http', 'HTTP_302', /^why; a redirect to a login page means that the session is not accepted; followRedirects \(-L\)/],
   ['http', 'HTTP_304', /^why$/],
   ['function', 'HTTP_302', /^why; a redirect to a login page [^;]*; run --once/],
-  ['function', 'HTTP_403', /^why; run --once shows each request and answer$/],
+  ['function', 'HTTP_403', /^why; run --once shows each request and response$/],
 ])('the advice in a workload %s on %s', (kind, code, advice) => {
   const failures = [failure('a', 1, { code, message: 'why' })];
   const [row] = failureRows({

@@ -45,12 +45,14 @@ type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'fa
 function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
   const advice = adviceOn(row, scenario);
   // Some engines report the timeout themselves.
-  const sample = advice?.startsWith(LATE) === true && row.sample?.startsWith(LATE) === true ? undefined : row.sample;
+  const sample = advice?.startsWith(LATE) === true && SAYS_LATE.test(row.sample ?? '') ? undefined : row.sample;
   const parts = [sample, advice].filter((part) => part !== undefined);
   return parts.length === 0 ? row : { ...row, sample: parts.join('; ') };
 }
 
-const LATE = 'no answer within';
+const LATE = 'no response within';
+/** Matches a timeout message, also in the wording of older results. */
+const SAYS_LATE = /^no (response|answer) within/;
 
 /** Advice by error code of the operating system or OpenSSL. */
 const ADVICE: Readonly<Record<string, string>> = {
@@ -58,7 +60,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such socket: does the service run?',
   ENOTFOUND: 'no host has this name',
   ERR_SSL_WRONG_VERSION_NUMBER: 'the server does not speak TLS there: try http://',
-  ERR_TLS_CERT_ALTNAME_INVALID: 'tls.serverName says whose certificate is expected',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'the certificate is for another host: set tls.serverName to the name in it',
   'invalid-response': 'the server may speak another protocol there, such as HTTP/2 alone (http2) or TLS (https://)',
 };
 
@@ -78,7 +80,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const limitMs = ownMs ?? configuration['operationTimeoutMs'];
     if (typeof limitMs !== 'number') return undefined;
     const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
-    return `${LATE} ${option} (${formatDuration(limitMs)}): raise it if answers may take longer`;
+    return `${LATE} ${option} (${formatDuration(limitMs)}): raise it if responses may take longer`;
   }
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
   if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
@@ -93,7 +95,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     ...(sample === undefined ? [name] : []),
     ...(isRedirect ? ['a redirect to a login page means that the session is not accepted'] : []),
     ...(isRedirect && !isInFlow ? ['followRedirects (-L) follows others, and expectStatus accepts them'] : []),
-    ...(isInFlow ? ['run --once shows each request and answer'] : []),
+    ...(isInFlow ? ['run --once shows each request and response'] : []),
   ];
   return parts.length === 0 ? undefined : parts.join('; ');
 }

@@ -89,8 +89,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
     return rounds === 0 ? seconds + MAX_ROUNDS : (seconds / rounds) * Math.max(0, MAX_ROUNDS - rounds);
   });
   const seconds = sum(missing);
-  if (seconds === 0)
-    return 'All rounds were played. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
+  if (seconds === 0) return 'All rounds were run. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
   const took = (Date.parse(finishedAt) - Date.parse(startedAt)) / 1_000;
   // A fifth is added for reruns.
   const needed = Math.ceil((1.2 * (Math.max(took, budgetSeconds) + seconds)) / MINUTE_SECONDS);
@@ -109,7 +108,7 @@ export function methodText(gate: Gate): string {
     ...(gate.counting === undefined
       ? []
       : [
-          `Instructions: counted by valgrind ${gate.counting.valgrind}, blind to caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
+          `Instructions: counted by valgrind ${gate.counting.valgrind}, which ignores caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
         ]),
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
     ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
@@ -117,7 +116,7 @@ export function methodText(gate: Gate): string {
     ...(timed.length === 0
       ? []
       : [
-          'Judged after 10, 20 and 30 rounds, huge changes after 4, and close agreement from 7 on. A rerun must confirm a slowdown.',
+          'Judged after 10, 20 and 30 rounds; after 4 for a huge change, and from 7 on if both sides agree closely. A rerun must confirm a slowdown.',
         ]),
     ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
     `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,

@@ -19,7 +19,7 @@ export function headlineRows({ headline = [], faults }: Pick<ScenarioResult, 'he
   return headline
     .filter(({ load }) => load === undefined)
     .map((entry) => ({
-      name: faults.length === 0 ? 'under load' : PLACES[entry.phase],
+      name: faults.length === 0 ? 'under load' : rowName(entry.phase, faults.length),
       phase: entry.phase,
       values: [
         formatRate(entry.okPerSecond),
@@ -30,28 +30,33 @@ export function headlineRows({ headline = [], faults }: Pick<ScenarioResult, 'he
     }));
 }
 
-/** Heading above the row names 'before', 'during' and 'after'. */
+function rowName(phase: Phase, faults: number): string {
+  return phase === 'baseline' ? `before ${faultsText(faults)}` : ROW_NAMES[phase];
+}
+
+/** Heading above the names of the phases. Empty if there were no faults. */
 export function headlineTitle({ faults }: Pick<ScenarioResult, 'faults'>): string {
-  return faults.length === 0 ? '' : faultsText(faults.length);
+  return faults.length === 0 ? '' : 'phase';
 }
 
 /** Such as ' before the fault'. Empty if there were no faults. */
 export function phaseWords(phase: Phase, faults: number): string {
   if (faults === 0) return '';
-  return phase === 'after' ? ` ${PLACES.after}` : ` ${PLACES[phase]} ${faultsText(faults)}`;
+  return phase === 'after' ? ' after recovery' : ` ${PREPOSITIONS[phase]} ${faultsText(faults)}`;
 }
 
 function faultsText(faults: number): string {
   return faults === 1 ? 'the fault' : 'the faults';
 }
 
-const PLACES: Record<Phase, string> = {
-  warmup: 'warm-up before',
+const ROW_NAMES = { warmup: 'warm-up', fault: 'during', recovery: 'recovery', after: 'after' } as const;
+
+const PREPOSITIONS = {
+  warmup: 'in the warm-up before',
   baseline: 'before',
   fault: 'during',
-  recovery: 'right after',
-  after: 'later',
-};
+  recovery: 'in the recovery from',
+} as const;
 
 /** With too few samples, the maximum is an upper bound. Drops make it a lower bound. */
 export function percentileText({ dropped, max, ...entry }: Headline, name: 'p50' | 'p95' | 'p99'): string {

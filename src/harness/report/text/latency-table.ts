@@ -13,8 +13,8 @@ const SHORTEST_LABEL = 'baseline'.length;
 
 const INDENT = 2;
 
-const NOTE = 'only successes have times; those of the warmup count only in rows that say so';
-const LOWER_BOUND = 'at least (≥), because arrivals were dropped that would have waited';
+const NOTE = 'times are of successes only, and exclude the warm-up unless a row says warmup';
+const LOWER_BOUND = '≥ marks a lower bound, because dropped arrivals would have waited longer';
 
 export function noteOf(groups: readonly Group[]): string {
   return groups.some(({ isLowerBound }) => isLowerBound) ? `${NOTE}; ${LOWER_BOUND}` : NOTE;

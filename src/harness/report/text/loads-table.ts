@@ -21,6 +21,6 @@ export function loadsTable({ loads: all = [] }: ScenarioResult, style: Style, wi
 
 export function noSuccessWords({ load, ended }: Pick<LoadResult, 'load' | 'ended'>): string {
   return ended === 0
-    ? `no operation of the load ${load} was ever answered`
+    ? `no operation of the load ${load} ever got a response`
     : `all ${formatCount(ended)} operations of the load ${load} failed`;
 }

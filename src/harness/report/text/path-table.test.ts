@@ -142,7 +142,7 @@ test('the verdict says whether the slowest requests are explained', () => {
   const said = (of: ScenarioResult) => verdictLines(of, styleOf(false), 200).find((line) => line.includes('explained?'));
   expect(said(scenario)).toMatch(/✓ complete +timeline, fault windows and complete traces of 29 of the slowest requests$/);
   const verdicts = { ...scenario.verdicts, explained: 'partial' as const };
-  expect(said({ ...scenario, verdicts })).toMatch(/something is missing: n1 was killed at 10\.0s with the spans it held$/);
+  expect(said({ ...scenario, verdicts })).toMatch(/are incomplete: n1 was killed at 10\.0s with the spans it held$/);
   const traces = scenario.traces && {
     ...scenario.traces,
     spansLost: 1_200,

@@ -81,9 +81,12 @@ describe('the knee in words', () => {
       { outcome: 'not-reached', steps: [step(500), step(1_000)] },
       'not reached: the highest step, 1,000/s, still held; let the steps go higher',
     ],
-    [{ outcome: 'generator-limited' }, 'at least 1,000/s: above it the generator itself was in trouble'],
-    [{ outcome: 'generator-limited', knee: undefined }, 'unknown: the generator itself was in trouble before any step held'],
-    [{ outcome: 'below-first-step', knee: undefined, steps: [overloaded] }, 'below 1,500/s: no step held; begin with lower ones'],
+    [{ outcome: 'generator-limited' }, 'at least 1,000/s: above it the generator could not keep up'],
+    [{ outcome: 'generator-limited', knee: undefined }, 'unknown: the generator could not keep up before any step held'],
+    [
+      { outcome: 'below-first-step', knee: undefined, steps: [overloaded] },
+      'below 1,500/s: no step held; begin with lower rates',
+    ],
     [{ outcome: 'not-measured', knee: undefined, steps: [] }, 'unknown: no step was run to its end'],
   ])('%j', (more, words) => {
     expect(summaryWith({ saturation: { ...found, ...more } })).toContain(`    knee  ${words}`);

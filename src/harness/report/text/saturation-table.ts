@@ -44,9 +44,9 @@ export function kneeWords({ outcome, knee = 0, steps }: Saturation): string {
     'not-reached': `not reached: the highest step, ${rate}, still held; let the steps go higher`,
     'generator-limited':
       knee === 0
-        ? 'unknown: the generator itself was in trouble before any step held'
-        : `at least ${rate}: above it the generator itself was in trouble`,
-    'below-first-step': `below ${first}/s: no step held; begin with lower ones`,
+        ? 'unknown: the generator could not keep up before any step held'
+        : `at least ${rate}: above it the generator could not keep up`,
+    'below-first-step': `below ${first}/s: no step held; begin with lower rates`,
     'not-measured': 'unknown: no step was run to its end',
   };
   return words[outcome];

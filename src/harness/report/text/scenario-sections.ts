@@ -200,7 +200,7 @@ function totals({ totals: all }: ScenarioResult, style: Style, width: number): s
 /** Explains successes that changed nothing. Undefined if there are none. */
 export function conditionWords({ conditionNotMet = 0 }: ScenarioResult['totals']): string | undefined {
   if (conditionNotMet === 0) return undefined;
-  return `${formatCount(conditionNotMet)} of the ok ones changed nothing: their condition did not hold, as when a compare-and-set finds another value`;
+  return `${formatCount(conditionNotMet)} of the ok operations changed nothing: their condition did not hold, as when a compare-and-set finds another value`;
 }
 
 function faults(scenario: ScenarioResult, style: Style, width: number): string[] {

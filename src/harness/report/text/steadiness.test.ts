@@ -16,7 +16,7 @@ test('loads with a trend, and which way it goes', () => {
   const rising = { ...load, load: 'queue', firstP50Ms: 6, lastP50Ms: 300 };
   expect(unsteadyLoads({ steadiness: [load, { ...load, isSteady: true }, rising] })).toEqual([
     'the median response time of orders fell from 300ms to 6.00ms; it was still warming up: a longer load or warmup shows its final speed',
-    'the median response time of queue rose from 6.00ms to 300ms; something fills up or wears out: a longer load shows where that ends',
+    'the median response time of queue rose from 6.00ms to 300ms; a queue, heap or table may be growing: a longer load shows whether it levels off',
   ]);
   expect(unsteadyLoads({})).toEqual([]);
 });

@@ -21,7 +21,7 @@ export function unsteadyLoads({ steadiness = [] }: Pick<ScenarioResult, 'steadin
       const [verb, advice] =
         lastP50Ms < firstP50Ms
           ? ['fell', 'it was still warming up: a longer load or warmup shows its final speed']
-          : ['rose', 'something fills up or wears out: a longer load shows where that ends'];
+          : ['rose', 'a queue, heap or table may be growing: a longer load shows whether it levels off'];
       return `the median response time of ${load} ${verb} from ${formatDuration(firstP50Ms)} to ${formatDuration(lastP50Ms)}; ${advice}`;
     });
 }

@@ -26,7 +26,7 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
     if (reason.exitCode !== EXIT.passed) return `${never}. To allow that, set ${allowance(subject, scenario)}`;
     return reason.isCaught === true
       ? `${never}, and the flow caught the errors. To fail the run, set a threshold on ${subject.kind === 'request' ? 'requests_failed' : `operations_failed{operation:${subject.name}}`}`
-      : `${never}, which is too little to fail the run`;
+      : `${never}, which is too few to fail the run`;
   }
   if (reason.kind === 'too-many-failures')
     return `${name} failed too often: ${countFailures(reason, scenario)}, and the default allows ${formatShare(reason.allowed)}. To allow more, set ${allowance(subject, scenario)}`;

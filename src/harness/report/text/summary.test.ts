@@ -153,8 +153,8 @@ describe('the summary', () => {
   });
 
   test.each([
-    [0, 'check found nothing wrong in 990 answers; there is no consistency checker'],
-    [3, 'check found 3 wrong answers; there is no consistency checker'],
+    [0, 'check found nothing wrong in 990 responses; there is no consistency checker'],
+    [3, 'check found 3 wrong responses; there is no consistency checker'],
   ])('a check of single answers that found %i wrong is evidence, though no checker of consistency', (count, words) => {
     const { scenarios, ...run } = sampleRun();
     const [scenario] = scenarios as [ScenarioResult];
@@ -199,7 +199,7 @@ describe('the summary', () => {
       new RegExp(`^ +writers \\(\\d+ failed\\) +${counted('writers', 'baseline', 'fault', 'recovery', 'after')} `, 'm'),
     );
     expect(text).toMatch(new RegExp(`^ +writers \\(fault\\) +${counted('writers', 'fault')} `, 'm'));
-    expect(text).toContain('only successes have times');
+    expect(text).toContain('times are of successes only');
   });
 });
 

@@ -66,7 +66,7 @@ function heading({ id, profile, status, unfinished, environment: on }: Run, styl
     style.strong(fit(title, width)),
     ...wrapFacts(facts, ' ·', width).map(style.faint),
     ...(unfinished === true
-      ? [`${style.alarm(' UNFINISHED ')} ${style.bad('the run was killed, or still goes on; this is all it saved')}`]
+      ? [`${style.alarm(' UNFINISHED ')} ${style.bad('the run was killed, or is still running; this is all it saved')}`]
       : []),
     ...(status === 'interrupted' && unfinished !== true
       ? [`${style.alarm(' INTERRUPTED ')} ${style.bad('this is what had been measured until then')}`]

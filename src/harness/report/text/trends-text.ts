@@ -93,12 +93,12 @@ function howToRead({ series: all, falseRate, leastPoints }: Trends, style: Style
   const found =
     looked === 0
       ? `No series has the ${least} that it takes to look for changes.`
-      : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Of series that only scatter, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while makes more.`;
+      : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Among series without a real change, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while causes more false alarms.`;
   return [
     ...hang('  ', found, width),
     ...hang(
       '  ',
-      'The band is the median of the points since the last change, three robust standard deviations up and down. Information, not a gate.',
+      'The band is the median of the points since the last change, plus or minus three robust standard deviations. Information, not a gate.',
       width,
     ),
   ].map(style.faint);

@@ -106,7 +106,7 @@ function correctWords(scenario: ScenarioResult): string {
   const own = checked === undefined ? checks : checks.filter((check) => !isAboutNodes(check));
   if (verdicts.correct === 'unchecked')
     return checked === undefined || checked.of === 0
-      ? 'no checker was asked'
+      ? 'the scenario has no checker'
       : [
           ...ownCheckWords(scenario),
           `there is no consistency checker for these workloads: 0 of ${formatCount(checked.of)} operations checked`,
@@ -133,7 +133,9 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
   const wrong = sum(failures.filter(isWrong), ({ count }) => count);
   const right = sum(judged, ({ ok }) => ok);
   return [
-    wrong > 0 ? `check found ${formatCount(wrong)} wrong answers` : `check found nothing wrong in ${formatCount(right)} answers`,
+    wrong > 0
+      ? `check found ${formatCount(wrong)} wrong responses`
+      : `check found nothing wrong in ${formatCount(right)} responses`,
   ];
 }
 
@@ -163,7 +165,9 @@ function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
   if (nodes === 'valid')
     return [`they kept Raft's invariants in ${formatCount(events)} events`, ...own.flatMap(databaseWords)].join('; ');
   const reasons = own.flatMap(({ reason }) => reason ?? []).join('; ');
-  return nodes === 'violated' ? `they broke Raft's invariants${reasons && `: ${reasons}`}` : reasons || 'they said too little';
+  return nodes === 'violated'
+    ? `they broke Raft's invariants${reasons && `: ${reasons}`}`
+    : reasons || 'they reported too few events';
 }
 
 /** Empty for a single node, and for results of older versions. */
@@ -185,12 +189,12 @@ function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string
     const { load, phase, bucket, shares } = unexplained;
     const other = shares.find(({ part }) => part === 'other')?.share ?? 0;
     const where = bucket === 'p99' ? 'at p99' : 'of the slowest requests';
-    return `${formatPercent(other)} of the time ${where} of ${load} (${phase}) has no name: the system sends no spans for it`;
+    return `${formatPercent(other)} of the time ${where} of ${load} (${phase}) is unexplained: the system sends no spans for it`;
   }
   const missing = slowest.flatMap((trace) => trace.missing ?? []);
   return missing.length === 0
     ? 'timeline and fault windows; no traces of the slowest requests'
-    : `timeline and fault windows; of the traces of the slowest requests something is missing: ${missing.at(-1)}`;
+    : `timeline and fault windows; the traces of the slowest requests are incomplete: ${missing.at(-1)}`;
 }
 
 const CHANGED: Record<Verdicts['changed'], string> = {

@@ -92,7 +92,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     expect(await page.locator('progress').getAttribute('value')).toBe('13000');
     // Only the finished scenario has verdicts.
     expect(await page.locator('#verdicts article dl').count()).toBe(1);
-    expect(await page.locator('#verdicts article').nth(1).textContent()).toContain('under way');
+    expect(await page.locator('#verdicts article').nth(1).textContent()).toContain('in progress');
     expect(await page.locator('#scenario-2').getByText('NOT PROVEN').count()).toBe(0);
   });
 

@@ -152,7 +152,7 @@ function labelOf({ kind, name, metric }: Measurement): string {
 /** The terminal has only those that changed. Markdown can fold a table away, so it has all. */
 function allocations(all: readonly Allocation[]): Block[] {
   const changed = all.filter(({ base, head }) => Math.abs(head - base) > Math.max(8, ALLOCATION_NOISE * base));
-  const caption = `where it differs by more than 5 %, ${changed.length} of ${all.length}; measured, and of the same code not the same twice: reported, never gated`;
+  const caption = `where it differs by more than 5 %, ${changed.length} of ${all.length}; this varies between runs of the same code, so it is never gated`;
   return [
     { ...allocationsTable(changed), only: 'terminal', caption },
     { ...allocationsTable(all), only: 'markdown' },

@@ -62,7 +62,7 @@ function firstOfEachSuite(all: readonly Microbenchmark[], style: Style, width: n
   const facts = [...Map.groupBy(measured, ({ id }) => id.split('/')[0]).values()].flatMap(([first]) =>
     first?.nanoseconds === undefined ? [] : [`${first.id} ${formatNanoseconds(first.nanoseconds.median)}`],
   );
-  const words = `${formatCount(measured.length)} measured · medians of the first of each suite`;
+  const words = `${formatCount(measured.length)} measured · one benchmark from each suite (median)`;
   return [
     fixedLines(['', `  ${style.strong('microbenchmarks')}  ${style.faint(words)}`]),
     { rank: RANK.aside, items: wrapFacts(facts, ' ·', width - 4).map((line) => [`    ${line}`]), keep: 2 },
