@@ -155,7 +155,7 @@ describe('queues', () => {
   test('a pool inside the span of the statement is not taken for its time', () => {
     const pool = places(3);
     const result = diagnosed((request) => request.sql('SELECT * FROM bills', pool(request.nowMs, 180) + 180));
-    expect(said(result)).toMatch(/takes 180ms at best, and 1\.2s with \d+ under way.*\n.*a queue inside it/);
+    expect(said(result)).toMatch(/takes 180ms at best, and 1\.2s with \d+ in flight.*\n.*a queue inside it/);
   });
 
   test('a pool that times out, which is no mere exception', () => {
@@ -222,7 +222,7 @@ describe('queues', () => {
       return diagnosed((request) => request.waitInFront(workers(request.nowMs, ms)).own(ms), { language: 'python' });
     };
     const [one, four] = [served(1, 60), served(4, 230)];
-    expect(said(one)).toMatch(/has too few workers, or a call blocks its event loop: .*\n.*would tell which/);
+    expect(said(one)).toMatch(/has too few workers, or a call blocks its event loop: .*\n.*If the server is asynchronous/);
     expect(said(four)).not.toMatch(/event loop|would tell/);
     expect([one, four].map(({ verdicts }) => verdicts.explained)).toEqual(['partial', 'complete']);
   });
@@ -295,7 +295,7 @@ describe('the process', () => {
     expect(kinds(diagnosed(stalling, { figures: { busiestThread, gcMsPerSecond: 20 } }))).toEqual(['blocked-thread']);
     const idle = diagnosed(stalling);
     expect(kinds(idle)).toEqual([]);
-    expect(said(idle)).toContain('It stood still meanwhile, and used little CPU');
+    expect(said(idle)).toContain('The service was stalled meanwhile, and used little CPU');
   });
 
   test.each([

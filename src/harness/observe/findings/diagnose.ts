@@ -30,7 +30,7 @@ export async function withDiagnosis(result: ScenarioResult, log: SpanLog, folder
     const file = result.traces?.file;
     return diagnose(result, file === undefined ? new Map() : await readTraces(join(folder, file)), log);
   } catch (error) {
-    return { ...result, notes: [...(result.notes ?? []), `no cause could be looked for: ${errorMessage(error)}`] };
+    return { ...result, notes: [...(result.notes ?? []), `the search for causes failed: ${errorMessage(error)}`] };
   }
 }
 

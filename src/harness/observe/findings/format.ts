@@ -49,7 +49,7 @@ const HOT_SHARE = 0.2;
 /** `clause` continues a sentence about computing, such as ', mostly in `hash` (user.js:12)'. */
 export function hotFunction(profile: MemberProfile | undefined): { readonly clause: string; readonly evidence: string } {
   if (profile === undefined)
-    return { clause: '', evidence: 'A CPU profile would name the function: --cpu-profile takes one of Node and Go.' };
+    return { clause: '', evidence: 'A CPU profile would name the function: --cpu-profile records one for Node and Go.' };
   const hottest = profile.hottest.find(({ name }) => name !== '(program)');
   if (hottest === undefined || hottest.selfShare < HOT_SHARE)
     return { clause: '', evidence: `No function has ${percent(HOT_SHARE)} of its CPU profile.` };

@@ -12,7 +12,7 @@ import { failureWords, named, percent, time, whereWords } from './format.ts';
 type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
 
 const NEEDS_SPANS =
-  "Spans would tell: start it with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
+  "Spans would tell: start the service with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
 
 /** @param left the steps that no detector accounted for */
 export function questionsOf(left: Evidence): OpenQuestion[] {
@@ -61,7 +61,7 @@ function aboutTime(left: Evidence): Question[] {
   const hasWaited = (result.memberResources ?? []).some((member) => isStarved(member, steps));
   const machine =
     others >= 0.3 && (hasWaited || !isBeyondNoise(steps, left))
-      ? `Other programs used ${percent(others)} of the machine, which may be all there is to it. A run on an idle machine would tell.`
+      ? `Other programs used ${percent(others)} of the machine, which may be the only cause. A run on an idle machine would tell.`
       : undefined;
   return [{ sentence: `${sentence}: ${percent(shareOf(steps, sample))} of ${sample.words}`, wouldTell: machine ?? wouldTell }];
 }
@@ -85,10 +85,10 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
     sentence:
       kind === 'queue'
         ? `why requests wait ${took} in front of ${named(service)}`
-        : `why answers of ${named(service)} take ${took} to arrive`,
+        : `why responses of ${named(service)} take ${took} to arrive`,
     wouldTell:
       kind === 'queue' && stoodStill
-        ? `It stood still meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. Its runtime metrics and a CPU profile (--cpu-profile) would tell why.`
-        : 'Spans of what lies between would tell: a proxy, a backlog or the network.',
+        ? `The service was stalled meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. Its runtime metrics and a CPU profile (--cpu-profile) would tell why.`
+        : 'The time may be in a proxy, a backlog or the network. Spans from there would tell.',
   };
 }

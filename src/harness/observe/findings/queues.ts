@@ -113,5 +113,5 @@ function longestHole({ holes }: Visit): Interval[] {
 }
 
 export function hiddenQueueWords({ waiting, shortestMs, longestMs }: HiddenQueue): string {
-  return `That part takes ${time(shortestMs)} for a request that is alone, and up to ${time(longestMs)} with ${Math.round(waiting)} others there.`;
+  return `That part takes ${time(shortestMs)} for a request that is alone, and up to ${time(longestMs)} with ${Math.round(waiting)} others waiting there.`;
 }

@@ -46,7 +46,7 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
     const atOnce = meanAtOnce(evidence.activity.executions({ service, kind: worst.kind, name: group.name }), steps);
     if (medianMs > 4 * fastestMs && atOnce >= 3)
       return {
-        takes: `${time(fastestMs)} at best, and ${time(medianMs)} with ${Math.round(atOnce)} under way`,
+        takes: `${time(fastestMs)} at best, and ${time(medianMs)} with ${Math.round(atOnce)} in flight`,
         evidence: ['The difference may be a queue inside it, such as for a connection, or an overload of what it calls.'],
       };
     const range = `from ${time(fastestMs)} to ${time(quantileOf(lengths, 1))}`;

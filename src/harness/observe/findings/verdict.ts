@@ -40,7 +40,7 @@ export function verdictOf(
   const of = `${sample.words}${whereWords(sample, result).replaceAll('`', '')}`;
   if (share > 0.5) {
     if (unnamed.every(({ kind }) => kind === undefined || kind === 'generator'))
-      return partial(`${percent(share)} of ${of} has no name: the system sends no spans for it`);
+      return partial(`${percent(share)} of ${of} is unexplained: the system sends no spans for it`);
     const isSmall = findings.length === 0 && costOf(unnamed, sample) < MIN_MS;
     return partial(
       isSmall

@@ -84,7 +84,7 @@ function piecesOfStep(member: MemberSeries, step: Step, grown: Pick<Piece, 'leas
   const doubt =
     fromMs === -Infinity
       ? `${member.member} was first scraped at ${timeText(toMs)}${because(member.scrapes[0]?.problem)}`
-      : `a series of ${member.member} began anew, or had no value, before ${timeText(toMs)}`;
+      : `a series of ${member.member} was reset, or had no value, before ${timeText(toMs)}`;
   const own = { startMs: restart?.atMs ?? fromMs, endMs: toMs, ...grown, ...(grown.most > grown.least && { doubt }) };
   if (restart === undefined) return [own];
   const { atMs = toMs } = restart;
@@ -156,7 +156,7 @@ function silenceAfter({ member, scrapes }: MemberSeries, lastMs: number): string
 }
 
 function lossAt({ member }: MemberSeries, atMs: number): string {
-  return `a process of ${member} had ended at ${timeText(atMs)}, and took along what it counted after its last scrape`;
+  return `a process of ${member} had ended at ${timeText(atMs)}, so its counts after the last scrape are lost`;
 }
 
 /** Whether the expression gives one answer for every value from `least` to `most`. */

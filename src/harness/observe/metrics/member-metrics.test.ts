@@ -134,7 +134,7 @@ describe('counters', () => {
     ['did not answer at the end', [0, 0, 0, 0, 0, 0, _], 'there is no scrape of api after 4.5s: HTTP 429'],
     ['did not answer at the start', [_, 3, 3, 3, 3, 3, 3], 'api was first scraped at 500ms: HTTP 429'],
     ['has a record that is cut', [0, 0, 0], 'there is no scrape of api after 1.5s: the record of the metrics ends there'],
-    ['gave no number', [0, 0, 0, 0, 0, 0, 'NaN'], 'a series of api began anew, or had no value, before 5.0s'],
+    ['gave no number', [0, 0, 0, 0, 0, 0, 'NaN'], 'a series of api was reset, or had no value, before 5.0s'],
   ])('if the member %s, only a lower bound is known', async (_name, values, note) => {
     const run = api(ERRORS, ...values);
     const bound = { observed: 0, bound: 'at least' };

@@ -127,7 +127,7 @@ class MemberReader {
     for (const downtime of this.found.downtimes) downtime.toMs = Math.min(downtime.toMs, wallMs - this.#startedWallMs);
   }
 
-  scraped({ at, took, changed = [], gone = [], problem = 'no answer' }: ScrapeLine): void {
+  scraped({ at, took, changed = [], gone = [], problem = 'no response' }: ScrapeLine): void {
     const { scrapes, series } = this.found;
     const [moment, atMs] = [scrapes.length, at - this.#startedWallMs];
     if (took === undefined) {

@@ -12,8 +12,8 @@ export interface LabelledRecord {
 }
 
 /** Prometheus itself adds these to every scrape. */
-const UP = { name: 'up', type: 'gauge', help: 'Whether the target answered; NaN when nobody asks any more.' };
-const DURATION = { name: 'scrape_duration_seconds', type: 'gauge', help: 'How long the target took to answer.' };
+const UP = { name: 'up', type: 'gauge', help: 'Whether the target responded; NaN after its last scrape.' };
+const DURATION = { name: 'scrape_duration_seconds', type: 'gauge', help: 'How long the target took to respond.' };
 
 /**
  * Yields each family in one piece, and each series in the order of time. A series has a sample for

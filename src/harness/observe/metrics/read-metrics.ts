@@ -30,7 +30,7 @@ export async function readMetrics(
   const response = await (get?.(headers, signal) ?? fetch(url.origin + path + url.search, { headers, signal }));
   if (!response.ok) {
     await response.body?.cancel();
-    throw new Error(`${path} answered HTTP ${response.status}`);
+    throw new Error(`${path} responded with HTTP ${response.status}`);
   }
   const chunks: Uint8Array[] = [];
   let bytes = 0;

@@ -33,7 +33,7 @@ test('a series stands while it does not change, ends with its target or by itsel
   scrape(5_000, '# TYPE a_total counter\na_total 2\n');
   await recorder.close();
   expect(await exported()).toEqual([
-    '# HELP up Whether the target answered; NaN when nobody asks any more.',
+    '# HELP up Whether the target responded; NaN after its last scrape.',
     '# TYPE up gauge',
     'up{scenario="s",job="nodes",instance="n1"} 1 1.000',
     'up{scenario="s",job="nodes",instance="n1"} 1 2.000',
@@ -41,7 +41,7 @@ test('a series stands while it does not change, ends with its target or by itsel
     'up{scenario="s",job="nodes",instance="n1"} 0 4.000',
     'up{scenario="s",job="nodes",instance="n1"} 1 5.000',
     'up{scenario="s",job="nodes",instance="n1"} NaN 6.000',
-    '# HELP scrape_duration_seconds How long the target took to answer.',
+    '# HELP scrape_duration_seconds How long the target took to respond.',
     '# TYPE scrape_duration_seconds gauge',
     ...[1, 2, 3, 5].map((at) => `scrape_duration_seconds{scenario="s",job="nodes",instance="n1"} 0.0025 ${at}.000`),
     '# HELP a As.',

@@ -106,6 +106,6 @@ export class RunMetrics {
     const { problem } = this.#record;
     if (problem !== undefined) this.notes.push(`${METRICS_FILE} ends early: ${problem}`);
     for (const silent of this.#scraper.silent)
-      if (silent.job !== NODE_JOB) this.notes.push(`${silent.instance} never answered with metrics: ${silent.problem}`);
+      if (silent.job !== NODE_JOB) this.notes.push(`${silent.instance} never responded with metrics: ${silent.problem}`);
   }
 }

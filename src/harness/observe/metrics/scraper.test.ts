@@ -77,7 +77,7 @@ test('every target is scraped once a second, whether or not the others answer', 
 test('a failed scrape is recorded with its reason, and the target is asked again', async () => {
   let asked = 0;
   const once = target('once', async () => (++asked === 2 ? '<html></html>' : 'g 1\n'));
-  const never = target('never', () => Promise.reject(new Error('/metrics answered HTTP 404')));
+  const never = target('never', () => Promise.reject(new Error('/metrics responded with HTTP 404')));
   const scraper = new Scraper({ targets: [once, never], record, clock });
   scraper.start();
   await passTime(2_500);
@@ -86,7 +86,7 @@ test('a failed scrape is recorded with its reason, and the target is asked again
   await stopped;
   const problems = (await scrapes()).filter(({ of }) => of === 0).map(({ problem }) => problem);
   expect(problems).toEqual([undefined, 'not a line of metrics: "<html></html>"', undefined, undefined]);
-  expect(scraper.silent).toEqual([{ job: 'j', instance: 'never', problem: '/metrics answered HTTP 404' }]);
+  expect(scraper.silent).toEqual([{ job: 'j', instance: 'never', problem: '/metrics responded with HTTP 404' }]);
 });
 
 test('the scrape from before the start comes first, and a refused last scrape is repeated', async () => {
@@ -171,7 +171,7 @@ describe('over HTTP', () => {
 
   test('a status is the reason', async () => {
     answer = { status: 429, text: 'up 1\n' };
-    await expect(read()).rejects.toThrow('/metrics answered HTTP 429');
+    await expect(read()).rejects.toThrow('/metrics responded with HTTP 429');
   });
 
   test('an answer may be compressed, and have a byte order mark, CRLF and no last newline', async () => {

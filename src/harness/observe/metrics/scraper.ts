@@ -159,7 +159,7 @@ export async function scrapePatiently(read: ScrapeTarget['read'], clock: Clock):
 async function scrapeOnce(read: ScrapeTarget['read'], clock: Clock, timeoutMs: number): Promise<Scrape> {
   const [atMs, beganMs] = [clock.wallTime(), clock.now()];
   const timeout = new AbortController();
-  const cancel = clock.schedule(timeoutMs, () => timeout.abort(new Error(`no answer within ${timeoutMs} ms`)));
+  const cancel = clock.schedule(timeoutMs, () => timeout.abort(new Error(`no response within ${timeoutMs} ms`)));
   try {
     const families = await read(timeout.signal);
     return { atMs, answer: { families, tookMs: clock.now() - beganMs } };

@@ -64,7 +64,7 @@ export async function profileGo({ origins, stem, clock, leftMs, ended, signal }:
 
 async function fetchPiece(origin: string, seconds: number, clock: Clock, signal: AbortSignal): Promise<Buffer> {
   const late = new AbortController();
-  const cancel = clock.schedule(seconds * 1_000 + ANSWER_WITHIN_MS, () => late.abort(new Error('no answer in time')));
+  const cancel = clock.schedule(seconds * 1_000 + ANSWER_WITHIN_MS, () => late.abort(new Error('no response in time')));
   try {
     const options = { redirect: 'manual', signal: AbortSignal.any([signal, late.signal]) } as const;
     const response = await fetch(`${origin}/debug/pprof/profile?seconds=${seconds}`, options);
@@ -86,7 +86,7 @@ async function fetchPiece(origin: string, seconds: number, clock: Clock, signal:
 
 /** @param bytes a CPU profile in pprof's format, compressed @throws if they are none */
 export function addPprof(bytes: Buffer, tree: CallTree): void {
-  if (bytes[0] !== 0x1f) throw new Error('the answer is no profile');
+  if (bytes[0] !== 0x1f) throw new Error('the response is not a pprof profile');
   const profile = Profile.decode(gunzipSync(bytes, { maxOutputLength: LARGEST_BYTES }));
   const text = (place: number | bigint) => profile.stringTable.strings[Number(place)] ?? '';
   const column = profile.sampleType.findIndex(({ unit }) => text(unit) === 'nanoseconds');

@@ -63,7 +63,7 @@ export class NodeProfile {
       await writeFile(files.at(-1) as string, hideSecrets(text));
     }
     const lost = pids.length - written.length;
-    const problem = `${lost} of its ${pids.length} Node processes gave none: a process that is killed or blocked cannot write it`;
+    const problem = `${lost} of its ${pids.length} Node processes wrote no profile: a process that is killed or blocked cannot write it`;
     return { runtime: 'node', tree, files, durationMs: period.toWallMs - period.fromWallMs, ...(lost > 0 && { problem }) };
   }
 

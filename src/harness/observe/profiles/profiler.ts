@@ -69,14 +69,14 @@ export class Profiler {
       })),
     );
     if (all.every(({ taken }) => taken === undefined))
-      onNote('nothing was profiled: --cpu-profile takes Node processes that the run starts, and Go programs that serve pprof');
+      onNote('nothing was profiled: --cpu-profile requires Node processes that the run starts, or Go programs that serve pprof');
     return all.flatMap(({ member, taken }) => {
       if (taken === undefined) return [];
       const { runtime, tree, files, durationMs, problem } = taken;
       if (problem !== undefined)
         onNote(
           hideSecrets(
-            `${tree.isEmpty ? `there is no profile of ${member}` : `the profile of ${member} is not whole`}: ${problem}`,
+            `${tree.isEmpty ? `there is no profile of ${member}` : `the profile of ${member} is incomplete`}: ${problem}`,
           ),
         );
       if (tree.isEmpty) return [];

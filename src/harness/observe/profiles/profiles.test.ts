@@ -62,6 +62,6 @@ test('a wide and deep tree is cut, and keeps its largest branch', () => {
 
 test('what is not from Go is recognised', () => {
   expect([process.execPath, import.meta.filename, '/no/such/file'].map(isGoProgram)).toEqual([false, false, false]);
-  expect(() => addPprof(Buffer.from('<html>'), new CallTree())).toThrow('the answer is no profile');
+  expect(() => addPprof(Buffer.from('<html>'), new CallTree())).toThrow('the response is not a pprof profile');
   expect(() => addPprof(gzipSync(''), new CallTree())).toThrow('no CPU times');
 });

@@ -20,7 +20,9 @@ export function resourceFiguresOf(all: readonly MemberResources[], phases: reado
     const { figure, from } = RESOURCE_METRICS[metric];
     const having = meant.filter(({ figures }) => figures[figure] !== undefined);
     if (meant.length === 0 && all.length > 0)
-      return { note: `nothing was seen of '${tags.member}'; there are ${all.map(({ member }) => member).join(', ')}` };
+      return {
+        note: `there are no resource figures for '${tags.member}'; there are some for ${all.map(({ member }) => member).join(', ')}`,
+      };
     if (having.length === 0) return { note: `${metric} of ${tags.member ?? 'the members'} is not known: it comes from ${from}` };
 
     const periods = phases.filter(({ phase }) => (tags.phase === undefined ? phase !== 'warmup' : phase === tags.phase));

@@ -88,5 +88,5 @@ export class MetricsPush {
 /** Returns the metric `up`, which Prometheus adds only when it scrapes. The dashboards hide targets that are not up. */
 function up(value: string): Family {
   const samples = [{ name: 'up', labels: '', value, exemplar: undefined }];
-  return { name: 'up', type: 'gauge', help: 'Whether the target answered; NaN when nobody asks any more.', samples };
+  return { name: 'up', type: 'gauge', help: 'Whether the target responded; NaN after its last scrape.', samples };
 }

@@ -51,7 +51,7 @@ export class BodyReader {
   /** @param encoding the compression, as the sender's header names it */
   async unpacked(packed: Buffer, encoding = 'identity'): Promise<Buffer> {
     if (encoding === 'identity') return packed;
-    if (encoding !== 'gzip') throw new Refusal(415, `the content encoding is gzip or none, not '${encoding}'`);
+    if (encoding !== 'gzip') throw new Refusal(415, `the content encoding must be gzip or none, not '${encoding}'`);
     this.#pendingBytes += packed.length;
     const unpacked = this.#unpacking.then(() => this.#unpack(packed)).finally(() => (this.#pendingBytes -= packed.length));
     this.#unpacking = unpacked.then(
@@ -76,7 +76,7 @@ export class BodyReader {
       request.on('data', (chunk: Buffer) => {
         bytes += chunk.length;
         this.#pendingBytes += chunk.length;
-        if (bytes > bodyBytes) refuse(new Refusal(413, `a request has at most ${bodyBytes} bytes: send smaller batches`));
+        if (bytes > bodyBytes) refuse(new Refusal(413, `a request may have at most ${bodyBytes} bytes: send smaller batches`));
         else if (this.#pendingBytes > pendingBytes)
           refuse(new Refusal(503, 'too many requests at one time: send this one again later'));
         else chunks.push(chunk);
@@ -92,7 +92,7 @@ export class BodyReader {
       return await unpack(packed, { maxOutputLength: unpackedBytes });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
-        throw new Refusal(413, `a request has at most ${unpackedBytes} bytes when unpacked: send smaller batches`);
+        throw new Refusal(413, `a request may have at most ${unpackedBytes} bytes when unpacked: send smaller batches`);
       throw new OtlpError(`not gzip (${packed.length} bytes): ${errorMessage(error)}`, { cause: error });
     }
   }

@@ -89,12 +89,12 @@ export class JaegerReader implements SpanSource {
     if (!ok || body === null) {
       await body?.cancel();
       if (status === 404) return undefined;
-      throw new Error(`it answered with status ${status}`);
+      throw new Error(`it responded with status ${status}`);
     }
     const pieces: Uint8Array[] = [];
     let bytes = 0;
     for await (const piece of body as AsyncIterable<Uint8Array>) {
-      if ((bytes += piece.length) > MAX_BYTES) throw new Error(`an answer has more than ${MAX_BYTES} bytes`);
+      if ((bytes += piece.length) > MAX_BYTES) throw new Error(`a response has more than ${MAX_BYTES} bytes`);
       pieces.push(piece);
     }
     return decodeJson(Buffer.concat(pieces).toString('utf8'));

@@ -54,10 +54,10 @@ async function call(
 ): Promise<Buffer> {
   const signal = METHODS.get(headers[':path']);
   if (signal === undefined)
-    throw new Refusal(404, `there is no method ${headers[':path']}: over HTTP/2, only OTLP by gRPC is taken`);
+    throw new Refusal(404, `there is no method ${headers[':path']}: over HTTP/2, only OTLP over gRPC is accepted`);
   const framed = await reader.receive(stream);
   if (framed.length < PREFIX_BYTES || framed.readUInt32BE(1) !== framed.length - PREFIX_BYTES)
-    throw new OtlpError(`a call has one whole message, and ${framed.length} bytes are not that`);
+    throw new OtlpError(`a call must contain exactly one complete message, but its ${framed.length} bytes do not`);
   const encoding = framed[0] === 0 ? undefined : String(headers['grpc-encoding']);
   return encodeResponse(accept(signal, await reader.unpacked(framed.subarray(PREFIX_BYTES), encoding), 'protobuf'));
 }

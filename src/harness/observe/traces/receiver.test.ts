@@ -349,7 +349,7 @@ describe('a request that is not for it', () => {
     const large = `{"a":"${'x'.repeat(60_000)}"}`;
     const { status, answer } = await post(gzipSync(large), { 'content-encoding': 'gzip' });
     expect(status).toBe(413);
-    expect(answer['message']).toBe('a request has at most 50000 bytes when unpacked: send smaller batches');
+    expect(answer['message']).toBe('a request may have at most 50000 bytes when unpacked: send smaller batches');
     // The connection may close before the sender has sent everything.
     const outcome = await post(large).then(
       (reply) => reply.status,

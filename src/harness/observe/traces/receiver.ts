@@ -122,7 +122,7 @@ async function answer(request: IncomingMessage, reader: BodyReader, accept: Acce
       throw new Refusal(404, `there is nothing at ${request.url}: the paths are ${[...PATHS.keys()].join(', ')}`);
     if (request.method !== 'POST') throw new Refusal(405, `${signal} are sent with POST, not ${request.method}`);
     if (type !== 'application/json' && type !== 'application/x-protobuf')
-      throw new Refusal(415, `the content type is application/x-protobuf or application/json, not '${type}'`);
+      throw new Refusal(415, `the content type must be application/x-protobuf or application/json, not '${type}'`);
     const body = await reader.unpacked(await reader.receive(request), request.headers['content-encoding']?.toLowerCase());
     const response = accept(signal, body, format);
     return { status: 200, format, body: format === 'json' ? JSON.stringify(response) : encodeResponse(response) };

@@ -14,5 +14,5 @@ export function gapOf(
   const key = ({ load, phase }: KeptTrace): string => JSON.stringify([load, phase]);
   const broken = [...Map.groupBy(slowest, key).values()].find((own) => own.every(({ missing }) => missing !== undefined));
   const missing = broken?.at(-1)?.missing?.at(-1);
-  return missing && `timeline and fault windows; of the traces of the slowest requests something is missing: ${missing}`;
+  return missing && `timeline and fault windows; the traces of the slowest requests are incomplete: ${missing}`;
 }

@@ -41,7 +41,7 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   return [
     {
       service,
-      sentence: `${named(service)} computes for up to ${time(longestMs)} at a stretch${hot.clause}, and serves nobody meanwhile`,
+      sentence: `${named(service)} computes for up to ${time(longestMs)} at a stretch${hot.clause}, and serves no request meanwhile`,
       evidence: [
         'It began and ended no span in that time, while one of its threads was busy.',
         ...(isCollectorKnown ? [] : ['It reports no garbage collections, which may look the same.']),

@@ -100,7 +100,7 @@ function hiddenPool(group: Group, evidence: Evidence): Detection[] {
     {
       service,
       sentence: `${named(service)} lets at most ${limit} requests ${what} at once, as with an exhausted pool, and requests wait ${time(costOf(steps, evidence.sample))} for their turn`,
-      evidence: [hiddenQueueWords(queue), `All ${limit} places were taken meanwhile.`, ...holderWords(holder, limit)],
+      evidence: [hiddenQueueWords(queue), `All ${limit} slots were in use meanwhile.`, ...holderWords(holder, limit)],
       filledBy: holder.name,
       steps,
     },
@@ -140,7 +140,7 @@ function useOfPool(service: string, waits: readonly Interval[], { activity, resu
   return [
     reported === size ? `It reports ${plural(size, 'connection')} in use.` : `At most ${plural(size, 'statement')} ran at once.`,
     ...(meanAtOnce(statements, waits) < 0.3 * size
-      ? ['They were mostly idle in that time: they are held during other work, or never given back.']
+      ? ['The connections were mostly idle in that time: they are held during other work, or never released.']
       : holder),
   ];
 }

@@ -41,7 +41,7 @@ function namedLock(group: Group, evidence: Evidence): Detection[] {
       service,
       subject: name,
       sentence: `${named(service)} waits for a lock in ${named(name)}`,
-      evidence: [`That took up to ${time(lengthOf(worst))}, with ${Math.max(1, Math.round(waiting))} there at once.`],
+      evidence: [`That took up to ${time(lengthOf(worst))}, with ${Math.max(1, Math.round(waiting))} waiting at once.`],
       steps,
     },
   ];
@@ -68,7 +68,7 @@ function databaseLock(group: Group, evidence: Evidence): Detection[] {
       subject: name,
       sentence: `${named(service)} waits for a lock in the database, in ${named(name)}`,
       evidence: [
-        `The statement takes ${time(fastestMs)} at best, and up to ${time(lengthOf(worst))} with ${Math.max(1, Math.round(atOnce))} under way.`,
+        `The statement takes ${time(fastestMs)} at best, and up to ${time(lengthOf(worst))} with ${Math.max(1, Math.round(atOnce))} running at once.`,
         sign,
         ...(steps.some((step) => step.kind === 'pool' && lengthOf(step) >= MIN_MS)
           ? ['The waiting statements hold the connections of the pool, so other requests wait for those.']
@@ -93,7 +93,7 @@ function signOfLock(
   );
   if (isDatabaseBusy && !asks) return undefined;
   const turn = atOnce >= 1.5 && (asks || WRITES.test(name)) ? turnMs(all, steps) : undefined;
-  if (turn !== undefined) return `They end one at a time, every ${time(turn)}: so long each holds the lock.`;
+  if (turn !== undefined) return `They end one at a time, every ${time(turn)}, which is how long each holds the lock.`;
   if (!isBeyondNoise(steps, evidence)) return undefined;
   if (asks) return 'It asks for a lock.';
   const marginMs = lengthOf(worst) / 10;
@@ -105,7 +105,7 @@ function signOfLock(
     .filter(({ fromMs, toMs }) => fromMs > worst.fromMs + marginMs && toMs < worst.toMs - marginMs);
   // If no other statement finished meanwhile, the whole database may have been stalled.
   return released.length >= Math.max(3, 0.8 * piled.length) && spreadMs >= 2 * marginMs && others.length > 0
-    ? `${released.length} of them piled up and ended together, while other statements were answered.`
+    ? `${released.length} of them piled up and ended together, while other statements completed.`
     : undefined;
 }
 
@@ -133,7 +133,7 @@ function serialSection(group: Group, evidence: Evidence): Detection[] {
         hiddenQueueWords(queue),
         turn === undefined
           ? `It takes ${time(holder?.medianMs ?? 0)}, and the next begins when one has ended.`
-          : `They leave one by one, every ${time(turn)}, although they came closer together.`,
+          : `Requests finish one by one, every ${time(turn)}, although they arrived closer together.`,
       ],
       steps,
     },

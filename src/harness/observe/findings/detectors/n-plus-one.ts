@@ -82,7 +82,7 @@ function detectionOf(same: readonly Repetition[], { sample }: Evidence): Detecti
       subject: name,
       sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${calls} times ${whose}`,
       evidence: [
-        `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${between}. This is an N+1: ask once for all.`,
+        `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${between}. This is an N+1 ${kind === 'statement' ? 'query. Fetch all rows with one query' : 'call. Fetch all items with one call'}.`,
       ],
       steps,
       including: isMuchBetween ? 'its own time between the calls' : undefined,

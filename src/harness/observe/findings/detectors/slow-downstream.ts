@@ -39,7 +39,7 @@ function untraced(group: Group, evidence: Evidence): Detection[] {
       service,
       subject: name,
       sentence: `${named(service)} waits for its call ${named(name)}, which takes ${slow.takes}`,
-      evidence: [...slow.evidence, 'The other side sends no spans, so the way there and back is included.'],
+      evidence: [...slow.evidence, 'The other side sends no spans, so this includes the network round trip.'],
       steps,
     },
   ];

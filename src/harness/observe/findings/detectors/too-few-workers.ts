@@ -18,7 +18,7 @@ import { isStrained, membersOf } from '../usage.ts';
 import { named, time } from '../format.ts';
 
 const WORKER_OR_LOOP =
-  'Its kind of server would tell which. If that is asynchronous, look for a blocking call in the handler, such as a sleep or a synchronous client. If not, add workers.';
+  'If the server is asynchronous, look for a blocking call in the handler, such as a sleep or a synchronous client. If not, add workers.';
 
 export const tooFewWorkers: Detector = {
   kind: 'too-few-workers',
@@ -51,7 +51,7 @@ function detectionOf({ service, steps, worst }: Group, evidence: Evidence): Dete
       service,
       sentence: `${named(service)} has too few workers${orLoop}${or}: it handles ${plural(limit, 'request')} at once, and others wait ${time(waitMs)} in front of it`,
       evidence: [
-        `It never had more, and had that many while they waited. One takes ${time(quantileOf(served.map(lengthOf), 0.5))}, so it manages about ${Math.round((limit * 1_000) / eachMs)} a second.`,
+        `It never handled more, and was at that limit while requests waited. One takes ${time(quantileOf(served.map(lengthOf), 0.5))}, so it manages about ${Math.round((limit * 1_000) / eachMs)} a second.`,
         ...holderWords(holder, limit),
         ...(isUndecided ? [WORKER_OR_LOOP] : []),
       ],
