@@ -49,7 +49,7 @@ describe('acknowledged writes', () => {
     expect(explainAcknowledgedWrites(result).split('\n').slice(2)).toEqual([
       '  event 2, 2us .. 3us, process 0: add 2, acknowledged, but not in the final read',
       '  event 4, 4us .. 5us, process 0: add 3, in the final read although it definitely failed, fail (refused)',
-      '  "x", in the final read although nobody added it',
+      '  "x", in the final read although it was never added',
       '  event 9, 9us .. 10us, process 9: the final read-all, of 3 elements',
     ]);
   });
@@ -94,7 +94,7 @@ describe('acknowledged writes', () => {
 
   test.each([
     ['0 invoke remove 1', 'event 0: a set has add and read-all, not remove'],
-    ['0 invoke read-all \n 0 ok 3', 'event 0: read-all must answer an array, not 3'],
+    ['0 invoke read-all \n 0 ok 3', 'event 0: read-all must return an array, not 3'],
   ])('refuses %j', async (text, message) => {
     await expect(check(text)).rejects.toThrow(message);
     await expect(check(text)).rejects.toBeInstanceOf(HistoryStructureError);

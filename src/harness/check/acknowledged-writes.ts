@@ -118,7 +118,7 @@ function compare(elements: Interner, adds: ReadonlyMap<number, Operation>, final
 function occurrences(elements: Interner, read: Operation): Map<number, number> {
   const output = read.output ?? [];
   if (!Array.isArray(output)) {
-    throw new HistoryStructureError(read.index, `read-all must answer an array, not ${describeValue(read.output)}`);
+    throw new HistoryStructureError(read.index, `read-all must return an array, not ${describeValue(read.output)}`);
   }
   const present = new Map<number, number>();
   for (const value of output as unknown[]) {
@@ -149,7 +149,7 @@ const KINDS = ['lost', 'phantom', 'unexpected', 'duplicated'] as const;
 const WORDS = {
   lost: 'acknowledged, but not in the final read',
   phantom: 'in the final read although it definitely failed',
-  unexpected: 'in the final read although nobody added it',
+  unexpected: 'in the final read although it was never added',
   duplicated: 'more than once in the final read',
 };
 

@@ -29,5 +29,5 @@ test.each([
     write(1) + read(1) + read('null'),
     'a lost write or a stale read on key "k": read -> nil began after write 1 had been acknowledged',
   ],
-  ['a value from nowhere', write(1) + read(7), 'a value that nobody had written on key "k": read -> 7'],
+  ['a value from nowhere', write(1) + read(7), 'a value that was never written on key "k": read -> 7'],
 ])('%s', async (_, history, reason) => expect(await reasonOf(history)).toBe(reason));

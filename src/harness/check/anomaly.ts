@@ -25,7 +25,7 @@ export function anomalyOf(operations: readonly Operation[], explanation: Explana
   const origins = changes.filter((change) => isSame(writtenBy(change), read.output));
   const isBeginning = (read.output ?? null) === null;
   if (origins.length === 0 && !isBeginning)
-    return { reason: `a value that nobody had written${where}: ${stuck.text}`, explanation };
+    return { reason: `a value that was never written${where}: ${stuck.text}`, explanation };
   const [origin] = origins;
   if (origins.length > 1) return undefined;
   const missed = changes

@@ -48,17 +48,17 @@ describe('a bank', () => {
     ['a negative balance', '1 invoke read-all \n 1 ok [-1, 21, 10]', 'account 0 holds -1'],
     ['a missing account', '1 invoke read-all \n 1 ok [10, 10]', 'the total is 20, not 30'],
     ['an account without a balance', '1 invoke read-all \n 1 ok [10, 20, null]', 'account 2 holds nil'],
-    ['another account', '1 invoke read-all \n 1 ok [10, 10, 10, 0]', 'there is an account "3", which nobody made'],
+    ['another account', '1 invoke read-all \n 1 ok [10, 10, 10, 0]', 'there is an account "3", which was never created'],
     ['half a unit', '1 invoke read-all \n 1 ok [9.5, 10.5, 10]', 'account 0 holds 9.5'],
     [
       'a lost transfer',
       `${done} \n 1 invoke read-all \n 1 ok [10, 10, 10]`,
-      'no choice among the 0 transfers under way explains the balances after 1 that had succeeded',
+      'no choice among the 0 transfers in flight explains the balances after 1 that had succeeded',
     ],
     [
       'a failed transfer that happened',
       `0 invoke transfer ${transfer(0, 1, 4)} \n 0 fail mismatch \n 1 invoke read-all \n 1 ok [6, 14, 10]`,
-      'no choice among the 0 transfers under way explains the balances after 0 that had succeeded',
+      'no choice among the 0 transfers in flight explains the balances after 0 that had succeeded',
     ],
   ])('%s is violated', async (_, text, reason) => {
     const result = await check(text);
@@ -70,7 +70,7 @@ describe('a bank', () => {
     const history = `1 invoke read-all \n 2 invoke read-all \n 2 ok [6, 14, 10] \n ${done} \n 1 ok [6, 14, 10]`;
     expect(await check(history)).toMatchObject({
       verdict: 'violated',
-      reason: 'no choice among the 0 transfers under way explains the balances after 0 that had succeeded',
+      reason: 'no choice among the 0 transfers in flight explains the balances after 0 that had succeeded',
     });
   });
 

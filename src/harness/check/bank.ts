@@ -223,7 +223,7 @@ class Bank {
     if (explained === undefined) this.#counts.unexplained++;
     if (explained === false) {
       const { settled, underWay } = ledger.around(read.operation);
-      const reason = `no choice among the ${underWay.length} transfers under way explains the balances after ${settled} that had succeeded`;
+      const reason = `no choice among the ${underWay.length} transfers in flight explains the balances after ${settled} that had succeeded`;
       return this.#violated(reason, [...underWay.slice(0, 10), read.operation]);
     }
     if (previous === undefined || ledger.leadsTo(previous, read) !== false) return undefined;
@@ -265,11 +265,11 @@ class Bank {
   /** Returns the balances in the order of the accounts, or a text that explains an error. */
   #balancesOf({ index, output }: Operation): readonly number[] | string {
     if (typeof output !== 'object' || output === null) {
-      throw new HistoryStructureError(index, `read-all answers the balances, not ${describeValue(output)}`);
+      throw new HistoryStructureError(index, `read-all must return the balances, not ${describeValue(output)}`);
     }
     const { names } = this.#money;
     const foreign = Object.keys(output).find((name) => !names.includes(name));
-    if (foreign !== undefined) return `there is an account ${JSON.stringify(foreign)}, which nobody made`;
+    if (foreign !== undefined) return `there is an account ${JSON.stringify(foreign)}, which was never created`;
     const seen = names.map((name) => (Object.hasOwn(output, name) ? (output as Record<string, unknown>)[name] : 0));
     const balances = seen.map((balance) => coinsIn(balance, this.#money));
     const odd = balances.indexOf(undefined);

@@ -161,8 +161,8 @@ function givenUp(known: Progress & Pick<CheckedFile, 'path'>, reason: string): C
 
 /** In many recordings, nil means that the answer was not recorded. */
 function nilReadsWords(count: number): string {
-  const which = plural(count, 'read that answered nil was', 'reads that answered nil were');
-  return `${which} left out, because nil may mean that nobody noted the answer: --nil absent takes it for "there is no value"`;
+  const which = plural(count, 'read that returned nil was', 'reads that returned nil were');
+  return `${which} left out, because nil may mean that the result was not recorded: --nil absent takes it for "there is no value"`;
 }
 
 function refuseBadOptions({ model, consistency, timeLimitMs }: CheckFileOptions): void {

@@ -128,7 +128,7 @@ test('one wrong read among thousands of operations is found and named', async ()
   const corrupted = events.map((event) => (event === wrong ? { ...wrong, value: 'never' } : event));
   const text = await explained(corrupted);
   expect(text.split('\n').slice(1, 4)).toEqual([
-    '  a value that nobody had written on key "k1": read -> "never"',
+    '  a value that was never written on key "k1": read -> "never"',
     expect.stringMatching(/^ {2}this 1 of [\d,]+ operations on key "k1" cannot be put in any order; nothing produces "never":$/),
     expect.stringMatching(/^ {2}> process \d+ {2}read -> "never" {2}.* ok$/),
   ]);

@@ -175,7 +175,7 @@ describe('unknown', () => {
 
   test('the time is up', async () => {
     const result = await check(HARD, { clock: new TickingClock(), timeLimitMs: 20 });
-    expect(result).toMatchObject({ verdict: 'unknown', reason: 'no answer within 20.0ms for 1 of 1 keys' });
+    expect(result).toMatchObject({ verdict: 'unknown', reason: 'no verdict within 20.0ms for 1 of 1 keys' });
   });
 
   test('the memory is used up', async () => {

@@ -146,12 +146,12 @@ class Check {
         if (outcome === 'running') next.push(partition);
         await this.#yieldNowAndThen();
         if (this.#steps >= this.#maxSteps && (at + 1 < waiting.length || next.length > 0)) {
-          return this.#unknown(`no answer within ${this.#maxSteps} steps`);
+          return this.#unknown(`no verdict within ${this.#maxSteps} steps`);
         }
         if (this.#clock.now() >= this.#deadline && (at + 1 < waiting.length || next.length > 0)) {
           const left = this.#partitions.length - this.#partitionsDone;
           const limit = formatDuration(this.#timeLimitMs);
-          return this.#unknown(`no answer within ${limit} for ${left} of ${this.#partitions.length} keys`);
+          return this.#unknown(`no verdict within ${limit} for ${left} of ${this.#partitions.length} keys`);
         }
       }
       waiting = next;

@@ -157,7 +157,7 @@ test('a lock without a lease needs no times', async () => {
 
 test.each([
   ['0 invoke acquire 1', 'acquire needs { owner }'],
-  [turn(1, 'yes'), 'acquire answers false, true or a token'],
+  [turn(1, 'yes'), 'acquire must return false, true or a token'],
   [turn(1, true) + turn(1, true), 'owners must be unique'],
   ['0 invoke steal {"owner":1}', 'not steal'],
 ])('%j is refused', async (history, message) => {

@@ -163,7 +163,7 @@ function holderOf(row: number, operation: Operation): Holder {
   const { index, output, calledAt, returnedAt, calledNs, returnedNs } = operation;
   const { leaseMs = Infinity } = argumentOf(operation);
   if (output !== true && typeof output !== 'number')
-    throw new HistoryStructureError(index, `acquire answers false, true or a token, not ${describeValue(output)}`);
+    throw new HistoryStructureError(index, `acquire must return false, true or a token, not ${describeValue(output)}`);
   if (typeof leaseMs !== 'number' || !(leaseMs > 0))
     throw new HistoryStructureError(index, `leaseMs must be a number above 0, not ${describeValue(leaseMs)}`);
   const hasLease = leaseMs < Infinity;

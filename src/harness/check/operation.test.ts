@@ -49,10 +49,10 @@ describe('pairing', () => {
     return { index, process: 3, type, f, value: null, timeNs: 0, ...(key === undefined ? {} : { key }) };
   };
   test.each([
-    [[event(0, 'invoke'), event(1, 'invoke')], 'event 1: process 3 invokes read while its read (event 0) is under way'],
+    [[event(0, 'invoke'), event(1, 'invoke')], 'event 1: process 3 invokes read while its read (event 0) is in progress'],
     [[event(5, 'ok')], 'event 5: process 3 completes read, which it did not invoke'],
     [[event(0, 'invoke'), event(1, 'ok'), event(2, 'info')], 'event 2: process 3 completes read, which it did not invoke'],
-    [[event(0, 'invoke'), event(1, 'ok', 'write')], 'event 1: process 3 completes write, but read (event 0) is under way'],
+    [[event(0, 'invoke'), event(1, 'ok', 'write')], 'event 1: process 3 completes write, but read (event 0) is in progress'],
     [
       [event(0, 'invoke', 'read', 'a'), event(1, 'ok', 'read', 'b')],
       'event 1: process 3 completes on key b what it invoked on key a',

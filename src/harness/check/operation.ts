@@ -110,7 +110,7 @@ export class Pairing {
   #invoke(event: HistoryEvent, process: number, position: number): void {
     const under = this.#underWay.get(process)?.operation;
     if (under !== undefined) {
-      const reason = `process ${process} invokes ${event.f} while its ${under.f} (event ${under.index}) is under way`;
+      const reason = `process ${process} invokes ${event.f} while its ${under.f} (event ${under.index}) is in progress`;
       throw new HistoryStructureError(event.index, reason);
     }
     const operation: Operation = {
@@ -141,7 +141,7 @@ export class Pairing {
     }
     const { operation, number } = under;
     if (operation.f !== event.f) {
-      const reason = `process ${process} completes ${event.f}, but ${operation.f} (event ${operation.index}) is under way`;
+      const reason = `process ${process} completes ${event.f}, but ${operation.f} (event ${operation.index}) is in progress`;
       throw new HistoryStructureError(event.index, reason);
     }
     if (event.key !== undefined && operation.key !== undefined && event.key !== operation.key) {

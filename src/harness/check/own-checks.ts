@@ -77,7 +77,7 @@ function verdictOf(answer: CheckAnswer): Verdict {
     );
   }
   if (typeof answer === 'object' && typeof answer.reason === 'string') return violated(answer.reason, answer.operations ?? []);
-  throw new TypeError(`it must answer true, false, a text, operations or { reason, operations }, not ${inspect(answer)}`);
+  throw new TypeError(`it must return true, false, a text, operations or { reason, operations }, not ${inspect(answer)}`);
 }
 
 function isList(value: unknown): value is readonly Operation[] {

@@ -37,7 +37,10 @@ export class ReadLists {
     if (f !== 'read' || outcome !== 'ok' || output instanceof ListPrefix) return operation;
     const list = output === null || output === undefined ? [] : output;
     if (!Array.isArray(list)) {
-      throw new HistoryStructureError(operation.index, `a read of a list answers an array or null, not ${describeValue(output)}`);
+      throw new HistoryStructureError(
+        operation.index,
+        `a read of a list must return an array or null, not ${describeValue(output)}`,
+      );
     }
     let longest = this.#longest.get(key);
     if (longest === undefined) {

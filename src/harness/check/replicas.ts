@@ -62,7 +62,7 @@ export class Replicas {
       declined: this.#failures.size - silent.length,
     };
     const examined = { checker: 'replicas', counts };
-    const unread = silent.map(({ node, error = 'no answer' }) => `${node} could not be read (${error})`);
+    const unread = silent.map(({ node, error = 'no response' }) => `${node} could not be read (${error})`);
     if (differences.length > 0) return { ...examined, ...this.#violation(differences, operations, unread) };
     if (unread.length === 0) return { ...examined, verdict: 'valid' };
     const advice = 'if single members serve no reads, give the workload compareMembers: false';

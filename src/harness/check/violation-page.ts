@@ -132,7 +132,7 @@ function timelineOf(operations: readonly InvolvedOperation[], isNamed: boolean):
     const label = `<text${operation.isStuck ? ' class="on-stuck"' : ''} x="${left + 8}" y="${y + 18}">${escape(labels[at] as string)}</text>`;
     return `<g><title>${escape(titleOf(operation))}</title>${bar}${label}</g>`;
   });
-  const legend = `time, not to scale${isOpen ? '; dashed: it never ended, or nobody knows how' : ''}`;
+  const legend = `time, not to scale${isOpen ? '; dashed: it never ended, or its outcome is unknown' : ''}`;
   const svg = `<svg width="${width}" height="${height}" role="img">${lanes.join('')}${bars.join('')}</svg>`;
   return `<div class="picture">${svg}</div>\n<p class="dim">${legend}</p>`;
 }

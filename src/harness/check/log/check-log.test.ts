@@ -146,11 +146,11 @@ test.each<[string, string, object]>([
 });
 
 test.each([
-  [append(1, 'first'), 'append answers an offset or null'],
+  [append(1, 'first'), 'append must return an offset or null'],
   [append(1, 1) + append(1, 2), 'values must be unique'],
   ['0 invoke poll 3', 'poll needs { after }'],
-  [poll(null, [0, 1, 2]), 'poll answers a list of [offset, value]'],
-  [poll(null, 5), 'poll answers a list of [offset, value]'],
+  [poll(null, [0, 1, 2]), 'poll must return a list of [offset, value]'],
+  [poll(null, 5), 'poll must return a list of [offset, value]'],
 ])('%j is refused', async (history, message) => {
   await expect(verdictOn(transcript(history), 'log', 'exactly-once')).rejects.toThrow(message);
 });

@@ -65,7 +65,7 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery): CheckerVe
   if (totals.unread > 0)
     findings.push({
       doubts: BREAKS.lost,
-      reason: `nobody read as far as ${totals.unread} acknowledged records: end with a read-all`,
+      reason: `no poll reached ${totals.unread} acknowledged records: end with a read-all`,
     });
   const counted = Object.fromEntries(ANOMALIES.map((anomaly) => [anomaly, found.get(anomaly)?.count ?? 0]));
   // A run adds up what is called `lost`, as a failure.

@@ -74,7 +74,7 @@ export class LogSink implements OperationSink {
   replace(row: number, operation: Operation): void {
     const { f, key, index, input, output, outcome, returnedAt } = operation;
     const log = this.logs.get(key) as Log;
-    const refuse = (what: string) => new HistoryStructureError(index, `${f} answers ${what}, not ${describeValue(output)}`);
+    const refuse = (what: string) => new HistoryStructureError(index, `${f} must return ${what}, not ${describeValue(output)}`);
     if (outcome !== 'ok' || f === 'append') {
       if (isOffset(output)) log.show(output, keyOf(input), row, returnedAt);
       else if (outcome === 'ok' && output !== null) throw refuse('an offset or null');

@@ -76,7 +76,7 @@ class Check {
 
   async run(): Promise<CheckerVerdict> {
     const deadline = this.#clock.now() + this.#timeLimitMs;
-    const late = () => this.#unknown(`no answer within ${formatDuration(this.#timeLimitMs)}`);
+    const late = () => this.#unknown(`no verdict within ${formatDuration(this.#timeLimitMs)}`);
     this.#transactions.finish();
     await breathe(this.#signal);
     const outcomes = Array.from({ length: this.#transactions.size }, (_, at) => this.#transactions.at(at).outcome);

@@ -182,7 +182,7 @@ describe('transactions over lists', () => {
     const late = Object.assign(new VirtualClock(), { now: () => (now += 20) });
     expect(await checkListAppend(operations, { clock: late, timeLimitMs: 10 })).toMatchObject({
       verdict: 'unknown',
-      reason: 'no answer within 10.0ms',
+      reason: 'no verdict within 10.0ms',
     });
     await expect(checkListAppend(operations, { signal: AbortSignal.abort(new Error('stopped')) })).rejects.toThrow('stopped');
   });

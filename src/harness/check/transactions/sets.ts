@@ -79,7 +79,7 @@ export class SetTransactions implements TransactionData {
     if (outcome !== 'ok' || ((output ?? null) === null && this.#nilIsUnknown)) return;
     const values = output === null ? [] : elementsOf(output);
     if (values === undefined)
-      throw new HistoryStructureError(index, `read-all answers the elements, not ${describeValue(output)}`);
+      throw new HistoryStructureError(index, `read-all must return the elements, not ${describeValue(output)}`);
     const elements = new Set<number>();
     let twice: unknown;
     for (const value of values) {
