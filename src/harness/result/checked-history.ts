@@ -7,14 +7,14 @@ import { count } from './fields.ts';
 export const CHECKED_HISTORY_VERSION = 1;
 
 const operation = z.strictObject({
-  name: z.string().optional().describe('What the dependencies call it, such as T1'),
-  index: count.describe('Of the event that invoked it'),
+  name: z.string().optional().describe('Name of the operation in `dependencies`, such as T1'),
+  index: count.describe('Index of the event that invoked the operation'),
   process: z.number(),
-  text: z.string().describe('What it did and what it answered'),
+  text: z.string().describe('The operation and its result, in words'),
   outcome: z.enum(['ok', 'fail', 'unknown']),
   calledAt: count.describe('Position of its invocation among the events'),
   returnedAt: count.optional().describe('Position of its completion. Absent when the outcome is unknown'),
-  calledMs: z.number().optional().describe('Since the start. Absent when the history has no times'),
+  calledMs: z.number().optional().describe('Milliseconds since the start. Absent when the history has no times'),
   returnedMs: z.number().optional(),
   isStuck: z.boolean().describe('Whether it is the one that fits into no order'),
 });
@@ -72,13 +72,13 @@ export const checkedHistorySchema = z.discriminatedUnion('verdict', [
     path: z.string(),
     verdict: z.enum(['valid', 'violated', 'unknown']).describe('The worst of the results'),
     reason: z.string().optional().describe('Why it is unknown although no checker says so'),
-    note: z.string().optional().describe('What the verdict leaves out, and how to count it in'),
+    note: z.string().optional().describe('What the verdict leaves out, and how to include it'),
     format: z.string(),
     model: z.string(),
     consistency: z.string().describe('The consistency model that was asked for'),
     evidence: z
       .strictObject({ operations: count, succeeded: count, failed: count, unknown: count, keys: count })
-      .describe('What the verdict rests on. 0 keys: the operations name none'),
+      .describe('Counts on which the verdict is based. `keys` is 0 if no operation names a key'),
     operations: count.optional().meta(deprecated('The same as evidence.operations')),
     durationMs: z.number().min(0),
     results: z.array(result),

@@ -37,7 +37,7 @@ export type Quantity = z.infer<typeof quantity>;
 
 const measurement = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario']),
-  name: z.string().describe('Of the microbenchmark or the scenario'),
+  name: z.string().describe('Name of the microbenchmark or the scenario'),
   metric: z.string().describe('Such as median, or registers read baseline p99'),
   unit: z.enum(['ns', 'ms', 'per second', 'per operation']),
   better: z.enum(['lower', 'higher']),
@@ -49,15 +49,15 @@ const measurement = z.strictObject({
     .positive()
     .optional()
     .describe(
-      'The ratio without what the machine was slower or faster by, as far as that is known. Of a scenario it lies between 1 and the ratio, and a fixed rate has none',
+      'The ratio corrected for the speed of the machine, if that is known. For a scenario it lies between 1 and the ratio, and a fixed rate has none',
     ),
   ratioInterval: interval
     .optional()
     .describe(
-      'The ends of the two intervals divided: at least 90 %, of what varies within the recordings. What varies between recordings is more, and in no file',
+      'Ratios of the ends of the two intervals. Covers at least 90 % of the variation within the recordings, but not the larger variation between recordings',
     ),
   verdict: z.enum(VERDICT_WORDS),
-  reason: z.string().optional().describe('Why nothing more can be said'),
+  reason: z.string().optional().describe('Why there is no clearer verdict'),
 });
 export type Measurement = z.infer<typeof measurement>;
 
@@ -97,8 +97,8 @@ export const comparisonSchema = z.strictObject({
   schemaVersion: z.literal(COMPARISON_VERSION),
   base: side,
   head: side,
-  differences: z.array(difference).describe('Of the machines'),
-  onTimes: z.string().describe('How the words about times are to be taken'),
+  differences: z.array(difference).describe('Differences between the machines'),
+  onTimes: z.string().describe('How to interpret the verdicts on times'),
   machine: z
     .number()
     .positive()
@@ -107,7 +107,7 @@ export const comparisonSchema = z.strictObject({
   drift: z
     .strictObject({ ratio: z.number().positive(), measurements: z.int().min(1) })
     .optional()
-    .describe('The median of the ratios of the microbenchmarks: what moves all of them is rather the machine than the code'),
+    .describe('The median of the ratios of the microbenchmarks: a change in all of them probably comes from the machine'),
   correctness: z.array(correctnessComparison).describe('Scenarios whose verdict changed. Gated: one that became violated'),
   measurements: z.array(measurement).describe('Reported, never gated'),
   growth: z.array(growth).optional().describe('Where the time of slower scenarios went. Absent if none is, or without traces'),
@@ -124,7 +124,7 @@ export const comparisonSchema = z.strictObject({
   onlyInBase: z.array(z.string()),
   onlyInHead: z.array(z.string()),
   exit: z.strictObject({
-    code: z.int().describe('0; 94: a deterministic count rose; 95: answers became wrong'),
+    code: z.int().describe('0; 94: a deterministic count rose; 95: correctness was violated'),
     reasons: z.array(z.string()),
   }),
 });

@@ -15,7 +15,7 @@ export const faultWindow = z.strictObject({
     doubt: z
       .string()
       .optional()
-      .describe('The observation that limits what the fault shows: its victim may have had no load, or it began slowly'),
+      .describe('The observation that limits what the fault shows: its target may have had no load, or it began slowly'),
     doubtKind: z.enum(['unseen-load', 'slow-start']).optional().describe('Which of the two; absent in results of older versions'),
     cutShort: z.literal(true).optional().describe('The run was stopped while the fault lasted'),
   }),
@@ -30,31 +30,33 @@ export const faultWindow = z.strictObject({
     .describe('The longest time without a successful write between the start of the fault and the end of recovery'),
   windowEndMs: ms
     .optional()
-    .describe('The end of recovery, or of the run: what happened between the start of the fault and here is its doing'),
+    .describe('The end of recovery, or of the run. Effects from the start of the fault until then are attributed to the fault'),
   overlaps: z
     .boolean()
     .optional()
     .describe('Whether another fault lasted or was recovered from in the same window: the figures are then those of both'),
   operations: count.optional().describe('Operations that were due in the window'),
-  errors: count.optional().describe('Those of them that failed'),
+  errors: count.optional().describe('Operations in the window that failed'),
   unavailableMs: ms
     .optional()
     .describe(
       'Milliseconds of the window in which operations were due and none succeeded: the sum of stretches beyond unavailableGapMs',
     ),
-  unavailableGapMs: ms.optional().describe('Stretches up to this long are not counted, those that are longer are counted whole'),
+  unavailableGapMs: ms.optional().describe('Gaps up to this long are not counted. Longer gaps are counted in full'),
   recoveredMs: ms
     .optional()
     .describe('Milliseconds from the end of the fault until p99 of the response time was, for 2 s, not beyond recoveryLimitMs'),
   recoveryLimitMs: ms.optional().describe('1.2 times p99 of the response time before the first fault'),
   notRecovered: z.literal(true).optional().describe('p99 did not come back until the next fault or the end of the run'),
-  recoveryUnknown: z.string().optional().describe('Why it cannot be said whether it came back'),
+  recoveryUnknown: z.string().optional().describe('Why it is unknown whether p99 recovered'),
 });
 export type FaultWindow = z.infer<typeof faultWindow>;
 
 export const casualty = z.strictObject({
   member: z.string(),
-  what: z.enum(['ended', 'not-started']).describe('It ended by itself, or it did not become ready when it was started again'),
+  what: z
+    .enum(['ended', 'not-started'])
+    .describe('The member ended by itself, or it did not become ready when it was started again'),
   atMs: ms.describe('Milliseconds from the start of the scenario'),
   reason: z.string().describe('A sentence that names the member, how it ended, and the last fault'),
   lastLines: z.array(z.string()).describe('The end of its output'),
@@ -64,14 +66,14 @@ export type Casualty = z.infer<typeof casualty>;
 
 export const simulatedDisks = z.strictObject({
   model: z.enum(['ext4', 'strict']).describe('What survives a power failure without an fsync'),
-  acknowledgedWrites: count.describe('Operations of the load that succeeded and are no reads'),
+  acknowledgedWrites: count.describe('Operations of the load that succeeded and are not reads'),
   at: z.array(ms).describe('Ends of the intervals of `timeline`, milliseconds from the start of the scenario'),
   members: z.array(
     z.strictObject({
       member: z.string(),
-      fsyncs: count.describe('While the load ran, without those of a member that was starting'),
+      fsyncs: count.describe('Fsyncs while the load ran, without those of a member that was starting'),
       fsyncsPerSecond: z.number().min(0),
-      writtenBytes: count.describe('In the same time'),
+      writtenBytes: count.describe('Bytes written in the same time'),
       timeline: z.array(z.number().min(0)).describe('Fsyncs per second in each interval'),
     }),
   ),
@@ -81,7 +83,7 @@ export type SimulatedDisksResult = z.infer<typeof simulatedDisks>;
 export const skippedFault = z.strictObject({
   kind: z.string(),
   target: z.string(),
-  atMs: ms.describe('When it was its turn, milliseconds from the start of the scenario'),
+  atMs: ms.describe('When the fault was due, milliseconds from the start of the scenario'),
   reason: z.string(),
 });
 export type SkippedFault = z.infer<typeof skippedFault>;

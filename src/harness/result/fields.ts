@@ -15,7 +15,7 @@ export type Phase = z.infer<typeof phase>;
 export const outcome = z
   .enum(['ok', 'fail', 'info'])
   .describe(
-    'ok: done, or answered that a condition of the operation does not hold, as when a compare-and-set finds another value. fail: definitely not applied. info: maybe applied. Older versions called a condition that does not hold a fail.',
+    'ok: done, or the response said that a condition of the operation does not hold, as when a compare-and-set finds another value. fail: definitely not applied. info: maybe applied. Older versions called a condition that does not hold a fail.',
   );
 export type Outcome = z.infer<typeof outcome>;
 

@@ -13,7 +13,7 @@ export type FindingLink = z.infer<typeof link>;
 
 export const finding = z.strictObject({
   kind: z.string().describe('The cause, such as n-plus-one. docs/guides/finding-the-cause.md lists them'),
-  sentence: z.string().describe('The conclusion. Names of services, statements and functions stand in backticks'),
+  sentence: z.string().describe('The conclusion. Names of services, statements and functions are in backticks'),
   evidence: z.array(z.string()).describe('The observations that it rests on, a sentence each'),
   link,
   service: z.string().optional().describe('The service or member that has the problem'),
@@ -24,12 +24,12 @@ export const finding = z.strictObject({
     .min(0)
     .max(1)
     .optional()
-    .describe("Of the time of that load's slow requests. Absent when it is not about time"),
+    .describe("Share of the time of that load's slow requests. Absent when it is not about time"),
 });
 export type Finding = z.infer<typeof finding>;
 
 export const openQuestion = z.strictObject({
-  sentence: z.string().describe('What was seen, and has no known cause. Names stand in backticks'),
+  sentence: z.string().describe('What was seen, and has no known cause. Names are in backticks'),
   wouldTell: z.string().describe('What to add to the next run to find out'),
   load: z.string().optional(),
   phase: z.string().optional(),

@@ -14,7 +14,7 @@ const injection = z.strictObject({ kind: z.enum(['work', 'allocation', 'tail']),
 
 const benchmark = z.strictObject({
   id: z.string(),
-  injected: injection.optional().describe('What HEAD was slowed down by. Absent: it is the same code as BASE'),
+  injected: injection.optional().describe('The slowdown that was injected into HEAD. Absent: it is the same code as BASE'),
   first: z.array(round),
   rerun: z.array(round),
   seconds: z.number().min(0),
@@ -42,9 +42,9 @@ export const validationSchema = z.strictObject({
       agreement: z
         .strictObject({ gain: z.number(), centre: z.number() })
         .optional()
-        .describe('Absent: only looks called a benchmark the same'),
+        .describe('Absent: a benchmark could be called the same only at the planned interim analyses'),
     })
-    .describe('By which it is judged: written before anything was measured'),
+    .describe('The rules for judging, written before anything was measured'),
   startedAt: z.string(),
   environment,
   commit: z.string().describe('Of BASE and of HEAD'),

@@ -17,7 +17,7 @@ export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed'
 const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions'] as const;
 
 const tree = z.strictObject({
-  ref: z.string().optional().describe('As it was asked for. Absent: the working tree'),
+  ref: z.string().optional().describe('The git ref as the user gave it. Absent: the working tree'),
   commit: z.string(),
   dirty: z.boolean().describe('Whether uncommitted changes were measured with it'),
 });
@@ -30,19 +30,21 @@ const ratios = z.strictObject({
     .int()
     .min(0)
     .describe(
-      'How many of them had been looked at when the verdict fell: 10, 20 or 30, fewer for a huge change or close agreement, 1 or 3 for counted instructions, or 0',
+      'Number of rounds on which the verdict is based: 10, 20 or 30, fewer for a huge change or close agreement, 1 or 3 for counted instructions, or 0',
     ),
   ratio: z.number().positive().optional().describe('HEAD / BASE: the Hodges-Lehmann estimate. Absent without a round'),
   interval: z
     .tuple([z.number().positive(), z.number().positive()])
     .optional()
     .describe('Exact, from the signed-rank distribution'),
-  confidence: z.number().min(0).max(1).optional().describe('Of the interval'),
+  confidence: z.number().min(0).max(1).optional().describe('Confidence level of the interval'),
   pSlower: z
     .number()
     .min(0)
     .max(1)
-    .describe('One-sided, over all looks and all benchmarks together. Counted instructions have no test: 0 or 1'),
+    .describe(
+      'One-sided p-value, over all interim analyses and all benchmarks together. Counted instructions have no test: 0 or 1',
+    ),
   pFaster: z.number().min(0).max(1),
 });
 export type GateRatios = z.infer<typeof ratios>;
@@ -54,12 +56,12 @@ export const acceptanceSchema = z.strictObject({
   commit: z
     .string()
     .regex(/^[0-9a-f]{7,40}$/, 'a commit is 7 to 40 hexadecimal digits')
-    .describe('That made it slower: it must be part of HEAD and not of BASE'),
+    .describe('The commit that made it slower. It must be part of HEAD and not of BASE'),
 });
 export type Acceptance = z.infer<typeof acceptanceSchema>;
 
 const grownFunction = z.strictObject({
-  name: z.string().describe('With the file it is in'),
+  name: z.string().describe('Name of the function, with its file'),
   base: z.number().min(0).describe('Nanoseconds per operation in the function itself'),
   head: z.number().min(0),
 });
@@ -77,13 +79,13 @@ const subject = z.strictObject({
   unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation', 'instructions']),
   better: z.enum(['lower', 'higher']),
   verdict: z.enum(GATE_WORDS),
-  reason: z.string().optional().describe('Why nothing more can be said, or why it does not count'),
+  reason: z.string().optional().describe('Why there is no clearer verdict, or why it does not count'),
   harmless: z
     .literal(true)
     .optional()
-    .describe('It is undecided, but HEAD is not slower by more than 20 %, with 93 % confidence'),
+    .describe('The subject is undecided, but HEAD is not slower by more than 20 %, with 93 % confidence'),
   edited: z.literal(true).optional().describe('The file of the benchmark differs between the commits'),
-  violated: z.literal(true).optional().describe('It failed because a cluster gave wrong answers'),
+  violated: z.literal(true).optional().describe('The subject failed because a cluster violated correctness'),
   base: z.number().min(0).optional().describe('The median of all rounds, in its unit'),
   head: z.number().min(0).optional(),
   first: ratios,
@@ -91,8 +93,8 @@ const subject = z.strictObject({
   callsPerSample: z.int().min(1).optional(),
   seconds: z.number().min(0).describe('How long it was measured'),
   grown: z.array(grownFunction).optional().describe('Functions that take more time in HEAD. Only with --cpu-profile'),
-  growth: z.array(growth).optional().describe('Of a slower scenario: the parts that grew, by one further round with traces'),
-  acceptance: acceptanceSchema.optional().describe('What in results/accepted.json it is accepted by'),
+  growth: z.array(growth).optional().describe('For a slower scenario, the parts that grew, from one further round with traces'),
+  acceptance: acceptanceSchema.optional().describe('The entry of results/accepted.json that accepts the slowdown'),
 });
 export type GateSubject = z.infer<typeof subject>;
 
@@ -132,7 +134,7 @@ export const gateSchema = z.strictObject({
   counting: z
     .strictObject({
       valgrind: z.string().describe('Its version'),
-      timed: z.array(z.string()).describe('What is no synchronous function, and was timed instead'),
+      timed: z.array(z.string()).describe('Benchmarks that were timed instead, because they are not synchronous functions'),
     })
     .optional()
     .describe('Present if instructions were counted'),
@@ -144,9 +146,11 @@ export const gateSchema = z.strictObject({
   skipped: z
     .array(z.strictObject({ file: z.string(), reason: z.string() }))
     .optional()
-    .describe('What looks like a benchmark of HEAD and was not run, or not as its runner would. It does not fail the gate'),
+    .describe(
+      'Files of HEAD that look like benchmarks and were not run, or not as their runner would. They do not fail the gate',
+    ),
   lapsed: z.array(acceptanceSchema).optional().describe('Acceptances whose commit is not part of HEAD, as after a rebase'),
-  unused: z.array(acceptanceSchema).describe('What results/accepted.json accepts and nothing needed'),
+  unused: z.array(acceptanceSchema).describe('Entries of results/accepted.json that were not needed'),
   exit: z.strictObject({
     code: z.int().describe('0, 94 slower, 96 undecided, 105 interrupted, 1 failed'),
     reasons: z.array(z.string()),

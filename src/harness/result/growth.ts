@@ -7,7 +7,7 @@ const grownPart = z.strictObject({
   part: z.string().describe('As in the breakdown of a run'),
   baseMs: ms,
   headMs: ms,
-  calls: z.tuple([ms, ms]).optional().describe('Its spans in a request of BASE and of HEAD, if they became more'),
+  calls: z.tuple([ms, ms]).optional().describe('Number of its spans per request in BASE and in HEAD, if that rose'),
 });
 
 export const growth = z.strictObject({
@@ -17,6 +17,6 @@ export const growth = z.strictObject({
   bucket: z.enum(['p50', 'p90', 'p99']),
   baseMs: ms,
   headMs: ms,
-  parts: z.array(grownPart).describe('Those with a tenth of the growth or more, the largest first'),
+  parts: z.array(grownPart).describe('Parts with a tenth of the growth or more, the largest first'),
 });
 export type Growth = z.infer<typeof growth>;

@@ -10,7 +10,7 @@ const finding = z.strictObject({
   kind: z.string().describe("What must stay the same while a failure is shrunk, such as 'acknowledged-writes of set: lost'"),
   what: z
     .enum(['violation', 'casualty', 'failure'])
-    .describe('A checker failed, a member did not survive, or an operation or a check of a flow failed for good'),
+    .describe('A checker failed, a member did not survive, or an operation or a check of a flow failed and did not recover'),
   reason: z.string(),
   atMs: z.number().optional().describe('Milliseconds from the start of the scenario'),
 });
@@ -20,15 +20,15 @@ const huntTry = z.strictObject({
   number: z.int().min(1),
   stage: z.enum(['search', 'shrink', 'repeat']),
   seed: count,
-  durationMs: ms.describe('Of the load'),
+  durationMs: ms.describe('Duration of the load'),
   loads: z.record(z.string(), z.string()).describe("The size of each load, such as '5 users' or '20/s'"),
   planned: z.array(z.strictObject({ kind: z.string(), words: z.string(), atMs: ms, durationMs: ms })),
   outcome: z.enum(['failed', 'passed', 'invalid']).describe('A try with a finding has failed, even if its run was INVALID'),
   findings: z.array(finding),
-  doubts: z.array(z.string()).describe('Why a try without a finding counts as nothing'),
-  faults: z.array(z.strictObject({ kind: z.string(), target: z.string(), proven: z.boolean() })).describe('Those that began'),
-  checked: count.describe('Operations whose answers were checked'),
-  folder: z.string().optional().describe('Of its run.json, relative to hunt.json. Only tries that failed have one'),
+  doubts: z.array(z.string()).describe('Why a try without a finding is invalid'),
+  faults: z.array(z.strictObject({ kind: z.string(), target: z.string(), proven: z.boolean() })).describe('Faults that began'),
+  checked: count.describe('Operations whose results were checked'),
+  folder: z.string().optional().describe('Folder of its run.json, relative to hunt.json. Only tries that failed have one'),
 });
 export type HuntTry = z.infer<typeof huntTry>;
 
@@ -38,7 +38,7 @@ const failure = z.strictObject({
   smallest: z.int().min(1).describe('Number of the last failed try of the smallest case'),
   shrinking: z.enum(['complete', 'cut-short']).describe('Whether every smaller case was tried'),
   repeats: z
-    .strictObject({ failed: count, runs: count.describe('Without the invalid ones'), invalid: count })
+    .strictObject({ failed: count, runs: count.describe('Number of runs, without the invalid ones'), invalid: count })
     .describe('Fresh runs of the smallest case'),
 });
 export type HuntFailure = z.infer<typeof failure>;

@@ -13,7 +13,7 @@ const utilization = z
   .describe('Share of the time in which the event loop was busy; absent in results of older versions');
 
 const generatorMoment = z.strictObject({
-  atMs: ms.describe('Start of what the numbers are of, milliseconds from the start of the scenario; it lasts to the next one'),
+  atMs: ms.describe('Start of the interval, milliseconds from the start of the scenario; it lasts to the next one'),
   started: count,
   dropped: count,
   lagMax: ms.optional().describe('Milliseconds; absent when nothing started'),
@@ -26,7 +26,7 @@ export type GeneratorMoment = z.infer<typeof generatorMoment>;
 const generatorInstrument = z.strictObject({
   generator: z.int().min(1),
   started: count,
-  lag: lag.describe('As that of the whole instrument, of the operations of this generator'),
+  lag: lag.describe('Like the lag of the whole instrument, for this generator only'),
   eventLoopDelay,
   utilization,
   cpu: z.number().min(0),
@@ -39,10 +39,10 @@ export type GeneratorInstrument = z.infer<typeof generatorInstrument>;
 
 const agentResult = z.strictObject({
   endpoint: z.string().describe('host:port, or the name of its pod'),
-  host: z.string().describe('What the machine calls itself'),
+  host: z.string().describe('Host name of the machine'),
   cores: z.int().min(1),
   clockOffsetMs: z.number().describe('Its monotonic clock minus ours at the beginning, milliseconds'),
-  clockErrorMs: z.number().min(0).describe('How far that may be from the truth: half of the quickest way there and back'),
+  clockErrorMs: z.number().min(0).describe('Maximum error of that offset: half of the quickest round trip'),
   clockDriftMs: z.number().min(0).describe('How far the clocks moved apart meanwhile, at least'),
 });
 export type AgentResult = z.infer<typeof agentResult>;
@@ -50,13 +50,15 @@ export type AgentResult = z.infer<typeof agentResult>;
 export const instrument = z.strictObject({
   lag: lag.describe('Actual start minus scheduled start of operations after the warm-up, milliseconds'),
   eventLoopDelay: eventLoopDelay.describe(
-    'How late the event loop of the generator was after the warm-up, milliseconds; of several the worst',
+    'How late the event loop of the generator was after the warm-up, milliseconds; the worst of several generators',
   ),
   utilization,
   cpu: z
     .number()
     .min(0)
-    .describe('CPU seconds the generator used per second after the warm-up: 1 is one full core; of several the busiest'),
+    .describe(
+      'CPU seconds the generator used per second after the warm-up: 1 is one full core; the busiest of several generators',
+    ),
   dropped: count.describe('Operations that the schedule wanted and no virtual user was free for'),
   generators: z
     .array(generatorInstrument)

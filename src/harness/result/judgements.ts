@@ -24,7 +24,7 @@ export const checkResult = z.strictObject({
   operations: count,
   durationMs: ms,
   counts: z.record(z.string(), z.number()).describe('What the checker counted, such as { acknowledged: 812, lost: 0 }'),
-  promised: z.string().optional().describe('What the system was held to; absent for linearizability that held'),
+  promised: z.string().optional().describe('The consistency model that was required; absent for linearizability that held'),
   strongest: z.string().optional().describe("The strongest promise that held, or 'none'; absent if the checker does not know"),
   explanation: z.string().optional().describe('Text for people, on a violation'),
   violations: z.array(violation).optional().describe('The operations that contradict each other, for drawing'),
@@ -33,7 +33,7 @@ export const checkResult = z.strictObject({
 export type CheckResult = z.infer<typeof checkResult>;
 
 export const checkedOperations = z.strictObject({
-  operations: count.describe('Operations whose answers were checked, those of the warm-up too'),
+  operations: count.describe('Operations whose results were checked, those of the warm-up too'),
   of: count.describe('All operations'),
   succeeded: count.describe('Checked operations that did not end in an error'),
 });
@@ -43,7 +43,7 @@ export const thresholdResult = z.strictObject({
   metric: z.string().describe('Such as response_time{phase:recovery}'),
   threshold: z.string().describe('Such as p(99)<500'),
   observed: z.number().optional().describe('Absent when nothing was measured; the threshold then failed'),
-  isDefault: z.literal(true).optional().describe('The scenario does not set it, and may'),
+  isDefault: z.literal(true).optional().describe('A default threshold, which the scenario may replace'),
   bound: z
     .enum(['at least', 'at most'])
     .optional()

@@ -11,7 +11,7 @@ export const warmUp = z.strictObject({
   ended: count
     .optional()
     .describe("Operations of a warm-up before the load. They are not the scenario's, and no threshold judges them"),
-  failed: count.optional().describe('Those of them that failed'),
+  failed: count.optional().describe('Operations of that warm-up that failed'),
 });
 export type WarmUp = z.infer<typeof warmUp>;
 
@@ -29,11 +29,11 @@ export type Steadiness = z.infer<typeof steadiness>;
 export const saturation = z.strictObject({
   load: z.string(),
   operation: z.string().optional().describe('Whose response times these are; absent: of all operations of the load'),
-  limitMs: ms.describe('Of the response time at p99'),
+  limitMs: ms.describe('Limit for p99 of the response time'),
   outcome: z
     .enum(['found', 'not-reached', 'generator-limited', 'below-first-step', 'not-measured'])
     .describe(
-      'found: the step above the knee did not hold. not-reached: the highest step held. generator-limited: above the knee, if there is one, the generator was in trouble.',
+      'found: the step above the knee did not hold. not-reached: the highest step held. generator-limited: above the knee, if there is one, the generator could not keep up.',
     ),
   knee: z
     .number()
@@ -42,11 +42,11 @@ export const saturation = z.strictObject({
     .describe('The highest rate per second that held; absent when none did. Unless found, it is at least that'),
   steps: z.array(
     z.strictObject({
-      rate: z.number().min(0).describe('Per second, as the scenario has it'),
+      rate: z.number().min(0).describe('Planned arrivals per second'),
       startMs: ms,
       endMs: ms,
       offered: z.number().min(0).describe('Arrivals per second'),
-      achieved: z.number().min(0).describe('Operations per second that were answered in the step without an error'),
+      achieved: z.number().min(0).describe('Operations per second that succeeded in the step'),
       p50: percentile.describe('Response time, milliseconds'),
       p99: percentile,
       max: ms.optional(),
@@ -54,7 +54,7 @@ export const saturation = z.strictObject({
       dropped: count,
       held: z.boolean(),
       reasons: z.array(z.string()).describe('Why it did not hold'),
-      generator: z.string().optional().describe('What trouble the generator was in; absent when it was in none'),
+      generator: z.string().optional().describe('Why the generator could not keep up; absent if it could'),
     }),
   ),
 });

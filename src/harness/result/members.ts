@@ -40,7 +40,7 @@ export const memberResources = z.strictObject({
     .strictObject({
       cores: z.number().positive().optional(),
       memoryBytes: count.optional(),
-      openFiles: count.optional().describe('Of one process'),
+      openFiles: count.optional().describe('Limit for the open files of one process'),
     })
     .optional(),
 });
@@ -71,11 +71,11 @@ export const logPattern = z.strictObject({
   pattern: z.string().describe('The message, with <*> for numbers, ids and addresses'),
   example: z.string().describe('Its first line during the load, with the beginning of its stack trace'),
   file: z.string().optional().describe('The log, relative to the folder of run.json'),
-  count: count.describe('While the load ran'),
-  countBefore: count.describe('Before the load began'),
+  count: count.describe('Number of lines while the load ran'),
+  countBefore: count.describe('Number of lines before the load began'),
   firstMs: atMs,
   lastMs: atMs,
-  around: logOccasion.optional().describe('Absent if it goes with no fault, failures or slow stretch'),
+  around: logOccasion.optional().describe('Absent if the pattern coincides with no fault, failures or slow period'),
 });
 export type LogPattern = z.infer<typeof logPattern>;
 
@@ -96,8 +96,8 @@ export const memberProfile = z.strictObject({
   hottest: z
     .array(
       profiledFunction.extend({
-        selfShare: share.describe('In the function itself'),
-        totalShare: share.describe('With all that it calls'),
+        selfShare: share.describe('Share of the time in the function itself'),
+        totalShare: share.describe('Share of the time in the function and all that it calls'),
       }),
     )
     .describe('By `selfShare`, largest first'),
@@ -113,7 +113,9 @@ export type MemberProfile = z.infer<typeof memberProfile>;
 /** The fields that a scenario's result has for them. */
 export const memberFields = {
   memberResources: z.array(memberResources).optional().describe('What each member used; absent if nothing could be seen'),
-  machineUse: machineUse.optional().describe('Of the machine that ran the members; absent for systems that run elsewhere'),
+  machineUse: machineUse
+    .optional()
+    .describe('CPU use of the machine that ran the members; absent for systems that run elsewhere'),
   logPatterns: z
     .array(logPattern)
     .optional()
@@ -133,8 +135,8 @@ export const memberMetric = z.strictObject({
   series: z.array(
     z.strictObject({
       member: z.string(),
-      labels: z.string().optional().describe('As its member writes them; absent without any'),
-      values: z.array(z.number().nullable()).describe('One for each moment; null while the member said nothing'),
+      labels: z.string().optional().describe('Labels as the member writes them; absent without any'),
+      values: z.array(z.number().nullable()).describe('One for each moment; null while the member reported nothing'),
     }),
   ),
 });

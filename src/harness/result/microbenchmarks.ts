@@ -5,8 +5,8 @@ import { count, share } from './fields.ts';
 import { speed } from './machine.ts';
 
 const threadUse = z.strictObject({
-  asleep: share.describe('Of the time, while it waited for a disk, a timer, or another thread or process'),
-  crowded: share.describe('Of the time that it wanted a processor, while others had it'),
+  asleep: share.describe('Share of the time in which the thread waited for a disk, a timer, or another thread or process'),
+  crowded: share.describe('Share of the time in which the thread could run, but waited for a CPU'),
 });
 /** How the measuring thread spent its time. */
 export type ThreadUse = z.infer<typeof threadUse>;
@@ -29,7 +29,7 @@ export const microbenchmark = z.strictObject({
       mad: z.number().min(0).describe('Median absolute deviation'),
       interval95: z
         .tuple([z.number().min(0), z.number().min(0)])
-        .describe('Of the median, from order statistics, no distribution assumed'),
+        .describe('95 % interval of the median, from order statistics, no distribution assumed'),
     })
     .optional()
     .describe('Every number is nanoseconds per operation, over samples that are each a batch. Absent when it failed.'),
@@ -44,7 +44,7 @@ export const microbenchmark = z.strictObject({
     .strictObject({ operations: z.int().min(1), counted: z.record(z.string(), count) })
     .optional()
     .describe(
-      'What so many operations amounted to, such as { messages: 4 }: the same on every machine and in every run of the same code. Absent when the benchmark counts nothing.',
+      'Counts for this number of operations, such as { messages: 4 }: the same on every machine and in every run of the same code. Absent when the benchmark counts nothing.',
     ),
   instructions: z
     .array(z.number().positive())

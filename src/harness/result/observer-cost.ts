@@ -14,10 +14,10 @@ export const OBSERVER_WORDS: Readonly<Record<Observer, string>> = {
 };
 
 const ratioEstimate = z.strictObject({
-  ratio: z.number().positive().describe('To the runs without traces, of the same rounds: Hodges-Lehmann estimate of the ratio'),
+  ratio: z.number().positive().describe('Ratio to the runs without traces in the same rounds (Hodges-Lehmann estimate)'),
   low: z.number().positive(),
   high: z.number().positive(),
-  confidence: z.number().min(0).max(1).describe('Of the interval from low to high, by the signed-rank test'),
+  confidence: z.number().min(0).max(1).describe('Confidence level of the interval from low to high, by the signed-rank test'),
 });
 export type RatioEstimate = z.infer<typeof ratioEstimate>;
 
@@ -27,8 +27,8 @@ export const observerCost = z.strictObject({
   observers: z.array(
     z.strictObject({
       observer: z.enum(OBSERVERS),
-      okPerSecond: z.array(z.number()).describe('Of each round'),
-      p50Ms: z.array(ms).optional().describe('Of the service time, of each round. Only in older results'),
+      okPerSecond: z.array(z.number()).describe('Successes per second in each round'),
+      p50Ms: z.array(ms).optional().describe('Median service time of each round. Only in older results'),
       p99Ms: z.array(ms).optional().describe('Only in older results'),
       toOff: z
         .strictObject({ okPerSecond: ratioEstimate, p50Ms: ratioEstimate.optional(), p99Ms: ratioEstimate.optional() })

@@ -25,8 +25,8 @@ export const statistic = z.strictObject({
   outcome,
   phase,
   count,
-  responseTime: latency.describe('From the scheduled instant to the answer, milliseconds'),
-  serviceTime: latency.describe('From the actual send to the answer, milliseconds'),
+  responseTime: latency.describe('From the scheduled instant to the response, milliseconds'),
+  serviceTime: latency.describe('From the actual send to the response, milliseconds'),
   isRequest: z.literal(true).optional().describe("Only among `steps`: a request of a flow's `http` or `grpc`"),
 });
 export type Statistic = z.infer<typeof statistic>;
@@ -53,7 +53,7 @@ export const second = z.strictObject({
     .strictObject({ p50: windowSeconds, p95: windowSeconds, p99: windowSeconds })
     .optional()
     .describe('How many seconds each percentile was taken over, this one among them; absent in results of older versions: one'),
-  max: ms.optional().describe('Of this second alone'),
+  max: ms.optional().describe('Longest response time of this second alone'),
   serviceP99: ms.optional().describe('Only in results of older versions'),
   distribution: z
     .array(z.int())
@@ -70,7 +70,7 @@ export const headline = z.strictObject({
   phase,
   load: z.string().optional().describe('Absent: all loads together'),
   ended: count.describe(
-    'Operations that were due in the phase, and sent; those that were under way when a fault began count in `fault`. `baseline` includes the warm-up in `ended` and `failed`',
+    'Operations that were due in the phase, and sent; those that were in flight when a fault began count in `fault`. `baseline` includes the warm-up in `ended` and `failed`',
   ),
   failed: count,
   dropped: count,
@@ -120,16 +120,18 @@ const redirects = z.strictObject({
 const partTimes = z.strictObject({ p50: percentile, p99: percentile, max: ms }).optional();
 export const networkResult = z.strictObject({
   load: z.string(),
-  connections: count.describe('How many were made'),
+  connections: count.describe('Number of connections that were opened'),
   resent: count.describe('Requests sent again because the server had closed the idle connection before they arrived'),
-  redirects: redirects.optional().describe('Of the workload http with followRedirects; absent when none was followed'),
+  redirects: redirects.optional().describe('Redirects of the workload http with followRedirects; absent when none was followed'),
   bytesSent: count,
   bytesReceived: count,
-  wait: partTimes.describe('For a connection or stream, inside the client: part of the response time, not of the service time'),
-  connect: partTimes.describe('Of requests for which a connection was made'),
+  wait: partTimes.describe(
+    'Wait for a connection or stream, inside the client: part of the response time, not of the service time',
+  ),
+  connect: partTimes.describe('Time to connect, for requests that opened a connection'),
   tls: partTimes,
-  firstByte: partTimes.describe('From the sent request to the first byte of the answer'),
-  body: partTimes.describe('From the first to the last byte of the answer'),
+  firstByte: partTimes.describe('From the sent request to the first byte of the response'),
+  body: partTimes.describe('From the first to the last byte of the response'),
 });
 export type NetworkResult = z.infer<typeof networkResult>;
 
@@ -143,7 +145,7 @@ export const failure = z.strictObject({
     .string()
     .optional()
     .describe('The reason in words; absent where the target gave none, and for messages beyond the first five of their kind'),
-  stack: z.string().optional().describe("Where a user's function threw it, one frame a line, of the first one"),
+  stack: z.string().optional().describe("Stack of the first such error that a user's function threw, one frame a line"),
   count,
 });
 export type Failure = z.infer<typeof failure>;

@@ -27,7 +27,7 @@ export const ownMetric = z.discriminatedUnion('kind', [
     kind: z.literal('counter'),
     ...named,
     sum: z.number().min(0),
-    perSecond: z.number().min(0).describe('While its load ran'),
+    perSecond: z.number().min(0).describe('Sum per second while its load ran'),
   }),
   z
     .strictObject({ kind: z.literal('trend'), ...named, ...trendFigures.shape })
@@ -38,8 +38,8 @@ export type OwnMetric = z.infer<typeof ownMetric>;
 export const streamResult = z.strictObject({
   load: z.string(),
   operation: z.string().describe('Name of the request'),
-  events: count.describe('Of all its streams, those of the warm-up too'),
-  eventsPerSecond: z.number().min(0).describe('Of all its streams together, while the load ran'),
+  events: count.describe('Events of all its streams, including the warm-up'),
+  eventsPerSecond: z.number().min(0).describe('Events per second of all its streams together, while the load ran'),
   firstEvent: trendFigures.optional().describe('Milliseconds from the request to its first event'),
   gap: trendFigures.optional().describe('Milliseconds between two events of a stream'),
   rate: trendFigures.optional().describe('Events a second within one stream, from its first event to its last'),

@@ -54,7 +54,7 @@ export const recordedException = z.strictObject({
   message: z.string().describe('As one of the traces has it; may be empty'),
   at: z.string().optional().describe('The innermost frame of its stack outside libraries, or else the innermost'),
   traces: z.int().min(1).describe('Traces that have it'),
-  traceId: traceId.describe('One of them'),
+  traceId: traceId.describe('Id of one of these traces'),
 });
 export type RecordedException = z.infer<typeof recordedException>;
 

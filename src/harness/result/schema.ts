@@ -73,7 +73,7 @@ const scenarioResult = z.strictObject({
   steadiness: z
     .array(steadiness)
     .optional()
-    .describe('Of each load that was meant to be constant, where the baseline was long enough to tell'),
+    .describe('Steadiness of each load that was meant to be constant, where the baseline was long enough to tell'),
   warmUp: warmUp.optional().describe('Absent without a warm-up, and where its length was fixed'),
   totals: z.strictObject({
     scheduled: count,
@@ -82,18 +82,18 @@ const scenarioResult = z.strictObject({
     conditionNotMet: count
       .optional()
       .describe(
-        'Those that are ok and changed nothing, because a condition of theirs did not hold; absent in results of older versions',
+        'Operations that are ok and changed nothing, because a condition of theirs did not hold; absent in results of older versions',
       ),
     fail: count,
     info: count,
     dropped: count,
-    okPerSecond: z.number().min(0).describe('While any load ran'),
+    okPerSecond: z.number().min(0).describe('Successes per second while any load ran'),
   }),
   headline: z
     .array(headline)
     .optional()
     .describe(
-      'What each phase came to. The warm-up has its own entry only without a baseline; absent in results of older versions',
+      'Main figures of each phase. The warm-up has its own entry only without a baseline; absent in results of older versions',
     ),
   loads: z
     .array(loadResult)
@@ -104,7 +104,9 @@ const scenarioResult = z.strictObject({
   network: z
     .array(networkResult)
     .optional()
-    .describe('Of loads over HTTP and gRPC, milliseconds and bytes; times leave out the warm-up; absent without any'),
+    .describe(
+      'Network figures of loads over HTTP and gRPC, in milliseconds and bytes; times leave out the warm-up; absent without any',
+    ),
   statistics: z.array(statistic),
   steps: z
     .array(statistic)
@@ -114,7 +116,7 @@ const scenarioResult = z.strictObject({
     ),
   stepFailures: z.array(failure).optional().describe('Errors of `steps`, also those that a flow caught; absent without any'),
   ownMetrics: z.array(ownMetric).optional().describe('Checks, counters, rates and trends of flows; absent without any'),
-  streams: z.array(streamResult).optional().describe('Streamed answers, by the name of their request; absent without any'),
+  streams: z.array(streamResult).optional().describe('Streamed responses, by the name of their request; absent without any'),
   subjects: z
     .array(subject)
     .optional()
@@ -125,20 +127,18 @@ const scenarioResult = z.strictObject({
   skippedFaults: z
     .array(skippedFault)
     .optional()
-    .describe(
-      'What the nemesis had planned and could not carry out at that moment, and what the target could not have; absent without either',
-    ),
+    .describe('Planned faults that could not be injected at their time, or that the target does not support; absent without any'),
   casualties: z
     .array(casualty)
     .optional()
     .describe('Members that ended by themselves, or did not start again, after a fault of their disk; absent without any'),
   simulatedDisks: simulatedDisks.optional().describe('Absent when the members wrote to the real disk'),
-  saturation: saturation.optional().describe('Of a scenario that looks for the knee'),
+  saturation: saturation.optional().describe('Only for a scenario that looks for the knee'),
   memberMetrics: z
     .array(memberMetric)
     .optional()
     .describe(
-      'What members say of themselves: what thresholds name, and what changed in services of the scenario; absent without any',
+      'Metrics that members report: those that thresholds name, and those that changed in services of the scenario; absent without any',
     ),
   ...memberFields,
   roles: z.array(roleChange),
@@ -171,7 +171,7 @@ const scenarioResult = z.strictObject({
     fast: z.enum(['passed', 'failed', 'unknown', 'unchecked', 'invalid']),
     correct: z
       .enum(['valid', 'violated', 'unknown', 'unchecked'])
-      .describe('Of the answers. Older versions counted the health of the nodes too'),
+      .describe('Verdict on the responses. Older versions counted the health of the nodes too'),
     nodes: z
       .enum(['valid', 'violated', 'unknown'])
       .optional()
@@ -201,7 +201,7 @@ export const runSchema = z.strictObject({
   unfinished: z
     .literal(true)
     .optional()
-    .describe('Written while the run went on: it still does, or it was killed. Its last scenario has not been judged'),
+    .describe('Written during the run, which is still running or was killed. Its last scenario has not been judged'),
   startedAt: timestamp,
   finishedAt: timestamp,
   command: z.array(z.string()).describe('The arguments of the windtunnel command'),
@@ -209,9 +209,7 @@ export const runSchema = z.strictObject({
   environment,
   yardstick: yardstick
     .optional()
-    .describe(
-      'What fixed pieces of work took, in nanoseconds: how fast the machine was. Absent in results of before December 2026',
-    ),
+    .describe('Speed of the machine: nanoseconds that fixed pieces of work took. Absent in results from before December 2026'),
   microbenchmarks: z.array(microbenchmark),
   scenarios: z.array(scenarioResult),
   observerCost: observerCost.optional().describe('What tracing costs; only when it was asked for'),

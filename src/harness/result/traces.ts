@@ -47,7 +47,10 @@ const keptTrace = z.strictObject({
   startMs: z.number().describe('When the schedule wanted it to start, milliseconds from the start of the scenario'),
   responseMs: ms,
   serviceMs: ms,
-  missing: z.array(z.string()).optional().describe('What is not there of it, and why where that is known; absent when complete'),
+  missing: z
+    .array(z.string())
+    .optional()
+    .describe('Missing parts of the trace, and why where that is known; absent when complete'),
 });
 export type KeptTrace = z.infer<typeof keptTrace>;
 
@@ -59,7 +62,7 @@ const criticalPath = z.strictObject({
   responseMs: ms.describe('Their mean, milliseconds'),
   shares: z
     .array(z.strictObject({ part: pathPart, share: z.number().min(0).max(1), ...partDetails }))
-    .describe('Of the time from the scheduled instant to the end; parts that took none are left out'),
+    .describe('Shares of the time from the scheduled instant to the end; parts that took none are left out'),
   ...pathDetails,
 });
 export type CriticalPath = z.infer<typeof criticalPath>;
@@ -78,8 +81,8 @@ export const scenarioTraces = z.strictObject({
   spansReceived: count,
   spansDropped: count.describe('Spans of wanted traces that the receiver had no room for'),
   spansLost: count.describe('Spans that were made and did not arrive where they were sent'),
-  lostBecause: z.string().optional().describe('Why; absent when none was lost'),
-  page: z.string().optional().describe('Where one opens a trace in a browser; {traceId} stands for its id'),
+  lostBecause: z.string().optional().describe('Why spans were lost; absent when none was'),
+  page: z.string().optional().describe('URL that opens a trace in a browser; {traceId} stands for its id'),
   list: z.array(keptTrace),
   criticalPaths: z.array(criticalPath).describe('Where the time went'),
   failedPaths: z.array(failedPath).optional().describe('Where the time of failed requests went, by error code'),

@@ -9,7 +9,7 @@ const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation'] as cons
 export type TrendUnit = (typeof TREND_UNITS)[number];
 
 const point = z.strictObject({
-  id: z.string().describe('Of the result'),
+  id: z.string().describe('Id of the result'),
   startedAt: z.string(),
   commit: z.string().optional(),
   value: z.number().min(0),
@@ -42,7 +42,7 @@ const series = z.strictObject({
     .describe(
       'Where the next point is expected: three robust standard deviations around the median of the points since the last change. Absent when they are too few',
     ),
-  changes: z.array(change).optional().describe('Suspected ones. Absent when the points are too few to tell'),
+  changes: z.array(change).optional().describe('Suspected changes. Absent when the points are too few to tell'),
 });
 export type Trend = z.infer<typeof series>;
 
@@ -59,7 +59,7 @@ export const trendsSchema = z.strictObject({
   falseRate: z
     .number()
     .describe('At most this share of series without a change shows one, as long as their points come in random order'),
-  leastPoints: z.int().describe('That a series must have to be looked at for changes'),
+  leastPoints: z.int().describe('Minimum number of points for a series to be tested for changes'),
   series: z.array(series),
 });
 export type Trends = z.infer<typeof trendsSchema>;
