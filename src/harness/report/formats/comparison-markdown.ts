@@ -4,7 +4,7 @@ import type { Comparison } from '../../result/comparison.ts';
 import { comparisonBlocks } from '../text/blocks/comparison.ts';
 import { COMMENT, renderMarkdown } from './markdown-renderer.ts';
 
-/** Ends in a newline. Numbers that did not change are folded away. */
+/** Returns text that ends in a newline. Numbers that did not change are folded away. */
 export function renderComparisonMarkdown(comparison: Comparison): string {
   return renderMarkdown(comparisonBlocks(comparison, { all: true }), COMMENT);
 }

@@ -45,10 +45,13 @@ export const JOB_SUMMARY: Destination = {
   maxRows: 50,
 };
 
-/** Our own words never have these. A string that has one is treated as text from a result. */
+/**
+ * Characters that Markdown or GitHub would interpret. Our own texts never have them, so a string with one is escaped
+ * like text from a result.
+ */
 const MARKUP = /[<>@#&[\]\\`$|*_~\p{C}]|:\/\/|www\.|GH-\d/iu;
 
-/** Follows the bullet of an item. */
+/** Text that follows the bullet of an item, by marker. */
 const MARKERS: Readonly<Record<Marker, string>> = {
   '-': '',
   '–': '',

@@ -1,4 +1,4 @@
-// What a reporter is: it turns the result of a run into one format.
+// Defines a reporter, which turns the result of a run into one format.
 
 import type { Run } from '../../result/schema.ts';
 
@@ -9,16 +9,16 @@ export interface ReportContext {
   readonly page?: string | undefined;
   /** The file that receives the report. Absent: it is printed. */
   readonly file?: string | undefined;
-  /** Absent: the report goes to a file. */
+  /** Colour and width of the terminal. Absent if the report goes to a file. */
   readonly terminal?: { readonly colour: boolean; readonly width: number };
 }
 
 export interface Reporter {
-  /** As in `--reporter NAME`. */
+  /** Name for `--reporter NAME`. */
   readonly name: string;
-  /** What it makes, for help and messages: 'the page'. */
+  /** Describes the output for help and messages, such as 'the page'. */
   readonly makes: string;
-  /** Its file beside run.json, unless users name one. Absent: it is printed. */
+  /** Name of the output file beside run.json, unless users name one. If absent, the report is printed. */
   readonly defaultFile?: string;
   /**
    * Returns the report, whole or in pieces. Every help text loads the reporters, so this function

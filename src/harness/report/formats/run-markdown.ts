@@ -4,7 +4,7 @@ import type { Run } from '../../result/schema.ts';
 import { runBlocks } from '../text/blocks/run.ts';
 import { JOB_SUMMARY, renderMarkdown } from './markdown-renderer.ts';
 
-/** Ends in a newline. Text from the run cannot become markup, a link or a mention. */
+/** Returns text that ends in a newline. Text from the run cannot become markup, a link or a mention. */
 export function renderRunMarkdown(run: Run): string {
   return renderMarkdown(runBlocks(run), JOB_SUMMARY);
 }

@@ -1,6 +1,6 @@
-// Ids of the places on a page to which links lead.
+// Ids of the link targets on a page.
 
-/** Uses the number, because scenarios may have equal names. */
+/** Returns a scenario's id. It uses the number, because scenarios may have equal names. */
 export function scenarioId(number: number): string {
   return `scenario-${number + 1}`;
 }

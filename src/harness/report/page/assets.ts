@@ -10,7 +10,7 @@ import { linkScript } from './link-script.ts';
 export interface Assets {
   readonly style: string;
   readonly script: string;
-  /** Allows only these two assets. This protects the page if a text was not escaped. */
+  /** The policy allows only this style and this script. That protects the page if a text was not escaped. */
   readonly contentSecurityPolicy: string;
 }
 

@@ -9,7 +9,7 @@ import type { FaultWindow, ScenarioResult, SkippedFault } from '../../result/sch
 import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, figures } from './tables.ts';
 
-/** With more faults, only unproven ones are open. */
+/** With more faults than this, only the unproven ones start expanded. */
 const OPEN = 4;
 
 export function faultPart(scenario: ScenarioResult): Part {

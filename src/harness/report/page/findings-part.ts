@@ -7,7 +7,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { anchorOf } from './anchors.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 
-/** Further findings are folded, so that the chart stays near. */
+/** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
 const MAX_OPEN = 2;
 
 /** @param has whether the page has an element with this id; a link to any other is left out */

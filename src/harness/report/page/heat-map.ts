@@ -1,4 +1,4 @@
-// Heat map of latency over time. It shows what percentiles hide, such as two groups of answers.
+// Heat map of latency over time. It shows what percentiles hide, such as two groups of response times.
 
 import { Distribution } from '../../result/distribution.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -7,7 +7,7 @@ import type { HeatMap } from './client/chart-data.ts';
 import { markup, type Part } from './markup.ts';
 import { pointsOf } from './scenario-charts.ts';
 
-/** More columns would be too narrow to see. */
+/** Maximum number of columns. More would be too narrow to see. */
 const MAX_COLUMNS = 600;
 
 /** Number of colours in the style sheet: --heat-1 to --heat-7. */

@@ -13,10 +13,10 @@ export interface KeyFigure {
   readonly name: string;
   /** Colour of its small chart. */
   readonly colour: 'ok' | 'bad' | 'p50' | 'p99';
-  /** Undefined if it was not measured. */
+  /** Returns the figure's value, or undefined if it was not measured. */
   readonly value: (entry: Headline) => number | undefined;
   readonly text: (entry: Headline) => string;
-  /** What the figure rests on. */
+  /** Returns the small text that goes with the value. */
   readonly note: (entry: Headline) => string;
   readonly ofSecond: (second: Second) => number | undefined;
 }
@@ -67,7 +67,7 @@ export function successTimes({ statistics }: Pick<ScenarioResult, 'statistics'>)
   return times;
 }
 
-/** All phases together. With one phase, these are the figures that the summary prints. */
+/** Returns the figures of all phases together. With one phase, these are the figures that the summary prints. */
 export function wholeOf(scenario: ScenarioResult): Headline {
   const [only, ...others] = scenario.headline?.filter(({ load }) => load === undefined) ?? [];
   if (only !== undefined && others.length === 0) return only;
@@ -84,7 +84,7 @@ export function wholeOf(scenario: ScenarioResult): Headline {
   };
 }
 
-/** Absent if nothing was due. */
+/** Shows the four figures. Absent if no operation was due. */
 export function keyFigures(scenario: ScenarioResult): Part {
   const whole = wholeOf(scenario);
   if (whole.ended + whole.dropped === 0) return undefined;

@@ -17,13 +17,13 @@ const PERIOD_MS = 1_000;
 /** Largest share of this thread's time for the page. Faults and thresholds need the thread too. */
 const SHARE = 0.1;
 
-/** More open pages are probably a mistake. */
+/** Maximum number of open pages. More are probably a mistake. */
 const MAX_VIEWERS = 16;
 
 /** How long closing waits for browsers to receive the last page. */
 const FAREWELL_MS = 2_000;
 
-/** Other sites must not embed or read the page, and nobody may store it. */
+/** Headers that keep other sites from embedding or reading the page, and caches from storing it. */
 const HEADERS = {
   'cache-control': 'no-store',
   'x-content-type-options': 'nosniff',
@@ -79,7 +79,7 @@ export class LiveServer {
     }
   }
 
-  /** Such as 'http://127.0.0.1:4173/'. */
+  /** URL of the page, such as 'http://127.0.0.1:4173/'. */
   get address(): string {
     return `http://${HOST}:${this.#port}/`;
   }
@@ -117,7 +117,7 @@ export class LiveServer {
     this.close();
   }
 
-  /** May be called more than once. */
+  /** Closes the server. May be called more than once. */
   close(): void {
     this.#stop();
     this.#server.close();

@@ -6,7 +6,7 @@ import { markup, type Part } from './markup.ts';
 import { memberCharts } from './scenario-charts.ts';
 import type { ScenarioContext } from './scenario-context.ts';
 
-/** By the end of a metric's name: the unit of its chart, and the factor that leads there. */
+/** For each suffix of a metric's name, the unit of its chart and the factor that converts to this unit. */
 const UNITS = [
   ['_seconds', 'ms', 1_000],
   ['_milliseconds', 'ms', 1],

@@ -93,7 +93,7 @@ ${runPart(run, link, running !== undefined)}
   };
 }
 
-/** Skips the timeline. It is long, and contains no free text. */
+/** Like `plainDeep`, but skips the timeline, which is long and contains no free text. */
 function plainRun({ scenarios, ...rest }: Run): Run {
   return { ...plainDeep(rest), scenarios: scenarios.map(({ timeline, ...other }) => ({ ...plainDeep(other), timeline })) };
 }

@@ -1,4 +1,4 @@
-// What each part of a request's time stands for, on the page and in the manual.
+// Explains each part of a request's time, for the page and the manual.
 
 import type { PartKind } from '../../result/path-details.ts';
 import { isKnownPart, type KnownPart } from '../../result/path-parts.ts';

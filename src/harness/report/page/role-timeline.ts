@@ -25,7 +25,7 @@ interface Stretch {
   readonly toMs: number;
 }
 
-/** Undefined if no roles are known during the load. */
+/** Draws the timeline. Undefined if no roles are known during the load. */
 export function roleTimeline(scenario: ScenarioResult, moments: Moments, group: number): Markup | undefined {
   const { roles, nodes, durationMs } = scenario;
   // Members also go down when the run stops them, after the load.

@@ -259,7 +259,7 @@ export function memberCharts({ memberMetrics = [] }: Pick<ScenarioResult, 'membe
     }));
 }
 
-/** Empty without simulated disks. */
+/** Returns the chart of fsyncs. Empty without simulated disks. */
 export function fsyncCharts({ simulatedDisks }: ScenarioResult, group: number): ChartData[] {
   if (simulatedDisks === undefined) return [];
   const series = simulatedDisks.members.map(({ member, timeline }) => ({ member, values: timeline }));

@@ -1,4 +1,4 @@
-// What the parts of a scenario's page get besides its result.
+// The context that the parts of a scenario's page get besides its result.
 
 import type { ChartPlaces } from './chart-places.ts';
 import type { FileLink } from './file-link.ts';

@@ -51,10 +51,10 @@ export interface ScenarioPart {
   readonly stops: readonly Stop[];
 }
 
-/** The name is the end of its anchor, and the title stands in the navigation. */
+/** A section of the page. `name` is the end of its anchor, and `title` is shown in the navigation. */
 type Section = readonly [name: string, title: string, content: Part];
 
-/** What follows the first screen, in order. A section without content is left out. */
+/** Returns the sections that follow the first screen, in order. A section without content is left out. */
 function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: ShownTraces): Section[] {
   const { link, isUnderWay } = context;
   return [
@@ -120,7 +120,7 @@ function isEmpty(content: Part): boolean {
   return markup`${content}`.text === '';
 }
 
-/** What the faults cost, and which requests failed or were slow. */
+/** Shows the effect of the faults, and which requests failed or were slow. */
 function storyPart(scenario: ScenarioResult): Part {
   const reasons = reasonsOf(scenario);
   const phases = scenario.faults.length > 0 && headlinePart(scenario);
@@ -234,7 +234,7 @@ ${instrumentTable(scenario.instrument)}<div class="columns">${charts}</div></sec
 function latencyNote({ timeline }: ScenarioResult, each: number, { requests = [] }: ChartData): string {
   return [
     'of what succeeded',
-    // One second goes without saying.
+    // A window of one second is the default, so it is not mentioned.
     ...(['p50', 'p95', 'p99'] as const)
       .flatMap((name) => windowWords(timeline, name) ?? [])
       .filter((words) => !words.endsWith('over 1s')),

@@ -115,7 +115,7 @@ function refusedPart({ refused }: Trends): Part {
   return markup`<section><h2>Not read</h2><ul>${refused.map(({ reason }) => markup`<li>${reason}</li>`)}</ul></section>`;
 }
 
-/** Such as '2026-01-07 abcdef0'. */
+/** Names a point by date and commit, such as '2026-01-07 abcdef0'. */
 function nameOf({ id, startedAt, commit }: TrendPoint): string {
   return `${startedAt.slice(0, 10)} ${commit?.slice(0, 7) ?? id}`;
 }

@@ -7,7 +7,7 @@ import type { CheckResult, ScenarioResult } from '../../result/schema.ts';
 import type { FileLink } from './file-link.ts';
 import { type Markup, markup, type Part, trusted } from './markup.ts';
 
-/** When a violation showed, in milliseconds from the start. Undefined if no operation shows it. */
+/** Returns the time of a violation, in milliseconds from the start. Undefined if no operation shows it. */
 export function violationMs({ atMs, violations = [] }: CheckResult): number | undefined {
   const began = violations[0]?.operations.flatMap(({ calledMs }) => calledMs ?? []) ?? [];
   return atMs ?? (began.length === 0 ? undefined : Math.max(0, ...began));

@@ -25,7 +25,7 @@ export function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? '–' : `x${digits(ratio)}`;
 }
 
-/** A change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
+/** Formats a change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
 export function stepText({ exact }: Trend, { ratio, p }: { readonly ratio: number; readonly p: number }, where: string): string {
   return exact === true ? `x${ratio.toFixed(3)} from ${where} on` : `${ratioText(ratio)} from ${where} on, p = ${p}`;
 }
@@ -58,7 +58,10 @@ export function verdictCounts(measurements: Comparison['measurements']): string[
   });
 }
 
-/** The first line of a comparison. Times are not gated, but a large slowdown never gets a tick, nor do failures. */
+/**
+ * Returns the first line of a comparison. Times and failures are not gated, but a large slowdown or many more failures
+ * never get a ✓.
+ */
 export function openingOf({ correctness, exit, measurements, moreFailures = [] }: Comparison): {
   readonly symbol: '✓' | '!' | '?' | '✗';
   readonly mood: 'good' | 'doubtful' | 'bad';
@@ -123,7 +126,7 @@ export function causePhrases({ measurements, moreFailures = [], growth = [], new
   return [failures, distinctObstacles, growth.map(growthPhrase), findings].flatMap((all) => all.slice(0, MAX_CAUSES));
 }
 
-/** Such as 'orders: correctness was violated and is valid'. The exit code covers new violations. */
+/** Returns texts such as 'orders: correctness was violated and is valid'. The exit code covers new violations. */
 export function correctnessTexts({ correctness }: Comparison): string[] {
   return correctness
     .filter(({ head }) => head !== 'violated')

@@ -5,7 +5,7 @@ import type { ComparisonTextOptions } from './comparison-text.ts';
 import { quantityText, ratioText, sideText } from './comparison-format.ts';
 import { type Cell, hang, layoutOf, plainDeep, rule, table } from './text.ts';
 
-/** Effects below this are shown only on request. */
+/** Differences below this (a factor of 1.25) are shown only with --all. */
 const CLOSELY = Math.log(1.25);
 
 /** @param comparisons the same BASE with each of the others */
@@ -42,7 +42,7 @@ export function renderSideBySide(comparisons: readonly Comparison[], options: Co
 
 interface Row {
   readonly label: string;
-  /** One per comparison. Undefined where nothing was measured. */
+  /** One measurement per comparison. Undefined where nothing was measured. */
   readonly others: readonly (Measurement | undefined)[];
   readonly effect: number;
 }

@@ -10,7 +10,7 @@ export interface ComparisonTextOptions extends TextOptions {
   readonly all?: boolean;
 }
 
-/** Ends in a newline. Text from results cannot contain terminal escapes. */
+/** Returns text that ends in a newline. Text from results cannot contain terminal escapes. */
 export function renderComparison(comparison: Comparison, { all = false, ...options }: ComparisonTextOptions): string {
   return renderForTerminal(comparisonBlocks(comparison, { all }), options);
 }

@@ -34,7 +34,7 @@ export function neverSyncedWords({ simulatedDisks }: Pick<ScenarioResult, 'simul
     : `${names} wrote to disk and never synced, while the system acknowledged ${writes}`;
 }
 
-/** Empty if the disks were real. */
+/** Returns the table of simulated disks. Empty if the disks were real. */
 export function diskTable(scenario: ScenarioResult, style: Style, width: number): string[] {
   const { simulatedDisks } = scenario;
   if (simulatedDisks === undefined) return [];

@@ -1,5 +1,5 @@
-// Prints a request and its answer for `run --once`. The output may land in a log of CI, so values
-// that look like credentials are hidden.
+// Prints a request and its response for `run --once`. The output may end up in a CI log, so values that look like
+// credentials are hidden.
 
 import { attempt } from '../../../runtime/attempt.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -20,7 +20,7 @@ export function exchangeLines({ line, sent, status, received, durationMs }: Show
   ];
 }
 
-/** Without secrets, and without characters that would command the terminal. */
+/** Hides secrets, and replaces characters that would control the terminal. */
 export function shownText(text: string): string {
   return hideSecrets(text).replaceAll(/[^\P{Cc}\t\n]/gu, '\uFFFD');
 }
@@ -55,7 +55,7 @@ function bodyLines(body: string): string[] {
   return lines.join('\n').length < text.length ? [...lines, '(and more)'] : lines;
 }
 
-/** Errors of most APIs have a `code`. */
+/** A field named `code` is not hidden, because most APIs use it for error codes. */
 function isCredential(name: string): boolean {
   return name !== 'code' && isTokenName(name);
 }
@@ -64,7 +64,7 @@ function shownForm(form: string): string {
   return form.replaceAll(/([^&=]+)=([^&]+)/g, (pair, name: string) => (isTokenName(name) ? `${name}=${HIDDEN}` : pair));
 }
 
-/** For multipart/form-data. */
+/** Hides the values of secret fields in a multipart/form-data body. */
 function withoutSecretParts(body: string): string {
   return body.replaceAll(/( name="([^"]*)"\r\n\r\n)[^\r]*/g, (part, head: string, name: string) =>
     isTokenName(name) ? head + HIDDEN : part,

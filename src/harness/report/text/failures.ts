@@ -7,7 +7,7 @@ import { plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 
 export interface FailureRow {
-  /** Absent in results of older versions. */
+  /** Name of the load. Absent in results of older versions. */
   readonly load?: string;
   readonly code: string;
   readonly outcome: Failure['outcome'];
@@ -44,7 +44,7 @@ type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'fa
 
 function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
   const advice = adviceOn(row, scenario);
-  // Some engines report the timeout themselves.
+  // Some workloads report the timeout themselves. Do not say it twice.
   const sample = advice?.startsWith(LATE) === true && SAYS_LATE.test(row.sample ?? '') ? undefined : row.sample;
   const parts = [sample, advice].filter((part) => part !== undefined);
   return parts.length === 0 ? row : { ...row, sample: parts.join('; ') };
@@ -100,7 +100,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
   return parts.length === 0 ? undefined : parts.join('; ');
 }
 
-/** Returns undefined if nothing that the run did or saw explains it. */
+/** Blames a refused connection on a member that ended, or on a fault. Undefined if neither explains it. */
 function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Circumstances): string | undefined {
   const [[fault, ...others], [casualty]] = [faults, casualties];
   if (casualty !== undefined) return `nothing listened there, and ${casualty.member} had ended`;
@@ -108,13 +108,13 @@ function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Ci
   return `nothing listened there during or after ${others.length === 0 ? `the ${fault.kind} of ${fault.target}` : 'a fault'}`;
 }
 
-/** Returns a load's own timeout in milliseconds. Other versions may lack it. */
+/** Returns a load's own timeout in milliseconds. Undefined if the result does not store one. */
 function timeoutOf(load: string | undefined, { loads }: ScenarioResult['configuration']): number | undefined {
   type Loads = Partial<Record<string, { readonly workload?: { readonly timeoutMs?: number } }>>;
   return load === undefined ? undefined : (loads as Loads | undefined)?.[load]?.workload?.timeoutMs;
 }
 
-/** Such as 'ECONNREFUSED: connect ECONNREFUSED 127.0.0.1:3000'. */
+/** Describes a load's most frequent error, such as 'ECONNREFUSED: connect ECONNREFUSED 127.0.0.1:3000'. */
 export function mostFrequentFailure(scenario: Parameters<typeof failureRows>[0], load: string): string | undefined {
   const first = failureRows(scenario).find((row) => row.load === load);
   return first?.sample === undefined ? first?.code : `${first.code}: ${first.sample}`;

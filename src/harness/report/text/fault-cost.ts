@@ -1,4 +1,4 @@
-// What a fault cost each operation, request and check.
+// Describes how often each operation, request and check failed during a fault.
 
 import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
 import { isDisturbed, type Subject, type Tally, tally } from '../../result/subjects.ts';
@@ -27,7 +27,10 @@ function describeCost({ subject, failed, tried }: Cost, scenario: Counted): stri
   return `${nameSubject(subject, scenario)} failed ${formatCount(failed)} of ${formatCount(tried)} times`;
 }
 
-/** A flow's iterations stand for it only if they failed although none of its requests did. */
+/**
+ * Counts each subject's failures during the fault and its recovery. A flow's iterations and steps are left out if its
+ * requests already show the same.
+ */
 function findCosts({ startMs, endMs, windowEndMs = endMs }: FaultWindow, { subjects = [], phases }: Counted): Cost[] {
   const inWindow = phases.filter((each) => isDisturbed(each) && each.startMs < windowEndMs && each.endMs > startMs);
   const starts = new Set(inWindow.map((each) => each.startMs));

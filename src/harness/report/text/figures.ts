@@ -26,7 +26,7 @@ type Entry = readonly [name: string, figures: Headline];
 export function figuresOf(scenario: ScenarioResult): Figures {
   const { headline = [], faults, statistics, steps = [] } = scenario;
   const phases = headline.filter(({ load }) => load === undefined);
-  // Above the requests of a flow, 'all' would be taken for their sum.
+  // For a flow the total is named 'iterations', because 'all' would be read as the sum of the requests below it.
   const whole = steps.some(({ isRequest }) => isRequest) ? 'iterations' : 'all';
   const names = headlineRows(scenario).map(({ name }) => (faults.length === 0 ? whole : name));
   // Results of older versions have no headline.

@@ -38,7 +38,7 @@ function evidenceText({ evidence, link }: Finding): string {
 
 const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;
 
-/** Such as 'the memory chart of api'. */
+/** Names the target of a link, such as 'the memory chart of api'. */
 export function linkWords(link: FindingLink): string {
   if (link.to === 'trace') return `trace ${link.traceId}`;
   return `the ${link.to === 'chart' ? `${CHARTS[link.chart]} chart` : link.to} of ${link.member}`;

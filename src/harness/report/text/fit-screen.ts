@@ -1,6 +1,6 @@
 // Fits text into a number of lines, by leaving out what matters least.
 
-/** How much a part matters. Parts of a lower rank are shortened first. */
+/** Priority of a part of the screen. Parts of a lower rank are shortened first. */
 export const RANK = { space: 0, aside: 1, detail: 2, figure: 3, cause: 4, verdict: 5, fixed: Infinity } as const;
 
 export interface ScreenPart {

@@ -17,7 +17,7 @@ export function changeText(ratio: number | undefined): string {
 /** An interval of fewer than four rounds would look too certain. */
 const MIN_CONFIDENCE = 0.85;
 
-/** Such as '+3.1% to +7.4%'. */
+/** Formats a confidence interval, such as '+3.1% to +7.4%'. */
 export function intervalText({ interval, confidence = 0 }: GateSubject['first']): string {
   return interval === undefined || confidence < MIN_CONFIDENCE ? '–' : `${changeText(interval[0])} to ${changeText(interval[1])}`;
 }
@@ -28,7 +28,7 @@ export function remarkText({ reason, edited, verdict }: GateSubject): string | u
   return [reason, ofSource].filter((each) => each !== undefined).join('; ') || undefined;
 }
 
-/** Such as 'main (eb14d2c)' or 'the working tree (eb14d2c with changes)'. */
+/** Names a side of the gate, such as 'main (eb14d2c)' or 'the working tree (eb14d2c with changes)'. */
 export function treeText({ ref, commit, dirty }: Gate['base']): string {
   const short = `${commit.slice(0, 7)}${dirty ? ' with changes' : ''}`;
   return ref !== undefined && commit.startsWith(ref) ? short : `${ref ?? 'the working tree'} (${short})`;
@@ -50,7 +50,7 @@ export function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
   return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
 }
 
-/** Such as ['1 slower', '12 same']. */
+/** Counts the subjects by verdict, such as ['1 slower', '12 same']. */
 export function gateCounts({ subjects }: Gate): string[] {
   return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) => `${all.length} ${word}`);
 }

@@ -10,7 +10,7 @@ export interface GateTextOptions extends TextOptions {
   readonly path?: string;
 }
 
-/** Ends in a newline. Text from results cannot contain terminal escapes. */
+/** Returns text that ends in a newline. Text from results cannot contain terminal escapes. */
 export function renderGate(gate: Gate, options: GateTextOptions): string {
   return renderForTerminal(gateBlocks(gate, options.path), options);
 }

@@ -5,7 +5,7 @@ import { formatRate } from '../../../runtime/numbers.ts';
 import type { Growth } from '../../result/growth.ts';
 import { type Phrase, phrase, plainText, quoteName, series } from './blocks/phrase.ts';
 
-/** Such as '`shop` p99 +95ms: 92ms in `pricing: own time in GET /prices`'. */
+/** Describes one growth, such as '`shop` p99 +95ms: 92ms in `pricing: own time in GET /prices`'. */
 export function growthPhrase({ scenario, load, phase, bucket, baseMs, headMs, parts }: Growth): Phrase {
   const where = [scenario, ...(load === undefined ? [] : [load]), ...(phase === 'baseline' ? [] : [phase])].join(' ');
   const grown = parts.map(({ part, calls, ...own }) => {

@@ -9,7 +9,7 @@ export const HEADLINE_COLUMNS = ['ok/s', 'failed', 'p50', 'p95', 'p99'] as const
 export interface HeadlineRow {
   readonly name: string;
   readonly phase: Phase;
-  /** One per column. */
+  /** One value per column. */
   readonly values: readonly string[];
   readonly hasFailures: boolean;
 }
@@ -39,7 +39,7 @@ export function headlineTitle({ faults }: Pick<ScenarioResult, 'faults'>): strin
   return faults.length === 0 ? '' : 'phase';
 }
 
-/** Such as ' before the fault'. Empty if there were no faults. */
+/** Names a phase within a sentence, such as ' before the fault'. Empty if there were no faults. */
 export function phaseWords(phase: Phase, faults: number): string {
   if (faults === 0) return '';
   return phase === 'after' ? ' after recovery' : ` ${PREPOSITIONS[phase]} ${faultsText(faults)}`;
@@ -58,7 +58,10 @@ const PREPOSITIONS = {
   recovery: 'in the recovery from',
 } as const;
 
-/** With too few samples, the maximum is an upper bound. Drops make it a lower bound. */
+/**
+ * Formats a percentile. With too few samples it shows the maximum, as an upper bound (≤). With dropped arrivals the
+ * value is a lower bound (≥).
+ */
 export function percentileText({ dropped, max, ...entry }: Headline, name: 'p50' | 'p95' | 'p99'): string {
   const ms = entry[name];
   if (dropped > 0) return ms === undefined ? '–' : `≥${formatLatency(ms)}`;

@@ -3,10 +3,10 @@
 import { isSecretName } from '../../../runtime/hidden-values.ts';
 import { HIDDEN, rememberSecrets } from '../../../runtime/secrets.ts';
 
-/** A tag and a quotation may lack their ends, because long bodies are cut. */
+/** Matches an input or meta tag. The closing quote or '>' may be missing, because long bodies are truncated. */
 const FIELD = /<(?:input|meta)\b(?:[^"'>]+|"[^"]*"?|'[^']*'?)*/gi;
 const ATTRIBUTE = /(?<=[\s"'/])([\w:-]+)\s*=\s*(?:"([^"]*)"?|'([^']*)'?|([^\s"'>]+))/g;
-/** Such as data-csrf="..." in a tag, or csrfToken: '...' in a script. */
+/** Matches an assignment, such as data-csrf="..." in a tag, or csrfToken: '...' in a script. */
 const ASSIGNMENT = /(?<![\w-])([\w-]{1,60})["']?\s{0,4}[:=]\s{0,4}["']([^\s"'<>]{8,})/g;
 /** One long word that is neither a path nor a URL. */
 const TOKEN = /^(?!\/[a-z/-]*(?:$|[\d?.])|https?:)\S{16,}$/;

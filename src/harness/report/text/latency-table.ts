@@ -7,7 +7,10 @@ import { formatCount, formatLatency } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { type Cell, shownLength, type Style, table, wrap } from './text.ts';
 
-/** Columns that the table needs besides its labels, with both times side by side and with one. */
+/**
+ * Terminal columns that the table needs besides its labels: with response and service time side by side, and with only
+ * one of them.
+ */
 const BESIDE_LABELS = { both: 110, one: 62 } as const;
 const SHORTEST_LABEL = 'baseline'.length;
 
@@ -35,7 +38,7 @@ export interface Group {
   readonly isLowerBound: boolean;
 }
 
-/** Empty if nothing was measured. */
+/** Returns the latency tables of a scenario. Empty if nothing was measured. */
 export function latencyTable(scenario: ScenarioResult, style: Style, width: number): string[] {
   const groups = groupsOf(scenario);
   if (groups.length === 0) return [];

@@ -4,7 +4,7 @@ import type { LoadResult, ScenarioResult } from '../../result/schema.ts';
 import { formatCount, formatRate } from '../../../runtime/numbers.ts';
 import { type Cell, type Style, table } from './text.ts';
 
-/** Empty for a single load. */
+/** Returns a table with a row for each load. Empty for a single load. */
 export function loadsTable({ loads: all = [] }: ScenarioResult, style: Style, width: number): string[] {
   if (all.length < 2) return [];
   const heads = ['ok', 'of', 'failed', 'dropped', 'ok/s'].map((text) => ({ text, paint: style.faint }));

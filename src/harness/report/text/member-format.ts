@@ -43,7 +43,7 @@ export function resourceRows({ memberResources = [], phases }: ScenarioResult): 
   return { heads: columns.map(([head]) => head), rows: columns.length === 0 ? [] : rows };
 }
 
-/** Such as '57 times from 5.02s to 6.1s, new around crash postgres'. */
+/** Says when a log pattern occurred, such as '57 times from 5.02s to 6.1s, new around crash postgres'. */
 export function logTimesWords({ count, firstMs, lastMs, around }: LogPattern): string {
   const [first, last] = [formatDuration(firstMs), formatDuration(lastMs)];
   const when = first === last ? `at ${first}` : `from ${first} to ${last}`;
@@ -51,7 +51,7 @@ export function logTimesWords({ count, firstMs, lastMs, around }: LogPattern): s
   return around === undefined ? often : `${often}, ${around.why} around ${around.what}`;
 }
 
-/** Such as 'src/prices.js:12', or ''. */
+/** Returns a function's location, such as 'src/prices.js:12', or ''. */
 export function placeOf({ file = '', line }: ProfiledFunction): string {
   return line === undefined ? file : `${file}:${line}`;
 }

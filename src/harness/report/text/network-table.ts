@@ -12,7 +12,7 @@ const PARTS = [
   ['body', 'body'],
 ] as const satisfies readonly (readonly [keyof NetworkResult, string])[];
 
-/** Empty for a scenario without HTTP or gRPC requests. */
+/** Returns the table of network times. Empty for a scenario without HTTP or gRPC requests. */
 export function networkTable({ network = [] }: ScenarioResult, style: Style, width: number): string[] {
   if (network.length === 0) return [];
   const rows = network.flatMap((load) =>

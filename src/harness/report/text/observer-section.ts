@@ -22,7 +22,7 @@ export function observerSection(cost: ObserverCost | undefined, style: Style, wi
   ];
 }
 
-/** Such as '+1.2% (-0.3 to +12)'. */
+/** Formats a ratio with its interval, such as '+1.2% (-0.3 to +12)'. */
 function changeText(estimate: RatioEstimate | undefined): string {
   if (estimate === undefined) return '';
   const percent = (ratio: number) => {

@@ -1,4 +1,4 @@
-// What a breakdown says besides its shares: calls for each request, failed calls and exceptions.
+// Notes below the table of where the time went: calls for each request, failed calls and exceptions.
 
 import type { RecordedException } from '../../result/path-details.ts';
 import type { CriticalPath, PathShare } from '../../result/schema.ts';
@@ -6,10 +6,10 @@ import { formatCount, formatLatency } from '../../../runtime/numbers.ts';
 
 const MIN_SHARE = 0.1;
 const MANY_CALLS = 2;
-/** Limit for parts, and for exceptions. */
+/** Maximum number of notes on parts. The same limit applies to exceptions. */
 const MAX_NOTES = 4;
 
-/** Names in full the parts that are called often, fail, or are statements of some weight. */
+/** Returns notes on the parts that fail, or that take much time and are statements or called repeatedly. */
 export function pathNotes(paths: readonly Pick<CriticalPath, 'shares' | 'exceptions'>[]): string[] {
   const noted = paths.flatMap(({ shares }) => shares.filter(isNoted)).toSorted((a, b) => b.share - a.share);
   const calls = [...Map.groupBy(noted, ({ part }) => part)].map(([part, [most]]) => `${part}: ${callWords(most ?? {})}`);
@@ -17,12 +17,14 @@ export function pathNotes(paths: readonly Pick<CriticalPath, 'shares' | 'excepti
 }
 
 function isNoted({ kind, caller, share, calls = 0, failedCalls }: PathShare): boolean {
-  // That the load's own request failed is no news.
+  // A failure of the load's own request is already reported elsewhere.
   if (failedCalls !== undefined && (kind !== 'own' || caller !== undefined)) return true;
   return share >= MIN_SHARE && (calls >= MANY_CALLS || kind === 'statement');
 }
 
-/** Such as '61 calls for each request, 1.2ms each, 2 of them failed'. Empty for a part without calls. */
+/**
+ * Describes a part's calls, such as '61 calls for each request, 1.2ms each, 2 of them failed'. Empty for a part without calls.
+ */
 export function callWords({ calls, callMs, failedCalls }: Pick<PathShare, 'calls' | 'callMs' | 'failedCalls'>): string {
   if (calls === undefined) return '';
   const mean = (count: number): string => (count < 10 ? String(Number(count.toPrecision(2))) : formatCount(Math.round(count)));
@@ -33,7 +35,7 @@ export function callWords({ calls, callMs, failedCalls }: Pick<PathShare, 'calls
   ].join(', ');
 }
 
-/** Such as 'api: GET /orders recorded TypeError: x is undefined, at list (orders.js:7:3)'. */
+/** Describes exceptions, such as 'api: GET /orders recorded TypeError: x is undefined, at list (orders.js:7:3)'. */
 function exceptionNotes(paths: readonly Pick<CriticalPath, 'exceptions'>[]): string[] {
   const words = ({ part, type, message, at }: RecordedException): string =>
     `${part} recorded ${[type, message].filter(Boolean).join(': ') || 'an exception'}${at === undefined ? '' : `, at ${at}`}`;

@@ -15,7 +15,7 @@ import { pathNotes } from './path-notes.ts';
 import { type Cell, hang, shownLength, type Style, table, wrapFacts } from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 
-/** The page also shows the other phases and p99.9. */
+/** Phases and percentiles that the terminal shows. The page also shows the other phases and p99.9. */
 const PHASES_SHOWN: readonly Phase[] = ['baseline', 'fault'];
 const BUCKETS_SHOWN: readonly PathBucket[] = ['p50', 'p90', 'p99', 'slowest'];
 
@@ -30,7 +30,7 @@ const MAX_HEAD_WIDTH = 24;
 /** A breakdown of time, with the head of its column. */
 type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
 
-/** Empty if nothing was traced. */
+/** Returns the tables of where the time went. Empty if nothing was traced. */
 export function pathTable({ traces }: ScenarioResult, style: Style, width: number): string[] {
   if (traces === undefined) return [];
   const { criticalPaths, failedPaths = [] } = traces;
@@ -118,12 +118,12 @@ function destinationLines(traces: ScenarioTraces, style: Style, width: number): 
   return [first.replace('traces', style.strong('traces')), ...rest, ...(link === undefined ? [] : [`    the slowest: ${link}`])];
 }
 
-/** Such as 'sent to otlp=URL' and 'read from URL'. Empty if the traces are only in the result. */
+/** Says where traces went or came from: 'sent to otlp=URL' and 'read from URL'. Empty if they are only in the result. */
 export function tracePlaces({ sentTo, readFrom }: ScenarioTraces): string[] {
   return [...(sentTo === undefined ? [] : [`sent to ${sentTo}`]), ...(readFrom === undefined ? [] : [`read from ${readFrom}`])];
 }
 
-/** The page of the slowest trace after the warm-up that has all its spans. Undefined without a page. */
+/** Returns a link to the slowest trace, preferring complete traces after the warm-up. Undefined if no viewer is known. */
 export function slowestLink({ page, list }: ScenarioTraces): string | undefined {
   const rank = ({ phase, missing }: KeptTrace): number => Number(phase === 'warmup') + 2 * Number(missing !== undefined);
   const [slowest] = list.toSorted((a, b) => rank(a) - rank(b) || b.responseMs - a.responseMs);
@@ -139,12 +139,12 @@ export function shareOf({ shares }: Pick<CriticalPath, 'shares'>, part: PathPart
   return shares.find((each) => each.part === part)?.share ?? 0;
 }
 
-/** Such as 'p99: 62% fsync, 20% network'. */
+/** Describes a breakdown, such as 'p99: 62% fsync, 40% network'. */
 export function pathSentence(head: string, shares: CriticalPath['shares']): string {
   return `${head}: ${mostOf(shares)}`;
 }
 
-/** Such as '62% fsync, 40% network'. The second part needs at least half of the first's share. */
+/** Names the largest parts, such as '62% fsync, 40% network'. The second part needs at least half of the first's share. */
 export function mostOf(shares: CriticalPath['shares'], afterFirstShare = ''): string {
   const [most, next] = shares.toSorted((a, b) => b.share - a.share);
   if (most === undefined) return 'nothing';

@@ -14,7 +14,7 @@ import { describeSubjectReason } from './subject-sentences.ts';
 import { observedText, shownThresholds } from './threshold-table.ts';
 import { checkedWords } from './verdict-lines.ts';
 
-/** Returns what the user should know although it fails no run. */
+/** Returns a sentence for each warning. Warnings do not fail the run. */
 export function describeWarnings(scenario: ScenarioResult): string[] {
   return reasonsFor(scenario)
     .filter(isWarning)

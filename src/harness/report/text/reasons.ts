@@ -20,7 +20,7 @@ export function reasonsOf(scenario: ScenarioResult): string[] {
   );
 }
 
-/** For the screen, which lists failures itself. It leaves out slowness without a known cause. */
+/** Like `reasonsOf`, for the screen. Leaves out failures, which the screen lists itself, and slowness without a known cause. */
 export function briefReasonsOf(scenario: ScenarioResult): string[] {
   const failures = failureWords(scenario);
   return reasonsOf(scenario).filter((sentence) => sentence !== failures && !sentence.endsWith(NO_CAUSE));
@@ -33,17 +33,20 @@ export function faultDoubts({ faults }: ScenarioResult): string[] {
 
 const NO_CAUSE = 'cause unknown, because the system sends no spans';
 
-/** Such as 'leader (n2)': the target of a fault, and the nodes that it hit. */
+/** Names the target of a fault and the members that it hit, such as 'leader (n2)'. */
 export function targetWords({ target, nodes }: Pick<FaultWindow, 'target' | 'nodes'>): string {
   return nodes.length === 0 || (nodes.length === 1 && nodes[0] === target) ? target : `${target} (${namesInShort(nodes)})`;
 }
 
-/** Such as 'api-1, api-2 and 18 more'. */
+/** Shortens a long list of names: 'api-1, api-2 and 18 more'. */
 export function namesInShort(names: readonly string[]): string {
   return names.length <= 4 ? names.join(', ') : `${names.slice(0, 2).join(', ')} and ${formatCount(names.length - 2)} more`;
 }
 
-/** Says so if the time is a sum of several gaps, which it must be if it is twice the longest. */
+/**
+ * Formats the time without successes. If it is at least twice the longest gap, it must be a sum of several gaps, and
+ * the text says so.
+ */
 export function unavailableWords(unavailableMs: number, { longestWriteGapMs = Infinity }: Partial<FaultWindow>): string {
   return `${formatDuration(unavailableMs)}${unavailableMs >= 2 * longestWriteGapMs ? ' in all, in several gaps' : ''}`;
 }
@@ -64,7 +67,10 @@ function faultWords(scenario: ScenarioResult): string | undefined {
   return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${doubt}${leader}`;
 }
 
-/** Idle time and short stretches are no outage, so its absence shows no success. */
+/**
+ * Describes a fault that caused no outage. Requests may still have failed, because idle time and short gaps do not
+ * count as an outage.
+ */
 function withoutOutageWords(fault: FaultWindow, scenario: ScenarioResult): string {
   const { operations, errors = 0 } = fault;
   if (operations === 0) return 'no request was due';
@@ -78,7 +84,7 @@ function withoutOutageWords(fault: FaultWindow, scenario: ScenarioResult): strin
 /** Describes a system that stopped serving, and did not come back. */
 function outageWords({ timeline }: ScenarioResult): string | undefined {
   const lastServed = timeline.findLastIndex(({ ok }) => ok > 0);
-  // Seconds in which nothing started only wait for stragglers. The last one may be very short.
+  // Ignore seconds in which no operation started. Require two seconds, because the last one may be very short.
   const [first, second] = timeline.slice(lastServed + 1).filter(({ started }) => started > 0);
   if (lastServed < 0 || first === undefined || second === undefined) return undefined;
   return `no operation succeeded from ${formatDuration(first.atMs)} to the end of the run`;

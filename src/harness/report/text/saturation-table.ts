@@ -5,7 +5,7 @@ import type { Saturation, ScenarioResult } from '../../result/schema.ts';
 import { formatCount, formatLatency, formatRate } from '../../../runtime/numbers.ts';
 import { type Cell, hang, type Style, table } from './text.ts';
 
-/** Empty if the scenario does not look for a knee. */
+/** Returns the table of saturation steps. Empty if the scenario does not look for a knee. */
 export function saturationTable({ saturation }: ScenarioResult, style: Style, width: number): string[] {
   if (saturation === undefined) return [];
   const { load, operation, limitMs, steps } = saturation;

@@ -156,7 +156,7 @@ function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, w
   return [`  ${style.strong('checks')}`, ...lines];
 }
 
-/** Leaves out counts of 0, except for losses. */
+/** Formats a checker's counts. Leaves out counts of 0, except for `lost`. */
 export function countedWords(counts: CheckResult['counts']): string[] {
   return Object.entries(counts)
     .filter(([name, count]) => count > 0 || name === 'lost')
@@ -281,7 +281,10 @@ export function recoveryWords(fault: Partial<FaultWindow>): string | undefined {
   return recoveryUnknown === undefined ? undefined : `whether p99 came back is unknown: ${recoveryUnknown}`;
 }
 
-/** Leaves out leaders or writes if there were none. */
+/**
+ * Returns the times until a new leader and the first write, and the longest gap between writes. Leaves out those that
+ * do not apply.
+ */
 export function recoveryTimes(
   { electionMs, firstWriteMs, longestWriteGapMs }: Partial<FaultWindow>,
   { roles, configuration }: Pick<ScenarioResult, 'roles' | 'configuration'>,
@@ -332,7 +335,7 @@ function errors(scenario: ScenarioResult, style: Style, width: number): string[]
   ];
 }
 
-/** Whether an operation with this outcome was applied. */
+/** Labels that say whether an operation with this outcome was applied. */
 export const CERTAINTY = { ok: 'ok, applied', fail: 'fail, not applied', info: 'info, maybe applied' };
 
 function instrument({ instrument: all, phases }: ScenarioResult, style: Style, width: number): string[] {

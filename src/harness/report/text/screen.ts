@@ -16,7 +16,7 @@ const MAX_LINES: ReadonlyMap<string | undefined, number> = new Map([
 ]);
 const MAX_LINES_PER_SCENARIO = 40;
 
-/** Ends in a newline. Text from the run cannot contain terminal escapes. */
+/** Returns text that ends in a newline. Text from the run cannot contain terminal escapes. */
 export function renderScreen(run: Run, options: SummaryOptions): string {
   // A run without scenarios has only the table of microbenchmarks, or of the cost of tracing.
   if (run.scenarios.length === 0) return renderSummary(run, options);

@@ -2,7 +2,7 @@
 
 import type { Second } from '../../result/schema.ts';
 
-/** Highest first. */
+/** Percentiles that are recorded for each second, the highest first. */
 const NAMES = ['p99', 'p95', 'p50'] as const;
 export type OverTime = (typeof NAMES)[number];
 
@@ -31,7 +31,7 @@ export function tailNameOf(seconds: readonly Second[]): OverTime | undefined {
   return NAMES.find((name) => answered.filter((second) => second[name] !== undefined).length * 2 > answered.length);
 }
 
-/** Such as 'p99 over 2 to 5s'. Undefined if no second has the percentile. */
+/** Says over how many seconds a percentile was taken, such as 'p99 over 2 to 5s'. Undefined if no second has the percentile. */
 export function windowWords(seconds: readonly Second[], name: OverTime): string | undefined {
   const lengths = seconds.filter((second) => second[name] !== undefined).map(({ windows }) => windows?.[name] ?? 1);
   if (lengths.length === 0) return undefined;

@@ -4,7 +4,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 
-/** Such as 'warmed up in 7.5s'. Undefined without a warm-up, or if its length was fixed. */
+/** Describes the warm-up, such as 'warmed up in 7.5s'. Undefined without a warm-up, or if its length was fixed. */
 export function warmUpWords({ warmUp }: Pick<ScenarioResult, 'warmUp'>): string | undefined {
   if (warmUp === undefined) return undefined;
   const time = formatDuration(warmUp.durationMs);

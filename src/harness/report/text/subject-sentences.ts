@@ -41,7 +41,7 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
     : `${name} did not recover in time after ${fault}: ${counts} after the recovery time, the last at ${formatDuration(reason.workedAgainMs)}. To allow that, raise the option recovery`;
 }
 
-/** Such as "`GET /orders`", "the check `paid` of the load buyers" or "the load readers". */
+/** Names a subject, such as "`GET /orders`", "the check `paid` of the load buyers" or "the load readers". */
 export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<ScenarioResult, 'subjects'>): string {
   if (kind === 'connection') return `the connections of the load ${load}`;
   if (isWholeLoad({ kind, load, name }, scenario)) return `the load ${load}`;
@@ -51,13 +51,13 @@ export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<Scen
   return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of the load ${load}` : ''}`;
 }
 
-/** Such as 'a, b, c and 4 more'. */
+/** Joins names, and shortens a long list: 'a, b, c and 4 more'. */
 export function listInShort(names: readonly string[]): string {
   const rest = names.length - MAX_NAMED;
   return `${names.slice(0, MAX_NAMED).join(', ')}${rest > 0 ? ` and ${formatCount(rest)} more` : ''}`;
 }
 
-/** The name of a load's only operation, such as `function` or `GET`, says less than that of the load. */
+/** Whether the subject is its load's only operation. The load's name then says more than a name such as `function` or `GET`. */
 function isWholeLoad({ kind, load }: SubjectId, { subjects = [] }: Pick<ScenarioResult, 'subjects'>): boolean {
   return isOperation({ kind }) && subjects.filter((each) => isOperation(each) && each.load === load).length === 1;
 }
@@ -76,7 +76,7 @@ const NOUNS: Readonly<Record<Subject['kind'], string>> = {
   connection: 'connections',
 };
 
-/** Such as '50 of 50 requests failed (HTTP_503)', with the most frequent error code. */
+/** Describes a subject's failures with the most frequent error code, such as '50 of 50 requests failed (HTTP_503)'. */
 function countFailures(
   { subject, failed, tried }: Pick<ReasonOf<'never-succeeded'>, 'subject' | 'failed' | 'tried'>,
   { subjects = [] }: ScenarioResult,

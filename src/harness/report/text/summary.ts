@@ -35,7 +35,7 @@ export interface SummaryOptions extends TextOptions {
   readonly next?: readonly NextStep[];
 }
 
-/** Ends in a newline. Text from the run cannot contain terminal escapes. */
+/** Returns text that ends in a newline. Text from the run cannot contain terminal escapes. */
 export function renderSummary(original: Run, options: SummaryOptions): string {
   const run = plainDeep(original);
   const { style, width } = layoutOf(options);
@@ -74,7 +74,7 @@ function heading({ id, profile, status, unfinished, environment: on }: Run, styl
   ];
 }
 
-/** Such as 'commit eb14d2c on main with changes'. */
+/** Describes a commit, such as 'commit eb14d2c on main with changes'. */
 export function commitText({ commit, branch, dirty }: { commit: string; branch?: string | undefined; dirty: boolean }): string {
   const where = branch === undefined ? '' : ` on ${branch}`;
   return `commit ${commit.slice(0, 7)}${where}${dirty ? ' with changes' : ''}`;

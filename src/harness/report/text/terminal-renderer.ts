@@ -20,7 +20,7 @@ import { type Cell, hang, layoutOf, type Paint, rule, type Style, table, type Te
 
 /**
  * Returns text that ends in a newline.
- * @param maxLines blocks with a `shortening` give way until the text has at most this many lines
+ * @param maxLines blocks with a `shortening` are shortened until the text has at most this many lines
  */
 export function renderForTerminal(blocks: readonly Block[], options: TextOptions, maxLines = Infinity): string {
   const { style, width } = layoutOf(options);

@@ -26,7 +26,7 @@ export interface Style {
   readonly good: Paint;
   readonly bad: Paint;
   readonly doubtful: Paint;
-  /** For warnings that nobody may miss. */
+  /** Style for warnings that readers must not miss. */
   readonly alarm: Paint;
 }
 
@@ -48,7 +48,7 @@ const COLOUR: Style = {
   alarm: sgr('1;41;97', '22;49;39'),
 };
 
-/** Colours come from the terminal's own palette. */
+/** Returns the style with or without colours. Colours come from the terminal's own palette. */
 export function styleOf(colour: boolean): Style {
   return colour ? COLOUR : NO_COLOUR;
 }

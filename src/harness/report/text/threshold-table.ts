@@ -68,11 +68,11 @@ export function thresholdRows(all: readonly ThresholdResult[], style: Style, wid
 
 function remark({ metric, threshold, isDefault }: ThresholdResult): string {
   if (isDefault === true) return 'default';
-  // Next to a stricter threshold, this one looks like a mistake.
+  // Label the threshold that something must succeed. Next to a stricter one, it would look like a mistake.
   return metric === 'operations_failed' && threshold === NO_SUCCESS ? 'one must succeed' : '';
 }
 
-/** Such as '≥250ms' if only a bound is known. */
+/** Formats a threshold's observed value, such as '250ms', or '≥250ms' if only a bound is known. */
 export function observedText({ metric, threshold, observed, bound }: ThresholdResult): string {
   const sign = bound === undefined ? '' : bound === 'at least' ? '≥' : '≤';
   return `${sign}${formatObserved(metric, threshold, observed)}`;

@@ -13,7 +13,7 @@ const LABEL = 8;
 /** Columns for the range to the right of a chart. */
 const RANGE = 22;
 
-/** Combines seconds if there are too many columns. Empty for less than two seconds. */
+/** Draws the two charts. Combines seconds if there are too many columns. Empty for less than two seconds. */
 export function timelineChart({ timeline, durationMs }: ScenarioResult, style: Style, width: number): string[] {
   // The last second is often incomplete and would look like a collapse.
   const whole = timeline.filter(({ atMs }) => atMs + 1_000 <= durationMs);

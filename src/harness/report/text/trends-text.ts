@@ -12,7 +12,7 @@ const MAX_BARS = 24;
 const CHANGE = '┊';
 const ROUNDING = 1e-9;
 
-/** Ends in a newline. Text from results cannot contain terminal escapes. */
+/** Returns text that ends in a newline. Text from results cannot contain terminal escapes. */
 export function renderTrends(original: Trends, options: TextOptions): string {
   const trends = plainDeep(original);
   const { style, width } = layoutOf(options);
@@ -48,8 +48,8 @@ function ofMachine({ machines, results, series: all }: Trends, machine: number, 
 }
 
 /**
- * Scales from the least value to the largest, or to 1.5 times the least, so that noise looks small.
- * Marks changes of the level.
+ * Draws a sparkline, and marks changes of the level. The scale reaches from the least value to at least 1.5 times that,
+ * so that noise looks small.
  */
 function barsOf({ points, changes = [] }: Trend): string {
   const from = Math.max(0, points.length - MAX_BARS);

@@ -37,12 +37,12 @@ function share(count: number, { benchmarks }: ValidationRow): string {
   return `${count} (${formatShare(count / benchmarks)})`;
 }
 
-/** This is an estimate, because the drawn gates are not independent. */
+/** Describes the false alarms with swapped sides. This is an estimate, because the simulated gates are not independent. */
 function swappedSides({ draws, benchmarks, gates }: SwappedSides): string {
   return `With BASE and HEAD of the same code swapped by chance in every round, ${draws} times: ${formatShare(benchmarks)} of benchmarks, ${formatShare(gates)} of gates.`;
 }
 
-/** Such as '0 of 480 (below 0.63% with 95% confidence)'. */
+/** Formats a rate, such as '0 of 480 (below 0.63% with 95% confidence)'. */
 function rate({ count, of, below }: Rate): string {
   return `${count} of ${of} (below ${formatShare(below)} with 95% confidence)`;
 }

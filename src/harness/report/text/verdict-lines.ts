@@ -39,7 +39,7 @@ export const VERDICT_MARKS: Record<Verdict, { readonly symbol: Marker; readonly 
 
 const VERDICT_WIDTH = 'inconclusive'.length;
 
-/** The nodes appear only if they reported events. */
+/** Returns all verdicts of a scenario. `nodes?` appears only if the nodes reported events. */
 export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
   const { fast, correct, nodes, explained, changed } = scenario.verdicts;
   return [
@@ -94,7 +94,7 @@ function unjudgedWords({ status }: ScenarioResult): string {
   return 'no thresholds were set';
 }
 
-/** Such as '150 of 200 operations succeeded'. Empty for results of older versions. */
+/** Counts the successes, such as '150 of 200 operations succeeded'. Empty for results of older versions. */
 function successWords({ loads = [] }: ScenarioResult): string[] {
   const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
   return loads.length === 0 ? [] : [`${formatCount(ended - failed)} of ${formatCount(ended)} operations succeeded`];
@@ -124,7 +124,7 @@ function correctWords(scenario: ScenarioResult): string {
   return [words[verdicts.correct], ...decisive.flatMap(promiseWords), ...evidence].join('; ');
 }
 
-/** Such as 'check found 3 wrong answers', if the scenario checks single answers. */
+/** Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has one. */
 function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioResult): string[] {
   const options = configuration['loads'] as Record<string, { workload?: { isChecked?: boolean } }> | undefined;
   const judged = loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
@@ -140,8 +140,8 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
 }
 
 /**
- * Adds the size of the whole history, which the explanation of a violation counts. It has more
- * operations than the load.
+ * For a violation, adds the number of operations in the whole history. The explanation uses that number, which is
+ * larger than the load's.
  */
 function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOperations): string {
   const sizes = new Map<string, number>();
@@ -153,7 +153,7 @@ function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOper
     : '';
 }
 
-/** Such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. */
+/** Says how much was checked, such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. */
 export function checkedWords({ operations, of, succeeded }: CheckedOperations): string {
   const share = operations === of ? `all ${formatCount(of)}` : `${formatCount(operations)} of ${formatCount(of)}`;
   return `${share} operations checked, ${formatCount(succeeded)} of them succeeded`;
@@ -170,7 +170,7 @@ function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
     : reasons || 'they reported too few events';
 }
 
-/** Empty for a single node, and for results of older versions. */
+/** Says how many of the nodes' databases were compared. Empty for a single node, and for results of older versions. */
 function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string[] {
   if (compared === undefined || nodes < 2) return [];
   return [compared === 0 ? 'their databases were not compared' : `the databases of ${compared} of ${nodes} were compared`];
@@ -178,7 +178,7 @@ function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string
 
 function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string {
   if (diagnosis !== undefined) return diagnosis.summary;
-  // Results of older versions have none.
+  // The rest of this function is for results of older versions, which have no diagnosis.
   const slowest = traces?.list.filter(({ keptFor }) => keptFor.includes('slowest')) ?? [];
   if (verdicts.explained === 'complete')
     return `timeline, fault windows and complete traces of ${formatCount(slowest.filter(({ missing }) => missing === undefined).length)} of the slowest requests`;

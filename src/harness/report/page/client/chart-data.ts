@@ -68,7 +68,7 @@ export interface HeatMap {
   readonly levels: readonly { readonly from: number; readonly colour: number }[];
 }
 
-/** A CPU profile. It stands in the attribute `data-flames` of its place. */
+/** A CPU profile. It is stored in the attribute `data-flames` of its element. */
 export interface FlameData {
   readonly name: string;
   readonly busyMs: number;
@@ -83,7 +83,7 @@ export interface Moments {
   readonly warmupEndS: number;
   readonly faults: readonly { readonly fromS: number; readonly toS: number; readonly label: string }[];
   readonly leaders: readonly { readonly atS: number; readonly label: string }[];
-  /** When operations began that no correct system could have answered so. Ascending. */
+  /** Start times of the operations that show a violation, ascending. */
   readonly violations: readonly { readonly atS: number; readonly label: string }[];
 }
 

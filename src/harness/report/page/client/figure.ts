@@ -163,7 +163,7 @@ function namesOf({ title, series }: ChartData): string {
   return JSON.stringify([title, ...series.map(({ label }) => label)]);
 }
 
-/** Such as '480 operations, 1.26ms to 702ms, most often 3.16ms to 3.98ms'. */
+/** Describes a column, such as '480 operations, 1.26ms to 702ms, most often 3.16ms to 3.98ms'. */
 function columnText(map: HeatMap, at: number): string {
   const { count, shortest, mostOften, longest } = spreadOf(map, at);
   if (shortest === undefined || longest === undefined || mostOften === undefined) return 'nothing ended';

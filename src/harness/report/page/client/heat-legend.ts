@@ -32,7 +32,10 @@ function levelEntry({ levels }: HeatMap, level: number): HTMLElement {
   return entry;
 }
 
-/** Such as '5–13'. @param next where the next colour begins, if there is one */
+/**
+ * Formats the counts that a colour stands for, such as '5–13'.
+ * @param next where the next colour begins, if there is one
+ */
 function countsText(from: number, next: number | undefined): string {
   if (next === undefined) return `${formatCount(from)} and more`;
   return next === from + 1 ? formatCount(from) : `${formatCount(from)}–${formatCount(next - 1)}`;

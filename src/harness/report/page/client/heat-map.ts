@@ -52,7 +52,7 @@ export function rowOf({ lowest, highest }: HeatMap, ms: number): number {
   return row;
 }
 
-/** Such as '2.51ms to 3.16ms: 14 operations'. */
+/** Describes a cell, such as '2.51ms to 3.16ms: 14 operations'. */
 export function cellText(data: HeatMap, at: number, row: number): string {
   const count = columnOf(data, at).counts[row] ?? 0;
   return `${rangeText(row)}: ${plural(count, 'operation')}`;

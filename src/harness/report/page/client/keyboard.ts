@@ -15,7 +15,7 @@ export interface KeyboardOptions {
   /** Shows more about a point. Returns false if there is nothing. */
   readonly open?: (at: number) => boolean;
   readonly announce: (text: string) => void;
-  /** Undefined shows everything. */
+  /** Zooms to a range. Undefined shows everything. */
   readonly zoom: (range: Range) => void;
 }
 
@@ -54,7 +54,7 @@ export function listenToKeys(element: HTMLElement, options: KeyboardOptions): vo
   });
 }
 
-/** Undefined if it would show more than there is. */
+/** Returns the range after zooming. Undefined if it would show more than the whole chart. */
 function zoomed(plot: Plot, around: number, factor: number): Range {
   const { min = 0, max = 0 } = plot.scales['x'] ?? {};
   const times = plot.data[0];

@@ -22,7 +22,7 @@ export function followRun(show: (data: PageData) => void): void {
   });
 }
 
-/** The run was killed, or its machine sleeps. */
+/** Tells the reader that the connection was lost: the run was killed, or its machine sleeps. */
 function sayThatItIsLost(): void {
   const alarm = document.createElement('p');
   alarm.className = 'alarm';

@@ -4,7 +4,7 @@ import type Plot from 'uplot';
 import type { Moments } from './chart-data.ts';
 import { colourOf } from './theme.ts';
 
-/** With more leaders, they become short marks without names. */
+/** With more leader changes than this, they are drawn as short marks without names. */
 const MAX_LINES = 30;
 const TICK = 7;
 

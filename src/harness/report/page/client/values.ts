@@ -24,7 +24,7 @@ export function tickText(chart: Pick<ChartData, 'unit'>, value: number): string 
   return `${Number(number.toPrecision(3))}${unit}`;
 }
 
-/** Such as '8.5s', '2m', '2m05s', 'p99.9', '800/s', or the name of a result. */
+/** Formats a position on the x axis, such as '8.5s', '2m', '2m05s', 'p99.9', '800/s', or the name of a result. */
 export function positionText(chart: Pick<ChartData, 'x' | 'names'>, x: number): string {
   // Positions between two results have no name.
   if (chart.x === 'result') return chart.names?.[x - 1] ?? '';

@@ -23,7 +23,7 @@ interface Placed {
   readonly place?: 'title' | 'top' | 'footer';
 }
 
-/** How the items of a block give way when the screen is full. A block without it is shown whole. */
+/** How a block is shortened when the screen is full. A block without this is shown whole. */
 export interface Shortening extends Pick<ScreenPart, 'rank' | 'keep'> {
   /** Describes the items that were left out, such as '3 more warnings'. */
   readonly more?: (count: number) => string;
@@ -53,7 +53,7 @@ export interface Heading extends Placed {
   readonly facts: readonly string[];
 }
 
-/** A warning that nobody may miss. */
+/** A warning that readers must not miss. */
 export interface Alarm extends Placed {
   readonly kind: 'alarm';
   readonly label: string;
@@ -94,21 +94,21 @@ export interface Item {
   readonly tone?: Tone | undefined;
   /** Colours the marker alone. */
   readonly markerTone?: Tone;
-  /** Is shown below the item. */
+  /** Text below the item. */
   readonly detail?: Phrase | undefined;
 }
 
 /** A table without rows is left out, with its title and caption. */
 export interface Table extends Placed {
   readonly kind: 'table';
-  /** The terminal draws it as a rule. Markdown has it above the first column. */
+  /** The terminal draws the title in a horizontal line. Markdown has it above the first column. */
   readonly title?: Phrase;
   readonly columns: readonly Column[];
   readonly rows: readonly Row[];
   readonly caption?: string;
   /** Spaces before each row in the terminal. Default 2. */
   readonly indent?: number;
-  /** Words the rows that share a note in the terminal. Default: their names, with commas. */
+  /** Names the rows that share a note in the terminal. Default: their names, with commas. */
   readonly nameRows?: (names: readonly string[]) => string;
   /** Applies to the rows after the first `fixedRows`. */
   readonly shortening?: Shortening & { readonly fixedRows: number };
@@ -124,11 +124,11 @@ export interface Column {
 }
 
 export interface Row {
-  /** One for each column. */
+  /** One cell for each column. */
   readonly cells: readonly (Phrase | MarkedCell)[];
-  /** The terminal prints it below the table, after `name`. Markdown adds it to the last cell. */
+  /** A note on the row. The terminal prints it below the table, after `name`. Markdown adds it to the last cell. */
   readonly note?: { readonly name: string; readonly text: string | undefined };
-  /** Markdown adds it to the last cell. The terminal has no room for it. */
+  /** Further text that Markdown adds to the last cell. The terminal has no room for it. */
   readonly detail?: string | undefined;
   /** Markdown moves the row into a closed section with this title. */
   readonly foldedUnder?: string | undefined;

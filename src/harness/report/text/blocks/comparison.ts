@@ -149,7 +149,7 @@ function labelOf({ kind, name, metric }: Measurement): string {
   return kind !== 'scenario' && metric === 'median' ? name : `${name} ${metric}`;
 }
 
-/** The terminal has only those that changed. Markdown can fold a table away, so it has all. */
+/** The terminal lists only allocations that changed. Markdown lists all, in a folded table. */
 function allocations(all: readonly Allocation[]): Block[] {
   const changed = all.filter(({ base, head }) => Math.abs(head - base) > Math.max(8, ALLOCATION_NOISE * base));
   const caption = `where it differs by more than 5 %, ${changed.length} of ${all.length}; this varies between runs of the same code, so it is never gated`;

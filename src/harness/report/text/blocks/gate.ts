@@ -91,7 +91,7 @@ function subjectsTable(subjects: readonly GateSubject[]): Table {
   };
 }
 
-/** Such as '2 same, 1 undecided, probably not slower by more than 20%'. */
+/** Returns the title of the folded rows, such as '2 same, 1 undecided, probably not slower by more than 20%'. */
 function quietText(quiet: readonly GateSubject[]): string {
   const same = quiet.filter((each) => each.verdict === 'same').length;
   const undecided = quiet.length - same;
@@ -101,7 +101,7 @@ function quietText(quiet: readonly GateSubject[]): string {
   ].join(', ');
 }
 
-/** Such as '10', or '20+10' with a rerun of 10 rounds. */
+/** Formats the number of rounds, such as '10', or '20+10' with a rerun of 10 rounds. */
 function roundsText({ first, rerun }: GateSubject): string {
   return `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
 }

@@ -121,8 +121,8 @@ function figures(scenario: ScenarioResult): Block[] {
 }
 
 /**
- * Markdown gets a table. The screen gets the rows of the whole summary, which have no heads, take a
- * second line in a narrow terminal, and give way in two groups.
+ * Markdown gets a table of thresholds. The screen gets the same rows as the whole summary. If it is full, it drops the
+ * thresholds that held first.
  */
 function thresholds(scenario: ScenarioResult): Block[] {
   const asked = askedThresholds(scenario);
@@ -190,7 +190,7 @@ function shownFailures(scenario: ScenarioResult): FailureRow[] {
   return [own, caught].flatMap((rows) => rows.toSorted((a, b) => b.count - a.count));
 }
 
-/** Such as 'HTTP_500 in buyers, maybe applied'. */
+/** Names an error, such as 'HTTP_500 in buyers, maybe applied'. */
 function failureName({ load, code, outcome }: FailureRow, { loads = [] }: ScenarioResult): string {
   return `${code}${loads.length > 1 && load !== undefined ? ` in ${load}` : ''}${outcome === 'info' ? ', maybe applied' : ''}`;
 }
