@@ -1,10 +1,10 @@
-// What the services did during a run, by all their spans.
+// Queries on all spans of a run, which show what each service did at any time.
 
 import type { PartKind } from '../../result/path-details.ts';
 import { extentOf, firstAfter, holesOf, type Interval, largestOf, lengthOf, gapsOf, overlapMs } from './intervals.ts';
 import type { Execution, SpanLog } from './span-log.ts';
 
-/** Chooses executions. What is left out matches all. */
+/** A filter for executions. An omitted field matches everything. */
 export interface Which {
   readonly service: string;
   readonly process?: string | undefined;
@@ -14,9 +14,9 @@ export interface Which {
 
 /** One request in one service, or in one span of it. */
 export interface Visit extends Interval {
-  /** The spans below it, in that service. */
+  /** The spans of the same request and process that ran during the visit. */
   readonly inner: readonly Execution[];
-  /** The stretches that none of them covers. */
+  /** The parts of the visit that no inner span covers. */
   readonly holes: readonly Interval[];
 }
 
@@ -32,12 +32,12 @@ export class Activity {
     this.#originMs = originMs;
   }
 
-  /** Those that sent spans. */
+  /** Names of the services that sent spans. */
   get services(): string[] {
     return this.#log.services;
   }
 
-  /** Whether all spans of that time are still known. */
+  /** Whether the log still has all spans of this interval. */
   covers({ fromMs }: Interval): boolean {
     return fromMs >= this.#log.wholeSinceMs - this.#originMs;
   }
@@ -51,7 +51,10 @@ export class Activity {
     );
   }
 
-  /** @param which its kind is 'own' by default: server spans, named by their routes */
+  /**
+   * Returns a visit for each matching span.
+   * @param which its `kind` defaults to 'own', which selects server spans, named by their routes
+   */
   visits({ service, process, kind = 'own', name }: Which): Visit[] {
     const byTrace = Map.groupBy(this.executions({ service, process }), ({ trace }) => trace);
     return this.executions({ service, process, kind, name }).map((outer) => {
@@ -66,7 +69,7 @@ export class Activity {
     });
   }
 
-  /** For each request, from its first statement to its last: about as long as it had a connection. */
+  /** Returns an interval for each request, from its first statement to its last. That is about how long it held a connection. */
   databaseUses(which: Which): Interval[] {
     const statements = this.executions({ ...which, kind: 'statement', name: undefined });
     return [...Map.groupBy(statements, ({ trace }) => trace).values()].map(extentOf);

@@ -1,4 +1,4 @@
-// What a detector gets and returns, and the tests of significance that all of them share.
+// Defines a detector's input and output, and the tests of significance that all detectors share.
 
 import type { FindingLink } from '../../result/findings.ts';
 import type { PartKind } from '../../result/path-details.ts';
@@ -11,7 +11,9 @@ import { isStrained, membersOf, readingsOf } from './usage.ts';
 export interface Detector {
   /** The name of the cause in run.json. */
   readonly kind: string;
-  /** Whether it also looks at faults and recoveries. There, mere slowness is the fault's doing. */
+  /**
+   * Whether the detector also runs for the phases `fault` and `recovery`. Most do not, because the fault explains slowness there.
+   */
   readonly duringFaults?: true;
   /** Returns nothing when in doubt: a wrong finding is worse than none. */
   detect(evidence: Evidence): Detection[];
@@ -31,28 +33,28 @@ export interface Detection {
   readonly service: string;
   /** Tells apart findings of one kind in one service, such as by their statement. */
   readonly subject?: string;
-  /** Without a full stop. The share of `steps` is added to it. */
+  /** The conclusion, without a full stop. The share of `steps` is appended to it. */
   readonly sentence: string;
   readonly evidence: readonly string[];
-  /** The time that it accounts for. */
+  /** The steps whose time this cause accounts for. */
   readonly steps: readonly Step[];
-  /** Follows the share, if `steps` has more than the sentence names. */
+  /** Text that follows the share, if `steps` covers more than the sentence names. */
   readonly including?: string | undefined;
-  /** Whether it names two causes that the evidence cannot tell apart. */
+  /** Whether the sentence names two causes that the evidence cannot tell apart. */
   readonly isUndecided?: boolean;
-  /** Default: the trace with the most time in `steps`. */
+  /** Link to the evidence. Default: the trace with the most time in `steps`. */
   readonly link?: FindingLink;
-  /** Of a queue: the statement or call that fills it. If that is an N+1, the queue is only its evidence. */
+  /** For a queue, the statement or call that fills it. If that is an N+1, the queue is reported only as evidence of the N+1. */
   readonly filledBy?: string | undefined;
-  /** Whether it is why the requests of the sample failed. */
+  /** Whether this cause is why the requests of the sample failed. */
   readonly explainsFailures?: boolean;
 }
 
-/** A cause must cost a request this long. Every service has a largest part, however fast it is. */
+/** Minimum time per request for a cause to be reported. Without it, the largest part of a fast service would be a finding. */
 export const MIN_MS = 30;
 export const MIN_SHARE = 0.3;
 
-/** Milliseconds for each request of the sample. */
+/** Returns the mean time of these steps per request of the sample, in milliseconds. */
 export function costOf(steps: readonly Step[], { requests }: Sample): number {
   return totalMs(steps) / (requests.length || 1);
 }
@@ -82,14 +84,14 @@ export function groupsOf(steps: readonly Step[], kinds: readonly PartKind[], by:
   });
 }
 
-/** When the requests of the sample were under way, or else the whole phase. */
+/** Returns the intervals in which the sample's requests were in flight, or the whole phase if it has none. */
 export function windowsOf({ requests, during }: Sample): readonly Interval[] {
   return requests.length > 0 ? requests : [during];
 }
 
 /**
- * How long the machine alone may have held up a request. The generator's event loop is a probe of
- * that, and so is the time that members waited for a core.
+ * Estimates how long a busy machine alone may have delayed a request, from the generator's event loop delay and the
+ * time that members waited for a core.
  */
 export function noiseMs({ result, sample }: Evidence): number {
   const waits = (result.memberResources ?? []).flatMap((member) => readingsOf(member, 'cpuWait', windowsOf(sample)));
@@ -100,7 +102,7 @@ export function isBeyondNoise(steps: readonly Step[], evidence: Evidence): boole
   return costOf(steps, evidence.sample) > noiseMs(evidence);
 }
 
-/** The steps during most of which no span of their process began or ended. */
+/** Returns the steps in which their process began and ended no span for at least half of the time. */
 export function silentSteps(steps: readonly Step[], { activity }: Evidence): Step[] {
   return steps.filter((step) => {
     const { service, process } = step;
@@ -111,8 +113,8 @@ export function silentSteps(steps: readonly Step[], { activity }: Evidence): Ste
 }
 
 /**
- * Whether the time really passed where the steps say. A process with one thread ends a span only
- * when it is free, so its own stall looks like a slow statement or call.
+ * Whether the time was really spent where the steps say. A single-threaded process ends a span only when it is free, so
+ * its own stall looks like a slow statement or call.
  */
 export function isTrusted({ service, worst, steps }: Group, evidence: Evidence): boolean {
   if (membersOf(evidence.result, service).some((member) => isStrained(member, steps))) return false;

@@ -29,7 +29,7 @@ export function failureCount({ result, sample: { load, phase, code } }: Evidence
   return sum(own.map(({ count }) => count));
 }
 
-/** Such as '24 of 120 requests failed with HTTP_500'. */
+/** Describes the failures of a sample, such as '24 of 120 requests failed with HTTP_500'. */
 export function failureWords(evidence: Evidence): string {
   const { load, phase, code = '' } = evidence.sample;
   const countIn = (which: Sample['phase']): number =>
@@ -61,7 +61,7 @@ export function hotFunction(profile: MemberProfile | undefined): { readonly clau
   };
 }
 
-/** Such as ' (load `orders`, phase recovery)'. Empty for the baseline phase of a run with one load. */
+/** Names a sample's load and phase, such as ' (load `orders`, phase recovery)'. Empty for the baseline of a run with one load. */
 export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResult): string {
   const words = [...(loads.length > 1 ? [`load ${named(load)}`] : []), ...(phase === 'baseline' ? [] : [`phase ${phase}`])];
   return words.length === 0 ? '' : ` (${words.join(', ')})`;

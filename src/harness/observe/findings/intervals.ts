@@ -84,7 +84,7 @@ export function overlapWith(windows: readonly Interval[]): (interval: Interval) 
   return ({ fromMs, toMs }) => coveredUntil(toMs) - coveredUntil(fromMs);
 }
 
-/** Returns how many of `intervals` were under way at the same time during `windows`, on average. */
+/** Returns how many of `intervals` overlapped each other during `windows`, on average. */
 export function meanAtOnce(intervals: readonly Interval[], windows: readonly Interval[]): number {
   return sum(intervals.map(overlapWith(windows))) / (totalMs(unionOf(windows)) || 1);
 }
@@ -92,7 +92,7 @@ export function meanAtOnce(intervals: readonly Interval[], windows: readonly Int
 /** Some SDKs round a span's start to the millisecond, so that neighbours seem to overlap. */
 const ROUNDING_MS = 1;
 
-/** Returns the largest number of intervals that were under way at the same time. */
+/** Returns the largest number of intervals that overlapped at one time. */
 export function mostAtOnce(intervals: readonly Interval[]): number {
   const long = intervals.filter((each) => lengthOf(each) > ROUNDING_MS);
   const starts = Float64Array.from(long, ({ fromMs }) => fromMs + ROUNDING_MS).sort();

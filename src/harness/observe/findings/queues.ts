@@ -56,7 +56,7 @@ export function holderOf(activity: Activity, which: Which, waits: readonly Inter
   return holders.toSorted((a, b) => b.atOnce - a.atOnce)[0];
 }
 
-/** Such as '95% of that time went to `SELECT …`, which takes 140ms.' */
+/** Names the work that occupies a pool, such as '95% of that time went to `SELECT …`, which takes 140ms.' */
 export function holderWords(holder: Holder | undefined, places: number): string[] {
   if (holder === undefined || holder.atOnce < 0.3 * places) return [];
   const share = percent(Math.min(1, holder.atOnce / places));

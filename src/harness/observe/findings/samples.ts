@@ -22,27 +22,29 @@ export interface Request extends Interval {
 
 export interface Sample {
   readonly group: 'tail' | 'typical' | 'failed';
-  /** What a share is of, such as 'p99'. */
+  /** Name of the sample's time in a sentence, such as 'p99' in '60% of p99'. */
   readonly words: string;
   readonly load: string;
   readonly phase: Phase;
-  /** When the phase lasted. */
+  /** Interval of the phase. */
   readonly during: Interval;
   /** The error code of failed requests. */
   readonly code?: string;
-  /** None if the run was not traced. */
+  /** The sampled requests. Empty if the run was not traced. */
   readonly requests: readonly Request[];
   readonly meanMs: number;
-  /** Requests of the tail that were left out, because they met the system before it was warm. */
+  /** Slow requests that were left out, because they were sent before the system was warm. */
   readonly cold: readonly Request[];
 }
 
-/** The first requests compile code, load modules and open connections. That is no lasting cause. */
+/**
+ * Requests in this first time are left out. They compile code, load modules and open connections, which is not a lasting cause.
+ */
 const COLD_MS = 1_000;
 
 const WORDS = { p99: 'p99', slowest: "the slowest requests' time", p90: 'p90', p50: 'p50' } as const;
 
-/** For each load and phase after the warm-up: the tail first. */
+/** Returns the samples of each load and phase after the warm-up. The sample of slow requests comes first. */
 export function samplesOf(result: ScenarioResult, spans: ReadonlyMap<string, readonly ReceivedSpan[]>): Sample[] {
   const originMs = Date.parse(result.startedAt);
   const requests = (result.traces?.list ?? []).map((kept) => requestOf(kept, spans.get(kept.traceId) ?? [], originMs));
@@ -109,7 +111,7 @@ function requestOf(kept: KeptTrace, spans: readonly ReceivedSpan[], originMs: nu
   return { kept, trace, steps, fromMs: kept.startMs, toMs: kept.startMs + kept.responseMs };
 }
 
-/** Whether a fault lasted, or the system was recovering from one. */
+/** Whether the sample is from a fault or from the recovery after one. */
 export function isDisturbed({ phase }: Sample): boolean {
   return phase === 'fault' || phase === 'recovery';
 }

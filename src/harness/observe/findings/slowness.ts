@@ -19,7 +19,7 @@ import { isStarved, isStrained, othersShareOf } from './usage.ts';
 import { time } from './format.ts';
 
 export interface Slowness {
-  /** Such as '152ms' or 'up to 400ms at times'. */
+  /** The duration in words, such as '152ms' or 'up to 400ms at times'. */
   readonly takes: string;
   readonly evidence: string[];
 }

@@ -7,7 +7,7 @@ import { hasFailed, isForeign, layerOf } from '../traces/span-names.ts';
 import type { Interval } from './intervals.ts';
 import { labelOf } from './label.ts';
 
-/** What spans of one name in one process have in common. The kind of a server span is 'own'. */
+/** Describes the spans of one name in one process. The kind of a server span is 'own'. */
 export interface Work {
   readonly service: string;
   readonly process: string;
@@ -24,9 +24,9 @@ export interface Execution extends Interval {
   readonly hasFailed: boolean;
 }
 
-/** Later spans replace the oldest. Each takes 21 bytes. */
+/** Capacity of the log. Later spans replace the oldest. Each takes 21 bytes. */
 const MAX_SPANS = 250_000;
-/** Spans with further names are left out. */
+/** Maximum number of distinct `Work` entries. Spans with further names are left out. */
 const MAX_WORKS = 5_000;
 
 export function processOf({ instance, resource }: ReceivedSpan): string {
@@ -53,7 +53,7 @@ export class SpanLog {
     this.#failures = new Uint8Array(room);
   }
 
-  /** The wall time after which no span is forgotten. */
+  /** Wall time since which the log still has every span. */
   get wholeSinceMs(): number {
     return this.#forgottenUntilMs;
   }
@@ -93,7 +93,7 @@ export class SpanLog {
     return found;
   }
 
-  /** Removing the literals of a statement takes far longer than all else, and most texts come again. */
+  /** Caches by statement text, because removing its literals is slow and most texts repeat. */
   #cachedNumberOf(span: ReceivedSpan): number | undefined {
     const text = span.attributes['db.query.text'] ?? span.attributes['db.statement'];
     if (text === undefined) return this.#numberOf(span);

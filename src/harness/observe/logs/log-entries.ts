@@ -5,7 +5,7 @@ import { type Trouble, troubleIn, withoutColours } from './trouble.ts';
 
 export interface LogEntry extends Trouble {
   readonly wallMs: number;
-  /** Its first lines. Of a Python traceback the last ones, which say most. */
+  /** The first lines of the entry. For a Python traceback these are the last lines, which say most. */
   readonly lines: readonly string[];
 }
 
@@ -35,7 +35,7 @@ export class EntryReader {
       if (open.lines.length === MAX_LINES) open.lines.splice(1, 1);
       if (!/^\s*[~^]+$/.test(text)) open.lines.push(text);
       if (CONTINUES.test(text)) return;
-      // Its last line names the exception.
+      // The last line of a traceback names the exception.
       this.#open = { ...open, level: 'error', message: text };
       return this.end();
     }

@@ -1,5 +1,5 @@
-// Reads the members' logs after a run, and finds the errors that go with its troubles. Nothing is
-// examined while the load runs.
+// Reads the members' logs after a run, and finds the errors that coincide with faults, failures or slow periods.
+// Nothing is examined while the load runs.
 
 import { createReadStream } from 'node:fs';
 import { relative } from 'node:path';
@@ -22,13 +22,13 @@ export interface LoggedRun extends Course {
 }
 
 const MAX_PATTERNS = 30;
-/** So that one noisy member leaves room for the others. */
+/** Maximum number of patterns of one member, so that a noisy member leaves room for the others. */
 const MAX_OF_MEMBER = 8;
 const LONGEST_EXAMPLE_LINE = 400;
-/** The lines about the last requests may arrive after their answers. */
+/** Extra time after the load, because log lines about the last requests may arrive after their responses. */
 const LAST_LINES_MS = 20;
 
-/** Most telling first. A log that cannot be read counts as empty. */
+/** Returns the patterns, the most relevant first. A log that cannot be read counts as empty. */
 export async function logPatternsOf(logs: readonly MemberLog[], run: LoggedRun): Promise<LogPattern[]> {
   const occasions = occasionsOf(run);
   const all: LogPattern[] = [];

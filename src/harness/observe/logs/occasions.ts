@@ -1,4 +1,4 @@
-// The times at which a run was in trouble, and whether a pattern of a log goes with one of them.
+// Finds the faults, failures and slow periods of a run, and decides whether a log pattern coincides with one of them.
 
 import { medianOf } from '../../../runtime/median.ts';
 import type { LogOccasion } from '../../result/members.ts';
@@ -13,7 +13,7 @@ export interface Course {
   readonly timeline: readonly Pick<Second, 'atMs' | 'phase' | 'fail' | 'info' | 'max'>[];
 }
 
-/** A cause is often logged shortly before requests end badly, and its echo shortly after. */
+/** Margin around a period. A cause is often logged shortly before requests fail, and its consequences shortly after. */
 const NEAR_MS = 1_000;
 /** A second is slow if its slowest request took this many times as long as usual, and this much longer. */
 const SLOW = { factor: 5, byMs: 100 };
@@ -23,7 +23,7 @@ const MIN_FREQUENT = 5;
 /** With less calm time than this, there is no usual rate to compare with. */
 const MIN_CALM_MS = 2_000;
 
-/** Faults first, then failures, then slow stretches. */
+/** Returns the faults first, then the periods with failures, then the slow periods. */
 export function occasionsOf({ faults, timeline }: Course): Occasion[] {
   const maxima = timeline.flatMap(({ max }) => max ?? []);
   const usualMs = maxima.length === 0 ? Infinity : medianOf(maxima);
@@ -60,13 +60,13 @@ function stretches(kind: Occasion['kind'], what: string, times: readonly (readon
   return all;
 }
 
-/** Undefined if the pattern is logged about as often when all is well. */
+/** Returns the period with which a pattern coincides. Undefined if the pattern is logged about as often at other times. */
 export function occasionFor(
   { times, countBefore }: Tally,
   occasions: readonly Occasion[],
   durationMs: number,
 ): LogOccasion | undefined {
-  // Nothing that was logged before a fault is its doing.
+  // A fault gets no margin before its start, because it cannot have caused earlier lines.
   const near = occasions.map(({ kind, startMs, endMs }): [number, number] => [
     Math.max(0, kind === 'fault' ? startMs : startMs - NEAR_MS),
     endMs + NEAR_MS,

@@ -33,12 +33,12 @@ const LEVEL = new RegExp(
     String.raw`^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ ([#*.-]) `,
   ].join('|'),
 );
-/** Characters in which a level is looked for. */
+/** Number of characters at the start of a line that are searched for a level. */
 const HEAD = 120;
 
 const ACCESS = /"([A-Z]+ \S+) HTTP\/[\d.]+" (\d{3})\b|^([A-Z]{3,7} \/\S*) (\d{3})\b/;
 const EXCEPTION = /(?:^|[\s:])[\w.$]*(?:Error|Exception)(?: \[\w+\])?(?::|$)|\b(?:uncaught|unhandled)\b/;
-/** Not as a count or an empty field: 'errors=0', '0 failed', 'error: null'. */
+/** Matches 'error' or 'exception', but not in a count or an empty field: 'errors=0', '0 failed', 'error: null'. */
 const ERROR_WORDS =
   /(?<![\w/=.-]|\b(?:0|no|without) )(?:error|exception)\b(?![/.-]\w|["']?[=:] ?(?:0|null|nil|<nil>|none|false|undefined|""))/i;
 const WARNING_WORDS =
@@ -51,7 +51,7 @@ export function withoutColours(line: string): string {
   return line.includes('\u001B') ? line.replaceAll(COLOURS, '') : line;
 }
 
-/** Undefined for an ordinary line. A line that names its level is believed. */
+/** Recognises an error or warning. Undefined for an ordinary line. If a line names its level, that level decides. */
 export function troubleIn(line: string): Trouble | undefined {
   const record = line.startsWith('{') ? jsonObjectIn(line) : undefined;
   if (record !== undefined) return troubleInRecord(record);

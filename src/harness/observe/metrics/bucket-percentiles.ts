@@ -1,12 +1,12 @@
-// Percentiles of what a member's histogram counted between its scrapes, estimated within a bucket as
-// Prometheus's histogram_quantile does.
+// Computes percentiles of the values that a member's histogram counted between its scrapes. They are estimated within a
+// bucket, as by Prometheus's histogram_quantile.
 
 import { sum } from '../../../runtime/sum.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';
 import type { MemberSeries, Series } from './member-series.ts';
 import { numberOf, parseLabels } from './sample-line.ts';
 
-/** Scrapes at the edge of a fault may follow others at once. */
+/** Shortest interval for a percentile. The scrape at the start or end of a fault may directly follow a regular one. */
 const SHORTEST_STEP_MS = 500;
 
 /** Returns a value for each quantile and scrape. A value is null if nothing was counted. */

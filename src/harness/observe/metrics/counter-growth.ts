@@ -1,4 +1,4 @@
-// How much the counters of a member grew between its scrapes, and where that is not known.
+// Computes how much the counters of a member grew between its scrapes, as a range where that is not known exactly.
 
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
 
@@ -13,7 +13,7 @@ export interface Step {
   readonly restart?: { readonly atMs: number | undefined };
 }
 
-/** Growth within a step. Both are equal if it is known. */
+/** Bounds for the growth within a step. Both are equal if it is known exactly. */
 export interface Growth {
   readonly least: number;
   readonly most: number;
@@ -48,7 +48,7 @@ export function growthOf(series: Series, member: MemberSeries, steps: readonly S
     if (restart !== undefined) return { least: value, most: value };
     if (fromMs === -Infinity) return { least: 0, most: value };
     if (value < before) return { least: Math.max(0, value), most: Infinity };
-    // It may have begun anew, and passed its old value.
+    // A recreated series may have been reset, and then grown beyond its old value.
     if (series.recreated.has(moment)) return { least: value - before, most: Infinity };
     return { least: value - before, most: isBack ? value : value - before };
   });

@@ -75,7 +75,7 @@ export class ExpositionReader {
   readonly #label: readonly [name: string, value: string];
   #blocks: readonly { readonly text: string; readonly families: readonly Family[] }[] = [];
 
-  /** @param label to put in front of those of every sample */
+  /** @param label is put in front of the labels of every sample */
   constructor(...label: readonly [name: string, value: string]) {
     this.#label = label;
   }

@@ -7,7 +7,7 @@ import type { SeriesReaders } from './series-readers.ts';
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const;
 
-/** Names are limited before they come here. A series begins with its first value. */
+/** Records the metrics of flows. The caller limits the number of names. A series begins with its first value. */
 export class FlowMetrics {
   readonly #registry: SeriesReaders;
   readonly #requests = new Map<string, (request: Ended) => void>();

@@ -24,11 +24,11 @@ export interface HarnessMetricsOptions {
   readonly phaseAt: (ms: number) => Phase;
   /** Milliseconds since the start of the scenario. */
   readonly elapsedMs: () => number;
-  /** Undefined without links; may reject. */
+  /** Reads the counters of the links, and may reject. Undefined without links. */
   readonly readLinks: (() => Promise<readonly DirectionCounters[]>) | undefined;
   /** Latest metrics of each generator and its client, in the Prometheus text format. */
   readonly generators: () => readonly string[];
-  /** What the members use. Default: nothing. */
+  /** Returns the members' resource use. Default: nothing. */
   readonly members?: () => readonly Family[];
 }
 

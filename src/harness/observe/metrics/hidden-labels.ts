@@ -3,7 +3,7 @@
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { labelText, parseLabels } from './sample-line.ts';
 
-/** Numbers of the values that hold a secret, so that their series stay apart. */
+/** Gives each label value that holds a secret a number, so that their series stay apart. */
 const numbers = new Map<string, number>();
 
 /** The value as the record has it: '/search?token=*** (1)'. Equal only for equal values. */

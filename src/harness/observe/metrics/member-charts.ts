@@ -9,13 +9,13 @@ import { namesIn } from './member-metrics.ts';
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
 import { NODE_JOB } from './run-metrics.ts';
 
-/** Charts besides those that thresholds name: of the services' own metrics, and of their runtimes. */
+/** Maximum number of charts for the services' own metrics and for their runtimes. Charts that thresholds name do not count. */
 const MAX_CHARTS = { own: 16, runtime: 12 };
 const MAX_SERIES = 10;
 /** Points of a long run that its result keeps. */
 const MAX_POINTS = 600;
 const QUANTILES = [0.5, 0.99];
-/** Of the dozens of metrics that a runtime has, these come first. */
+/** Runtime metrics that are charted first, because a runtime has dozens. */
 const TELLING =
   /(gc_(duration|pause|collection)\w*_(bucket|count)|gc_duration_seconds|gc_collections_total|resident_memory_bytes|utilization\w*|goroutines?(_count)?|lag_max_seconds|delay_max_seconds|external_memory_bytes|active_(handles|requests|resources)_total)$/;
 
@@ -24,7 +24,7 @@ interface Owned {
   readonly series: Series;
 }
 
-/** Charts of what thresholds name, then of what changed in the user's services and their runtimes. */
+/** Returns charts of the metrics that thresholds name, then of those that changed in the user's services and their runtimes. */
 export function memberMetrics(all: readonly MemberSeries[], thresholds: readonly Threshold[]): MemberMetric[] {
   const named = namesIn(thresholds);
   const everySeries = all.flatMap((member) => member.series.map((series) => ({ member, series })));
@@ -57,7 +57,7 @@ function chartsOf(metrics: readonly (readonly [name: string, own: readonly Owned
     if (charts.size === most) break;
     const [name, own] = metric;
     const chart = name.endsWith('_bucket') ? percentileChart(name, own) : seriesChart(name, own);
-    // It may have changed only by a restart.
+    // Skip a chart without values above 0. Its metric may have changed only by a restart.
     if (chart.series.some(({ values }) => values.some(Boolean))) charts.set(metric, chart);
   }
   return ofServices.flat().flatMap((metric) => charts.get(metric) ?? []);
@@ -80,7 +80,7 @@ function seriesChart(name: string, own: readonly Owned[]): MemberMetric {
   };
 }
 
-/** Looks like a summary: each member has a series for each quantile, over all its labels. */
+/** Charts a histogram like a summary: each member has a series for each quantile, over all its labels. */
 function percentileChart(name: string, own: readonly Owned[]): MemberMetric {
   const at = timesOf((own[0] as Owned).member);
   const series = [...Map.groupBy(own, ({ member }) => member)].flatMap(([member, buckets]) =>
@@ -130,7 +130,9 @@ function perSecond(series: Series, member: MemberSeries): (number | null)[] {
   return rates;
 }
 
-/** A counter that appears after the member's first answer has changed from 0. */
+/**
+ * Whether a series changed during the run. A counter that appears after the member's first successful scrape has changed from 0.
+ */
 function hasChanged({ values, moments, isCounter }: Series, { scrapes }: MemberSeries): boolean {
   const known = values.filter((value) => Number.isFinite(value));
   const isBorn = isCounter && (moments[0] ?? 0) > scrapes.findIndex(({ problem }) => problem === undefined);

@@ -159,7 +159,7 @@ function lossAt({ member }: MemberSeries, atMs: number): string {
   return `a process of ${member} had ended at ${timeText(atMs)}, so its counts after the last scrape are lost`;
 }
 
-/** Whether the expression gives one answer for every value from `least` to `most`. */
+/** Whether the expression has the same result for every value from `least` to `most`. */
 function agrees(least: number, most: number, expression: ThresholdExpression): boolean {
   const nearest = clamped(expression.limit, least, most);
   return [nearest, most].every((value) => holds(value, expression) === holds(least, expression));

@@ -15,7 +15,10 @@ export type { MemberSeries };
 
 /** Series that are not worth charting. */
 const NOT_FIGURES = /_(created|info)$|^(promhttp|scrape|target)_/;
-/** Series of one member that are read only because they may be charted. Buckets have as many again. */
+/**
+ * Maximum number of a member's series that are read only because they may be charted. Buckets have a separate limit of
+ * the same size.
+ */
 const MAX_CANDIDATES = 2_000;
 const MAX_LABELS_SHOWN = 10;
 /** Labels that hold a number, which libraries write differently: '1' and '1.0'. */
@@ -66,7 +69,7 @@ export function figuresOf(all: readonly MemberSeries[], phases: readonly PhaseIn
   };
 }
 
-/** What counters count in the warm-up is included, as failures are. Levels leave it out. */
+/** Returns the periods that a threshold selects. Counters include the warm-up, as failures do. Gauges exclude it. */
 function periodsOf(phases: readonly PhaseInterval[], tags: ThresholdTags, isGrowth: boolean): Period[] {
   const periods: { startMs: number; endMs: number }[] = [];
   for (const { phase, startMs, endMs } of phases) {
@@ -78,7 +81,10 @@ function periodsOf(phases: readonly PhaseInterval[], tags: ThresholdTags, isGrow
   return periods;
 }
 
-/** If one service has the metric, the gaps of a service that answered without it do not matter. */
+/**
+ * Returns the members that may have the metric. If one service has it, services that responded without it are left out,
+ * so their gaps do not matter.
+ */
 function mayHave(members: readonly MemberSeries[], name: string): readonly MemberSeries[] {
   const jobs = new Set(members.filter(({ names }) => names.has(name)).map(({ job }) => job));
   return jobs.size === 0 ? members : members.filter(({ job, names }) => jobs.has(job) || names.size === 0);

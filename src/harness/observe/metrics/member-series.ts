@@ -20,9 +20,9 @@ export interface MemberSeries {
 
 export interface MemberScrape {
   readonly atMs: number;
-  /** Why it failed. */
+  /** Why the scrape failed. */
   readonly problem?: string;
-  /** Whether its values show that another process answered than in the last good scrape. */
+  /** Whether the values show that another process responded than in the last good scrape. */
   readonly isNewProcess?: boolean;
 }
 
@@ -34,7 +34,7 @@ export interface Series {
   readonly isCounter: boolean;
   /** Positions of the scrapes in which the value changed, ascending. */
   readonly moments: number[];
-  /** The value from each of these on; null while the member did not answer or lacked the series. */
+  /** The value from each of `moments` on. Null while the member did not respond or lacked the series. */
   readonly values: (number | null)[];
   /** Positions of the scrapes in which its `_created` time changed. */
   readonly recreated: Set<number>;
@@ -131,14 +131,14 @@ class MemberReader {
     const { scrapes, series } = this.found;
     const [moment, atMs] = [scrapes.length, at - this.#startedWallMs];
     if (took === undefined) {
-      // A target that did not answer reports every series anew when it does.
+      // After a failed scrape, the record lists every series again with the next good one.
       for (const kept of series) note(kept, moment, null);
       scrapes.push({ atMs, problem });
       return;
     }
     const changes = changed.map(([place, value]) => [this.#stateOf(place), numberOf(value)] as const);
     const isNewProcess = this.#isNewProcess(changes);
-    // The new process may lack a series for now. Its first value is then no fall.
+    // The new process may lack a series for now. Its first value must then not count as a decrease.
     if (isNewProcess) this.#forgetAbsent(gone, scrapes.at(-1)?.problem !== undefined);
     for (const place of gone) note(this.#stateOf(place).kept, moment, null);
     for (const [state, value] of changes) {

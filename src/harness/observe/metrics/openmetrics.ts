@@ -47,7 +47,7 @@ function* own(name: string, { labels, scrapes }: Source): Generator<string> {
   if (name === UP.name && last !== undefined) yield sampleLine(name, labels, 'NaN', last.at + FORGOTTEN_AFTER_MS);
 }
 
-/** A target is down a second after its last scrape. Prometheus would wait for five minutes. */
+/** A target is marked as down a second after its last scrape. Prometheus would wait for five minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
 
 /** Several records may have the same family, which is declared once. */

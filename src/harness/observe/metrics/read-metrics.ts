@@ -4,14 +4,14 @@ import { unescape } from 'node:querystring';
 import { ExpositionError, type Family, parseExposition } from './exposition.ts';
 
 const ACCEPT = 'application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5';
-/** Applies after decompression. */
+/** Maximum size of a response, after decompression. */
 const LARGEST_ANSWER_BYTES = 8 << 20;
 const NEWLINE = 0x0a;
 
 export type Getter = (headers: Readonly<Record<string, string>>, signal: AbortSignal) => Promise<Response>;
 
 /**
- * Rejects with the reason if the server does not answer with metrics.
+ * Rejects with the reason if the server does not respond with metrics.
  * @param endpoint host:port of an HTTP server
  * @param place a path, or a whole URL, which replaces `endpoint`
  * @param get replaces the request to that place

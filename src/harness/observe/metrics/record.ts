@@ -48,7 +48,7 @@ export interface ScrapeLine {
   /** Milliseconds since the Unix epoch. */
   readonly at: number;
   readonly of: number;
-  /** Milliseconds until the answer; absent if the target was down, so its series are unknown. */
+  /** Milliseconds until the response. Absent if the target was down, so its series are unknown. */
   readonly took?: number;
   /** Why the scrape failed. */
   readonly problem?: string;
@@ -66,7 +66,7 @@ interface TargetState {
   atMs: number;
   /** The series of the last scrape, in its order. */
   order: SeriesState[];
-  /** The same by their position in the file. */
+  /** The same series, by their position in the file. */
   readonly present: Map<number, SeriesState>;
   /** Series that this target added to the record, and the characters of their names and labels. */
   series: number;
@@ -80,7 +80,7 @@ interface SeriesState extends Pick<Sample, 'name' | 'labels'> {
   atMs: number;
 }
 
-/** Never throws for the file. If it cannot be written, the record ends, and `problem` says why. */
+/** Writes the record. File errors never throw: the record ends, and `problem` says why. */
 export class MetricsRecorder {
   readonly #limits: RecordLimits;
   readonly #stream: WriteStream;
@@ -112,7 +112,7 @@ export class MetricsRecorder {
     this.#write(event === 'exited' ? { exited: target, at } : { started: target, at });
   }
 
-  /** @param answer undefined if the target did not answer, for no known reason */
+  /** @param answer undefined if the target did not respond, for no known reason */
   scraped(target: number, atMs: number, answer: ScrapeAnswer | undefined): void {
     if (this.#problem !== undefined) return;
     const state = known(this.#targets[target], 'a target that was added');

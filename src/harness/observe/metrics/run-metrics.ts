@@ -27,7 +27,7 @@ export interface MetricsEndpoint {
   readonly first?: Scrape | undefined;
 }
 
-/** Scrapes the endpoints before the load, so that what its first requests cause is counted. */
+/** Scrapes the endpoints before the load, so that the effects of its first requests are counted. */
 export async function withFirstScrapes(endpoints: readonly MetricsEndpoint[], clock: Clock): Promise<MetricsEndpoint[]> {
   const scraped = await Promise.all(
     endpoints.map(async (each) => ({ ...each, first: await scrapePatiently(targetOf(each).read, clock) })),
@@ -53,7 +53,7 @@ export class RunMetrics {
   /** Must receive the events of the load. */
   readonly harness: HarnessMetrics;
   readonly path: string;
-  /** What is missing in the record, and why. `stop` fills it. */
+  /** Notes on what is missing in the record, and why. `stop` fills this list. */
   readonly notes: string[] = [];
   readonly #record: MetricsRecorder;
   readonly #scraper: Scraper;

@@ -7,7 +7,7 @@ import type { Family } from './exposition.ts';
 import type { MetricsRecorder, ScrapeAnswer, TargetName } from './record.ts';
 
 export interface ScrapeTarget extends TargetName {
-  /** Rejects if the target does not answer with metrics. */
+  /** Reads the metrics. Rejects if the target does not respond with metrics. */
   readonly read: (signal: AbortSignal) => Promise<readonly Family[]>;
   /** A scrape from before the start. Counters grow from its values. */
   readonly first?: Scrape | undefined;
@@ -40,9 +40,9 @@ interface TargetState {
   readonly name: TargetName;
   /** Position in the record. */
   readonly place: number;
-  /** Resolves when no scrape is under way. */
+  /** Resolves when no scrape is in progress. */
   idle: Promise<void>;
-  /** Scrapes that are under way, or wait for one. */
+  /** Number of scrapes that are in progress or queued. */
   open: number;
   hasAnswered: boolean;
   /** Why the latest scrape failed. */
@@ -52,7 +52,7 @@ interface TargetState {
 export class Scraper {
   readonly #options: ScraperOptions;
   readonly #states = new Map<ScrapeTarget, TargetState>();
-  /** Targets that send by themselves, by instance. */
+  /** Targets that push their metrics, by instance. */
   readonly #pushing = new Map<string, TargetState>();
   #startedMs = 0;
   #cancel: Cancel = () => {};
@@ -94,7 +94,7 @@ export class Scraper {
     this.#record(state, scrape);
   }
 
-  /** Targets that never answered with metrics, and why. */
+  /** Targets that never responded with metrics, and why. */
   get silent(): (TargetName & { readonly problem: string })[] {
     return [...this.#states].flatMap(([{ job, instance }, { hasAnswered, problem }]) =>
       hasAnswered || problem === undefined ? [] : [{ job, instance, problem }],

@@ -3,7 +3,7 @@
 import { stamped } from '../../systems/members/log-time.ts';
 import type { LogRecord } from './requests.ts';
 
-/** Each has four numbers of severity, from 1. */
+/** Names of the log levels. Each covers four severity numbers, starting at 1. */
 const LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'];
 /** A time further than this from ours is from a wrong clock, or in a wrong unit. */
 const FURTHEST_MS = 3_600_000;

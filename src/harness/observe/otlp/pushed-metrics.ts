@@ -1,18 +1,18 @@
-// What one member has sent by OTLP, as it would answer a scrape now.
+// Holds the metrics that one member has sent by OTLP, in the form that a scrape would return now.
 
 import { type Family, joinLabels, MAX_SAMPLES } from '../metrics/exposition.ts';
 import { type MetricSamples, type NumberSample, samplesOf } from './metric-samples.ts';
 import type { Batch, Metric } from './requests.ts';
 
 interface Sender {
-  /** Empty for the first. A member may have several processes that each count for themselves. */
+  /** Label that tells a member's processes apart, because each has its own counters. Empty for the first. */
   readonly label: string;
   readonly metrics: Map<string, { readonly type: MetricSamples['type']; readonly samples: Map<string, NumberSample> }>;
   lastMs: number;
   intervalMs: number;
 }
 
-/** The default of the SDKs. */
+/** Default export interval of OpenTelemetry's SDKs. */
 const USUAL_INTERVAL_MS = 60_000;
 /** A process that has missed this many of its intervals, and this much time, has ended. */
 const GONE = { intervals: 3, ms: 5_000 };
@@ -20,9 +20,9 @@ const MAX_SENDERS = 64;
 const MAX_IN_A_RUN = 10_000;
 
 export class PushedMetrics {
-  /** By their resource. */
+  /** The sending processes, by their resource. */
   readonly #senders = new Map<string, Sender>();
-  /** A process that was only silent keeps its number. With a new one it would count twice. */
+  /** Number of each process. A process that was only silent keeps its number, because with a new one it would count twice. */
   readonly #numbers = new Map<string, number>();
 
   add({ resource, items }: Batch<Metric>, atMs: number): void {

@@ -11,7 +11,7 @@ import { CallTree } from './call-tree.ts';
 import type { Taken } from './taken.ts';
 
 export interface GoProfileOptions {
-  /** Where it may serve pprof, such as 'http://127.0.0.1:6060'. The first that does is used. */
+  /** Addresses at which the member may serve pprof, such as 'http://127.0.0.1:6060'. The first that does is used. */
   readonly origins: readonly string[];
   /** Path of the kept files, without their ending. */
   readonly stem: string;
@@ -20,7 +20,7 @@ export interface GoProfileOptions {
   readonly leftMs: () => number;
   /** After this, no further piece is begun. */
   readonly ended: AbortSignal;
-  /** Gives up the piece that is under way. */
+  /** Aborts the piece that is being recorded. */
   readonly signal: AbortSignal;
 }
 
@@ -50,7 +50,7 @@ export async function profileGo({ origins, stem, clock, leftMs, ended, signal }:
     } catch (error) {
       const cause = error instanceof TypeError && error.cause !== undefined ? error.cause : error;
       problems.set(origin, errorMessage(cause).slice(0, 200));
-      // A member that is down may come back. A port that answered otherwise has no pprof.
+      // A member that is down may come back. A port that responded with anything else has no pprof.
       const mayBeDown = durationMs > 0 || /ECONNREFUSED|ECONNRESET|other side closed/.test(errorMessage(cause));
       candidates = [...candidates.slice(1), ...(mayBeDown ? [origin] : [])];
       if (mayBeDown) await sleep(clock, ASK_AGAIN_MS / candidates.length, ended).catch(() => {});
@@ -75,7 +75,7 @@ async function fetchPiece(origin: string, seconds: number, clock: Clock, signal:
       chunks.push(chunk);
     }
     const body = Buffer.concat(chunks);
-    // Go explains a refusal, such as another profile that is under way.
+    // Go explains why it refuses, for example because another profile is in progress.
     if (!response.ok)
       throw new Error(`HTTP ${response.status}${response.headers.has('x-go-pprof') ? `, ${body.toString().trim()}` : ''}`);
     return body;
@@ -84,7 +84,10 @@ async function fetchPiece(origin: string, seconds: number, clock: Clock, signal:
   }
 }
 
-/** @param bytes a CPU profile in pprof's format, compressed @throws if they are none */
+/**
+ * @param bytes a CPU profile in pprof's format, compressed
+ * @throws Error if the bytes are not such a profile
+ */
 export function addPprof(bytes: Buffer, tree: CallTree): void {
   if (bytes[0] !== 0x1f) throw new Error('the response is not a pprof profile');
   const profile = Profile.decode(gunzipSync(bytes, { maxOutputLength: LARGEST_BYTES }));

@@ -27,7 +27,7 @@ function profile() {
     clearInterval(timer);
     process.off('exit', finish);
     const endedWallMs = Date.now();
-    // A session in the same thread answers before `post` returns.
+    // A session in the same thread responds before `post` returns.
     session.post('Profiler.stop', (error, answer) => {
       try {
         writeFileSync(path('part'), JSON.stringify({ ...answer.profile, endedWallMs, folder: process.cwd() }));

@@ -1,4 +1,4 @@
-// Where a member may serve pprof.
+// Finds the addresses at which a member may serve pprof.
 
 import { metricsUrl } from '../metrics/read-metrics.ts';
 import type { MetricsEndpoint } from '../metrics/run-metrics.ts';
@@ -6,10 +6,13 @@ import { membersOfFamily } from '../../systems/members/process-family.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
 import { isGoProgram } from './go-program.ts';
 
-/** Names of ports that say so. */
+/** Matches the names of ports that are meant for pprof. */
 const PPROF_PORT = /pprof|debug/i;
 
-/** Addresses to try, by member. Only Go programs have any. @param metrics with their first scrapes */
+/**
+ * Returns the addresses to try, by member. Only Go programs have any.
+ * @param metrics the endpoints, with their first scrapes
+ */
 export function pprofOrigins(system: RunningSystem, metrics: readonly MetricsEndpoint[]): Map<string, string[]> {
   const ids = new Set([...system.members.map(({ id }) => id), ...metrics.map(({ instance }) => instance)]);
   return new Map(

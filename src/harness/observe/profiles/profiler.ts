@@ -38,7 +38,7 @@ export class Profiler {
     mkdirSync(options.folder, { recursive: true });
   }
 
-  /** What a member's NODE_OPTIONS must have. Other programs ignore it. */
+  /** Returns the text to add to a member's NODE_OPTIONS. Programs other than Node ignore it. */
   nodeOptions(member: string): string {
     const profile = this.#nodes.get(member) ?? new NodeProfile(join(this.#temporary, String(this.#nodes.size)));
     this.#nodes.set(member, profile);

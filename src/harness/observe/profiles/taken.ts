@@ -1,4 +1,4 @@
-// What the profilers of all runtimes have in common.
+// Types that the profilers of all runtimes share.
 
 import type { MemberProfile } from '../../result/members.ts';
 import type { CallTree } from './call-tree.ts';
@@ -12,6 +12,6 @@ export interface Taken extends Pick<MemberProfile, 'runtime' | 'durationMs'> {
   readonly tree: CallTree;
   /** Paths of the whole profiles. */
   readonly files: readonly string[];
-  /** Why the profile is not whole. */
+  /** Why the profile is incomplete. */
   readonly problem?: string;
 }

@@ -37,7 +37,7 @@ export interface ProcessStat {
   readonly startedTicks: number;
   readonly threads: number;
   readonly seconds: number;
-  /** Of the children that it has waited for. */
+  /** CPU time of the children that the process has waited for. */
   readonly childSeconds: number;
 }
 
@@ -72,7 +72,7 @@ export interface DiskBytes {
   readonly written: number;
 }
 
-/** Includes the children that it has waited for. */
+/** Returns the bytes that a process read and wrote, including the children that it has waited for. */
 export function diskOf(pid: number): DiskBytes | undefined {
   const [, bytes, written] = /^read_bytes: (\d+)\nwrite_bytes: (\d+)/m.exec(read(`/proc/${pid}/io`) ?? '') ?? [];
   return bytes === undefined ? undefined : { read: Number(bytes), written: Number(written) };
@@ -93,7 +93,7 @@ export function fileLimitOf(pid: number): number | undefined {
 
 export interface ThreadTimes {
   readonly seconds: number;
-  /** Time in which it could run, and had no core. */
+  /** Time in which the thread could run, but waited for a core. */
   readonly waitSeconds: number;
 }
 

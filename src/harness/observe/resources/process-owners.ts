@@ -4,10 +4,10 @@ import { carries, type Family } from '../../systems/members/process-family.ts';
 import { numbersIn, statOf } from './proc-files.ts';
 
 export class ProcessOwners {
-  /** Null for a process of no member. */
+  /** The member of each process id. Null for a process that belongs to no member. */
   #owners = new Map<number, string | null>();
 
-  /** @param families of the members that run, by member */
+  /** @param families the process families of the running members, by member */
   find(families: ReadonlyMap<string, Family>): Map<string, number[]> {
     // A member's new process may have been seen before it was known as such.
     const isStale = [...families.values()].some(({ root = 0 }) => this.#owners.get(root) === null);

@@ -36,7 +36,7 @@ const EXPOSED: Readonly<Record<keyof typeof MEMBER_METRICS, (series: UsageSeries
 };
 
 export class ResourceWatch {
-  /** By member. */
+  /** Resource use by member. */
   readonly series = new Map<string, UsageSeries>();
   /** Empty unless members are processes of this machine. */
   readonly machine: MachineReading[] = [];
@@ -65,7 +65,10 @@ export class ResourceWatch {
     for (const { end } of this.#streams.values()) end.abort();
   }
 
-  /** Takes a member's metrics, or undefined for a failed scrape. They count if nothing else does. */
+  /**
+   * Records the resource use in a member's metrics, or undefined for a failed scrape. These figures are used only if
+   * there is no other source.
+   */
   reported(member: string, wallMs: number, families: readonly Family[] | undefined): void {
     const known = this.series.get(member);
     if (this.#isStopped || this.#streams.has(member) || (known !== undefined && known.source !== 'metrics')) return;
@@ -74,7 +77,7 @@ export class ResourceWatch {
     else if (families === undefined) known?.add(wallMs, undefined);
   }
 
-  /** For Prometheus. */
+  /** Returns the latest figures as Prometheus metrics. */
   families(): Family[] {
     const all = [...this.series].map(([member, series]) => ({
       series,

@@ -6,7 +6,7 @@ import type { Usage, UsageLimits } from '../../systems/members/seen-member.ts';
 export type Figures = Partial<Record<MemberFigure, number>>;
 
 export interface Interval {
-  /** Its end, by the wall clock. */
+  /** End of the interval, by the wall clock. */
   readonly wallMs: number;
   /** Empty while the member was down or silent. */
   readonly figures: Figures;
@@ -21,7 +21,7 @@ const TOTALS = ['cpuSeconds', 'diskReadBytes', 'diskWrittenBytes'] as const;
 export class UsageSeries {
   readonly source: MemberResources['source'];
   readonly intervals: Interval[] = [];
-  /** Since the first reading, across restarts. */
+  /** Totals since the first reading, across restarts. */
   readonly totals: Partial<Record<(typeof TOTALS)[number], number>> = {};
   limits: UsageLimits | undefined;
   #last: { readonly wallMs: number; readonly usage: Usage | undefined } | undefined;
@@ -49,7 +49,7 @@ export class UsageSeries {
   }
 }
 
-/** Undefined if a total has fallen, because then another process counts. */
+/** Returns the growth of a total. Undefined if it has fallen, which means that the process was replaced. */
 function growth(name: Exclude<keyof Usage, 'limits'>, before: Usage | undefined, now: Usage): number | undefined {
   const grown = (now[name] ?? NaN) - (before?.[name] ?? NaN);
   return grown >= 0 ? grown : undefined;

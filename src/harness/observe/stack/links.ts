@@ -7,7 +7,7 @@ const MARGIN_MS = 5_000;
 
 export type Link = readonly [what: string, url: string];
 
-/** Leads to the latest runs. It suits standard error, which hides long values of queries as secrets. */
+/** Returns a link to the latest runs. It has only short query values, because standard error hides long ones as secrets. */
 export function liveLink(stack: Stack, { grafana }: Answering): Link {
   return grafana
     ? ['dashboard', `${addressOf(stack, 'grafana')}/d/windtunnel-home?from=now-5m&to=now`]

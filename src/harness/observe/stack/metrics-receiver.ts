@@ -22,7 +22,7 @@ export class MetricsReceiverError extends ExpectedError {
 }
 
 export interface MetricsReceiver {
-  /** Without its credentials. */
+  /** The address without its credentials, for messages. */
   readonly shown: string;
   /** Resolves with the reason if the receiver did not take all of it. Never rejects. */
   send(metrics: OtlpMetrics): Promise<string | undefined>;
@@ -56,7 +56,8 @@ function urlsAt(address: string): URL[] {
 
 /** The exporter reads headers and certificates from OTEL_EXPORTER_OTLP_* itself. */
 function receiverAt(url: URL): MetricsReceiver {
-  // The exporter takes every status 200 for a success. It reads an answer and calls back in one step.
+  // The exporter treats every status 200 as a success, so a refusal in the body is noted here. The exporter reads a
+  // response and calls back in one step.
   let refusal: string | undefined;
   const deserializeResponse = (answer: Uint8Array): object => {
     refusal = refusalIn(answer);
@@ -85,7 +86,9 @@ function receiverAt(url: URL): MetricsReceiver {
   };
 }
 
-/** May throw if the answer has another format. The exporter then trusts the status. */
+/**
+ * Returns the refusal in a response, if any. May throw if the response has another format. The exporter then trusts the status.
+ */
 function refusalIn(answer: Uint8Array): string | undefined {
   const wrongServer = webPageError(new TextDecoder().decode(answer));
   if (wrongServer !== undefined) return wrongServer.message;

@@ -1,4 +1,4 @@
-// The stack of this user: where its files lie, on which ports it listens, and whether it runs.
+// Finds the user's dashboard stack: its folder, its ports, and whether it runs.
 
 import { mkdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -26,7 +26,7 @@ export class StackError extends ExpectedError {
   override readonly name = 'StackError';
 }
 
-/** The usual ports of these programs are often taken, 3000 even by the service under test. */
+/** Assigns consecutive ports. The programs' usual ports are often in use, and 3000 may be that of the service under test. */
 export function portsFrom(first: number): Stack['ports'] {
   return { grafana: first, prometheus: first + 1, jaeger: first + 2, otlp: first + 3 };
 }
@@ -69,7 +69,10 @@ export async function writeStackNote(path: string, stack: Stack): Promise<void> 
 
 export type Answering = Readonly<Record<'prometheus' | 'grafana' | 'jaeger', boolean>>;
 
-/** Asks the others only if the Prometheus is the stack's, because their ports may have new owners. */
+/**
+ * Finds out which programs of the stack respond. The others are tried only if the Prometheus is the stack's, because
+ * other programs may use their ports now.
+ */
 export async function answering(stack: Stack): Promise<Answering> {
   const says = async (program: keyof Answering, path: string, text: string): Promise<boolean> => {
     try {

@@ -35,7 +35,7 @@ export class SpanChildren {
   }
 }
 
-/** 'raft.append of n2'. */
+/** Names a span with its process, such as 'raft.append of n2'. */
 export function spanTitle({ name, instance, service }: ReceivedSpan): string {
   return instance === '' ? `${name} of ${service}` : `${name} of ${instance}`;
 }
@@ -62,7 +62,10 @@ function missingParents(spans: readonly ReceivedSpan[]): string[] {
     .map((span) => `the parent of ${spanTitle(span)}`);
 }
 
-/** Answered attempts need a span at a node, and committed writes one for each disk they name. */
+/**
+ * Lists the missing children of a span. A successful attempt needs a span at a node, and a committed write needs one
+ * for each disk that it names.
+ */
 function missingBelow(span: ReceivedSpan, children: SpanChildren): string[] {
   if (span.error !== undefined) return [];
   const kind = kindOf(span);

@@ -5,7 +5,7 @@ import type { ReceivedSpan } from './received-span.ts';
 import { isForeignServer, isRequest } from './self-time.ts';
 import { isForeign } from './span-names.ts';
 
-/** For the export itself, and for timers that are late. */
+/** Extra wait for the export itself, and for timers that are late. */
 const MARGIN_MS = 300;
 /** OpenTelemetry's SDKs send every 5 s unless they are told otherwise. */
 export const USUAL_DELAY_MS = 5_000 + MARGIN_MS;
@@ -29,7 +29,7 @@ export class BatchDelay {
   }
 }
 
-/** The addresses that answered a request of the load in this trace, and sent a span for it. */
+/** Returns the addresses that sent a span for a request of the load in this trace. */
 export function addressesWithSpans(trace: AssembledTrace): string[] {
   return requestsOf(trace).served.map(addressOf);
 }

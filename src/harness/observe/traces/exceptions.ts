@@ -11,7 +11,7 @@ const MAX_CHARACTERS = 300;
 
 type Recorded = Omit<RecordedException, 'traces'> & { readonly depth: number };
 
-/** The most frequent first. Among equals, the innermost comes first, because it began the failure. */
+/** Returns the exceptions, the most frequent first. Among equals, the innermost comes first, because it began the failure. */
 export function exceptionsOf(traces: readonly AssembledTrace[]): RecordedException[] {
   return [...Map.groupBy(traces.flatMap(ofTrace), keyOf).values()]
     .map((alike) => ({ ...(alike[0] as Recorded), traces: alike.length }))
@@ -50,7 +50,7 @@ function ofTrace({ spans }: AssembledTrace): Recorded[] {
   return [...Map.groupBy(all, keyOf).values()].map((alike) => Object.assign({}, ...alike) as Recorded);
 }
 
-/** The span and those above it. */
+/** Returns the span and its ancestors. */
 function lineOf(span: ReceivedSpan, byId: ReadonlyMap<string, ReceivedSpan>): ReceivedSpan[] {
   const line = new Set<ReceivedSpan>();
   for (let at: ReceivedSpan | undefined = span; at !== undefined && !line.has(at); at = byId.get(at.parentSpanId ?? ''))

@@ -4,11 +4,14 @@
 /** Call `FetchSchedule.isDue` this often. */
 export const TICK_MS = 1_000;
 
-/** Limits the loss if a node dies by itself. */
+/** Maximum number of ticks between two fetches. It limits the spans that are lost if a node crashes unexpectedly. */
 const MAX_TICKS = 10;
-/** A quarter of the writes that a node remembers. */
+/** Fetch after this many operations, which is a quarter of the writes that a node remembers. */
 const MAX_OPERATIONS = 8_192;
-/** Allows two fetches, because followers have their spans only after the leader was asked. */
+/**
+ * Frequent fetching begins this long before a fault. That allows two fetches, because followers have their spans only
+ * after the leader was asked.
+ */
 const BEFORE_FAULT_MS = 2.5 * TICK_MS;
 
 export interface FetchScheduleOptions {

@@ -24,7 +24,7 @@ export class JaegerReader implements SpanSource {
   readonly #taken = new Set<string>();
   #problem: string | undefined;
 
-  /** @param url of Jaeger's page. A user and password in it are sent by basic authentication. */
+  /** @param url address of Jaeger's page. A user and password in it are sent by basic authentication. */
   constructor(url: string) {
     const { origin, pathname, username, password } = new URL(url);
     const user = Buffer.from(`${unescape(username)}:${unescape(password)}`).toString('base64');
@@ -37,7 +37,7 @@ export class JaegerReader implements SpanSource {
     return this.#problem;
   }
 
-  /** @throws ConfigurationError if no Jaeger answers */
+  /** @throws ConfigurationError if no Jaeger responds */
   async check(): Promise<void> {
     try {
       const answer = await this.#get('services');

@@ -2,7 +2,7 @@
 
 /** Longest name of a part, without its service. */
 const MAX_CHARACTERS = 160;
-/** A longer list of columns would push the table out of sight. */
+/** Maximum length of a list of columns. A longer one would push the table's name out of sight. */
 const MAX_COLUMN_CHARACTERS = 30;
 
 const COMMENT = String.raw`--[^\n]*|/\*.*?(?:\*/|$)`;
@@ -25,7 +25,7 @@ const STANDARD = tokens(`${quoted('"')}|${quoted('`')}`, [String.raw`\be${escape
 const MYSQL = tokens(quoted('`'), [escaped("'"), escaped('"')]);
 
 /**
- * Such as 'SELECT * FROM items WHERE id IN (?)'.
+ * Removes the literals of an SQL statement: 'SELECT * FROM items WHERE id IN (?)'.
  * @param system OpenTelemetry's name of the database, such as 'postgresql'
  */
 export function sqlWithoutLiterals(text: string, system = ''): string {
@@ -56,7 +56,7 @@ export function commandWithoutLiterals(text: string): string {
 /** Numbers, ids, addresses and encoded text, but not 'v2' or 'oauth2'. */
 const VALUE_SEGMENT = /^\d|\d\d|[-_:=.]\d|[@%]|\d.*[a-z].*\d/i;
 
-/** Such as '/orders/{id}/items'. Leaves out the query. */
+/** Replaces the values in a path, as in '/orders/{id}/items'. Leaves out the query. */
 export function pathWithoutLiterals(path: string): string {
   const segments = path.replace(/[?#].*/s, '').split('/');
   return shortened(segments.map((segment) => (VALUE_SEGMENT.test(segment) ? '{id}' : segment)).join('/'));

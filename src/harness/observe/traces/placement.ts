@@ -1,5 +1,5 @@
-// Places spans of several processes on one time axis. Their clocks may differ by milliseconds, or
-// by seconds after a fault, so that a node seems to answer before it was asked.
+// Places spans of several processes on one time axis. Their clocks may differ by milliseconds, or by seconds after a
+// fault, so that a node seems to respond before it was called.
 
 import type { ReceivedSpan } from './received-span.ts';
 import { isForeign, wasGivenUp } from './span-names.ts';
@@ -13,7 +13,7 @@ export interface Placed {
   readonly shiftMs: number;
 }
 
-/** A span that is further outside its parent has a clock that says nothing about its place. */
+/** If a span lies further outside its parent than this, its clock is taken to be wrong. */
 const WRONG_CLOCK_MS = 5;
 
 /** Places a span without a parent on an axis that begins at `originMs`. */
@@ -22,9 +22,9 @@ export function placeRoot(span: ReceivedSpan, originMs: number): Placed {
 }
 
 /**
- * Places a child on the axis of its parent, or the root of a batch below a span that links to it.
- * Within one process, the clock decides. A span of another process is moved only where its times
- * are impossible: a server works after it was called, and before its answer arrives.
+ * Places a child on the axis of its parent, or the root of a batch below a span that links to it. Within one process,
+ * the clock decides. A span of another process is moved only where its times are impossible: a server works after it
+ * was called, and before its response arrives.
  */
 export function placeChild(span: ReceivedSpan, parent: Placed, siblings: readonly ReceivedSpan[] = []): Placed {
   let { shiftMs } = parent;
@@ -39,7 +39,7 @@ export function placeChild(span: ReceivedSpan, parent: Placed, siblings: readonl
     if (!isForeign(span)) shiftMs += fits ? Math.max(0, earlyMs) - Math.max(0, lateMs) : 0;
     else if (wasGivenUp(parent.span)) shiftMs += Math.max(0, earlyMs);
     else if (!fits) shiftMs += earlyMs > 0 || span.startMs + shiftMs > toMs ? earlyMs : 0;
-    // Requests wait in front of a service far more often than answers do behind it.
+    // Align the ends, because requests wait before a service far more often than responses wait after it.
     else if (lateMs > 0 || earlyMs > WRONG_CLOCK_MS) shiftMs -= lateMs;
     else shiftMs += Math.max(0, earlyMs);
   }

@@ -16,13 +16,13 @@ export interface ReceivedSpan extends Span {
   readonly scope: string;
 }
 
-/** For spans of our own processes. */
+/** Adds the sender's details to spans from Windtunnel's own processes. */
 export function receivedSpans(spans: readonly Span[], resource: ResourceAttributes): ReceivedSpan[] {
   const [service, instance] = [String(resource['service.name']), String(resource['service.instance.id'])];
   return spans.map((span) => ({ ...span, service, instance, resource, scope: OWN_SCOPE }));
 }
 
-/** Prepares spans to be stored or sent on. Those that shared a resource still do. */
+/** Hides secrets in spans before they are stored or sent on. Spans that shared a resource object still do. */
 export function withoutSecrets(spans: readonly ReceivedSpan[]): ReceivedSpan[] {
   return spans.map((span) => {
     const resource = shownResources.get(span.resource) ?? attributesWithoutSecrets(span.resource);
@@ -43,7 +43,7 @@ const MARKS: readonly (readonly [attribute: string, kind: SpanName])[] = [
   ['rpc.method', 'grpc.call'],
 ];
 
-/** The kind of a span of ours. Undefined for all others, including those of a scenario's code. */
+/** Returns the kind of one of Windtunnel's own spans. Undefined for all others, including those of a scenario's code. */
 export function kindOf({ scope, name, attributes }: ReceivedSpan): SpanName | undefined {
   if (scope !== OWN_SCOPE) return undefined;
   if (Object.hasOwn(SPANS, name)) return name as SpanName;

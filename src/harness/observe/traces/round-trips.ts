@@ -6,7 +6,7 @@ import type { Exchange } from '../../workloads/operation.ts';
 const LOOPBACK = /^(\w+:\/\/)?(localhost|127\.[\d.]+|\[::1\])([:/]|$)/;
 
 export class RoundTrips {
-  /** By load. Without a handshake, nothing is known. */
+  /** The quickest handshake and first byte of each load. A load without a handshake has no entry. */
   readonly #least = new Map<string, { connectMs: number; firstByteMs: number }>();
 
   /** Must be fast, because it is called for every request. */
@@ -20,11 +20,11 @@ export class RoundTrips {
     if (firstByteMs < least.firstByteMs) least.firstByteMs = firstByteMs;
   }
 
-  /** Undefined if not measured, and on loopback, where a handshake only measures the generator. */
+  /** Returns the round trip time. Undefined if not measured, and on loopback, where a handshake only measures the generator. */
   msOf(load: string, { line }: Exchange): number | undefined {
     const least = this.#least.get(load);
     if (least === undefined || line === undefined || LOOPBACK.test(line.url)) return undefined;
-    // The first handshake includes looking up the name, but no answer is quicker than the network.
+    // The first handshake includes the DNS lookup. The time to the first byte is also an upper bound for the round trip.
     return Math.min(least.connectMs, least.firstByteMs);
   }
 }

@@ -9,7 +9,7 @@ import type { PhasePercentiles } from './percentiles.ts';
 
 /** An ended operation with a trace. Times are in milliseconds. */
 export interface EndedOperation {
-  /** May be a getter, which only candidates should pay for. */
+  /** May be a getter that is slow, so it is read only for candidates. */
   readonly traceId: string;
   readonly load: string;
   readonly operation: string;
@@ -52,7 +52,7 @@ const BAND = Math.log(1.08);
 /** Largest logarithmic distance from a percentile. */
 const NEAR = Math.log(1.25);
 
-/** Error codes of a load and phase that have traces. Codes may contain an id. */
+/** Maximum number of error codes with traces for each load and phase. The limit is needed because codes may contain an id. */
 const MAX_CODES = 8;
 
 /** A fixed number of items, sampled uniformly from all that were offered (Vitter's algorithm R). */

@@ -63,7 +63,10 @@ export function divisionOf(gap: Gap): Division {
   return isRequest(span) && gap.next === undefined ? withoutSpans(gap) : { rest: OTHER };
 }
 
-/** The part of a foreign span. That of a server names who called it, unless the load did. */
+/**
+ * Returns the part for a span of the system under test. For a server span it also names the calling service, unless the
+ * load called.
+ */
 export function labelOf(span: ReceivedSpan, parent: ReceivedSpan | undefined): PartLabel {
   return span.kind === 'server' ? { ...describeSpan(span), ...callerOf(parent) } : describeSpan(span);
 }
@@ -85,7 +88,7 @@ function callerOf(span: ReceivedSpan | undefined): Pick<PartLabel, 'caller'> {
 function ofOperation({ of: { span }, previous, next }: Gap): Division {
   const lateMs = span.attributes['windtunnel.late_ms'];
   if (previous !== undefined) return { rest: OTHER };
-  // What follows the start of a user's function is that function's time.
+  // Time after the start of a user's function belongs to that function, not to the generator.
   if (typeof lateMs === 'number' && (next === undefined || kindOf(next.span) !== 'client.execute'))
     return { first: [{ label: GENERATOR_WAIT, ms: lateMs }], rest: OTHER };
   return { rest: next === undefined ? OTHER : GENERATOR_WAIT };
@@ -108,7 +111,7 @@ function aroundServer({ of: { span, children }, fromUs, toUs }: Gap): Division {
   return { first: oneWay, rest: label(answered, 'answer', 'answer on its way'), last: [busy] };
 }
 
-/** A request for which the system sent no span. */
+/** Divides the time of a request for which the system sent no span. */
 function withoutSpans({ of: { span }, fromUs, toUs }: Gap): Division {
   const { timings, hasTotal } = serverTimesOf(String(span.attributes['windtunnel.server_timing'] ?? ''), (toUs - fromUs) / 1_000);
   const last = timings.map(({ name, ms }): Piece => ({
@@ -119,7 +122,7 @@ function withoutSpans({ of: { span }, fromUs, toUs }: Gap): Division {
   return { first: [{ label: NETWORK, ms: roundTripMsOf(span) }], rest: hasTotal ? outside : OTHER, last };
 }
 
-/** Between a call that failed and another one like it. */
+/** Returns the part for a retry pause, if the gap lies between a failed call and another one like it. */
 function pauseOf({ of: { span }, previous, next }: Gap): PartLabel | undefined {
   if (previous?.span.kind !== 'client' || next === undefined || !hasFailed(previous.span)) return undefined;
   const { part, name = '' } = describeSpan(previous.span);

@@ -64,7 +64,7 @@ export class SpanSources {
   readonly #all: readonly Asked[];
   /** The traces that were new in the previous call. */
   #before: readonly string[] = [];
-  /** Writes for which a leader has answered since the previous call. They count as new again. */
+  /** Traces of writes whose spans a leader has sent since the previous call. They count as new again. */
   readonly #replicated = new Set<string>();
 
   constructor(sources: readonly SpanSource[], onSpans: (spans: readonly ReceivedSpan[]) => void) {
@@ -77,10 +77,9 @@ export class SpanSources {
   }
 
   /**
-   * Asks all sources for these traces, and again for those of the previous call. A leader that is
-   * asked informs its followers, which have their spans a moment later. Resolves when each source
-   * has answered or failed. A paused process may delay that. Asks even for no trace, because a
-   * process then exports its sampled spans.
+   * Asks all sources for these traces, and again for those of the previous call. A leader that is asked informs its
+   * followers, which have their spans a moment later. Resolves when each source has responded or failed. A paused
+   * process may delay that. Asks even for no trace, because a process then exports its sampled spans.
    */
   async ask(traceIds: readonly string[]): Promise<void> {
     const fresh = [...traceIds, ...this.#replicated];

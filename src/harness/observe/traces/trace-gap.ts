@@ -3,7 +3,7 @@
 import type { KeptTrace, ScenarioTraces } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 
-/** Undefined if they lack nothing. Each load and phase needs a complete trace of a slowest request. */
+/** Describes what the traces lack, or returns undefined. Each load and phase needs a complete trace of a slowest request. */
 export function gapOf(
   traces: Pick<ScenarioTraces, 'list' | 'spansLost' | 'spansDropped' | 'lostBecause'> | undefined,
 ): string | undefined {

@@ -1,6 +1,5 @@
-// Keeps arrived spans by trace, in limited memory. Spans of wanted traces stay. Others wait in a
-// separate buffer that drops the oldest trace first, because a system may export spans before
-// anybody knows which are wanted.
+// Keeps arrived spans by trace, in limited memory. Spans of wanted traces stay. Others wait in a separate buffer that
+// drops the oldest trace first, because a system may export spans before it is known which are wanted.
 
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -8,7 +7,7 @@ export interface StoreLimits {
   /** Limits for wanted traces. */
   readonly spans: number;
   readonly bytes: number;
-  /** Limits for traces that nobody wants yet. */
+  /** Limits for traces that are not wanted yet. */
   readonly waitingSpans: number;
   readonly waitingBytes: number;
   readonly spansOfOneTrace: number;
@@ -27,7 +26,7 @@ export interface StoreCounts {
   readonly received: number;
   /** Spans of wanted traces for which there was no room. */
   readonly dropped: number;
-  /** Spans that were dropped because nobody had wanted their trace by then. */
+  /** Spans that were dropped because their trace was not wanted by then. */
   readonly unwanted: number;
 }
 
@@ -117,13 +116,13 @@ export class TraceStore {
   }
 
   #store(trace: StoredTrace, span: ReceivedSpan): void {
-    // Senders repeat requests that were not answered.
+    // Skip duplicates: senders repeat requests that got no response.
     if (trace.spans.has(span.spanId)) return;
     const bytes = sizeOf(span);
     const { spans, bytes: most, spansOfOneTrace } = this.#limits;
     if (this.#spans >= spans || this.#bytes + bytes > most || trace.spans.size >= spansOfOneTrace) {
       this.#dropped++;
-      // What remains of a trace that is merely too long still shows what made it so long.
+      // A trace that is only too long does not count as having holes. Its remaining spans still show what made it so long.
       trace.hasHoles ||= trace.spans.size < spansOfOneTrace;
       return;
     }

@@ -16,9 +16,8 @@ import { slowStep } from './slow-step.ts';
 import { tooFewWorkers } from './too-few-workers.ts';
 
 /**
- * Each sees only the time that those before it left, so causes stand before their symptoms: a
- * collector keeps the processor busy, a busy processor makes statements seem slow, and a lock
- * exhausts a pool.
+ * Each detector sees only the time that earlier ones left unexplained, so causes come before their symptoms: garbage
+ * collection keeps the CPU busy, a busy CPU makes statements seem slow, and a lock exhausts a pool.
  */
 export const DETECTORS: readonly Detector[] = [
   retryStorm,
