@@ -1,9 +1,9 @@
-// Tells failures that chance explains from those that it does not. A scenario has many subjects, and
-// some are tried only a few times, so comparing each share with a limit would accuse sound systems.
+// Statistical tests that tell real failure rates from chance. A scenario has many subjects, and some are tried only a
+// few times, so comparing each share with a limit would fail healthy systems.
 
 import type { Tally } from '../result/subjects.ts';
 
-/** Greatest probability with which a test accuses a subject that is within its limit. */
+/** Maximum probability that a test reports a subject that is within its limit. */
 const FALSE_ALARM = 0.001;
 
 type Counts = Pick<Tally, 'failed' | 'tried'>;

@@ -1,4 +1,4 @@
-// Decides whether a scenario has passed. The exit code, every report and `hunt` rest on these reasons.
+// Decides whether a scenario has passed. The exit code, every report and `hunt` are based on these reasons.
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
@@ -29,7 +29,7 @@ export function findFailedSubject(scenario: ScenarioResult): Reason | undefined 
 export function decide(scenario: ScenarioResult): Reason[] {
   const violations = judgeChecks(scenario, 'violated');
   const invalid = scenario.invalid.map((_, at): Reason => ({ kind: 'invalid', exitCode: EXIT.invalid, invalid: at }));
-  // What a scenario that broke down has counted proves no failure of the system.
+  // If the scenario itself broke, its counts prove no failure of the system.
   if (scenario.status === 'failed') return [...violations, ...invalid, { kind: 'failed', exitCode: EXIT.error }];
   const found = [...judgeMembers(scenario), ...judgeLoads(scenario), ...judgeSubjects(scenario), ...doubtfulThresholds(scenario)];
   const missed = judgeThresholds(scenario);
@@ -123,7 +123,10 @@ function judgeThresholds(scenario: ScenarioResult): Reason[] {
   });
 }
 
-/** A threshold that ended the run may hold again when the operations under way have ended. */
+/**
+ * Gives an aborted run a reason if it has no other. The threshold that aborted it may hold again once the operations in
+ * flight have ended.
+ */
 function judgeEnding(scenario: ScenarioResult, missed: readonly Reason[]): Reason[] {
   const isUnexplained = scenario.status === 'aborted' && missed.length + loadsWithoutSuccess(scenario).length === 0;
   return [

@@ -29,7 +29,10 @@ interface Default {
   readonly isQuiet: boolean;
 }
 
-/** Some subjects' periods that are left to a default. `isRest` says that thresholds judge others of their failures. */
+/**
+ * The periods that a default threshold judges. `isRest` is true if the scenario's thresholds judge some of the
+ * subjects' failures.
+ */
 interface Unjudged {
   readonly periods: readonly Period[];
   readonly isRest: boolean;
@@ -100,7 +103,7 @@ function unjudged(subjects: readonly Subject[], limits: readonly Limit[]): Unjud
   };
 }
 
-/** Returns nothing if nothing was tried. */
+/** Evaluates a default threshold on these periods. Returns nothing if nothing was tried. */
 function judge(metric: string, threshold: string, { periods, isRest }: Unjudged, isQuiet: boolean): Default[] {
   const { succeeded, failed, tried } = tally(periods);
   if (tried === 0) return [];

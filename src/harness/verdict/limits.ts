@@ -13,7 +13,10 @@ export type Limit = Pick<Threshold, 'threshold' | 'selector' | 'expression'>;
 /** Share of failures that a subject may have if no threshold selects it. */
 export const DEFAULT_SHARE = 0.01;
 
-/** Returns the scenario's own thresholds on failures. The count of `checks` is none: it counts all checks. */
+/**
+ * Returns the scenario's own thresholds on failures. A `count` threshold on `checks` is not one, because it counts
+ * passed checks too.
+ */
 export function findLimits(thresholds: readonly Pick<ThresholdResult, 'metric' | 'threshold' | 'isDefault'>[]): Limit[] {
   return thresholds.flatMap(({ metric, threshold, isDefault }) => {
     if (isDefault === true) return [];

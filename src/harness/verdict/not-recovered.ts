@@ -54,7 +54,7 @@ function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: n
   return { kind: 'still-waiting', ...found, failed, tried, exitCode: isProven ? EXIT.thresholds : EXIT.invalid };
 }
 
-/** Whether the successes at the end are too many for a subject that goes on failing now and then. */
+/** Whether the subject has worked for so long since its last failure that occasional failures have probably stopped. */
 function worksAgain({ failed }: Tally, startMs: number, lastFailureMs: number, lastSuccessMs: number): boolean {
   const meanGapMs = (lastFailureMs - startMs) / failed;
   return lastSuccessMs - lastFailureMs > 10 * meanGapMs;
