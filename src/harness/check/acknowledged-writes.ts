@@ -12,7 +12,7 @@ interface AcknowledgedWritesCounts {
   readonly unknown: number;
   /** Acknowledged, but missing from the final read. */
   readonly lost: number;
-  /** Unknown, and present. */
+  /** Adds with an unknown outcome that are in the final read. */
   readonly recovered: number;
   /** Definitely failed, but present. */
   readonly phantom: number;
@@ -31,7 +31,7 @@ interface Examined {
 interface Explained {
   /** Up to ten wrong elements of each kind, and the final read, as lines with times. */
   readonly explanation: readonly string[];
-  /** First add of a wrong element. Undefined if nobody added it. */
+  /** First add of a wrong element. Undefined if the element was never added. */
   readonly culprit: Operation | undefined;
 }
 
@@ -43,8 +43,8 @@ export type AcknowledgedWritesResult =
 const SAMPLES = 10;
 
 /**
- * Checks `add` operations against the last successful `read-all`. Adds under way when it began may
- * be missing. Returns `unknown` without a final read, or if no add was acknowledged.
+ * Checks `add` operations against the last successful `read-all`. Adds that were in flight when it began may be
+ * missing. Returns `unknown` without a final read, or if no add was acknowledged.
  * @throws HistoryStructureError for other functions, or for a `read-all` that is not an array
  */
 export function checkAcknowledgedWrites(operations: readonly Operation[]): AcknowledgedWritesResult {

@@ -6,7 +6,7 @@ import { keyOf, type Model } from './model.ts';
 import type { Operation } from './operation.ts';
 
 interface Anomaly {
-  /** Such as 'a stale read on key "7": ...'. */
+  /** Describes the violation, such as 'a stale read on key "7": ...'. */
   readonly reason: string;
   /** Shows every operation that `reason` names. */
   readonly explanation: Explanation;
@@ -37,7 +37,7 @@ export function anomalyOf(operations: readonly Operation[], explanation: Explana
   const latest = missed.at(-1);
   if (latest === undefined) return undefined;
   const name = nameOf(read, latest, operations);
-  // Each of them contradicts the read, so name one that is shown.
+  // Each missed write contradicts the read, so name one that the explanation shows.
   const inWitness = new Set(explanation.witness.map(({ operation }) => operation.index));
   const shown = missed.findLast(({ index }) => inWitness.has(index));
   const newer = shown ?? latest;

@@ -66,10 +66,9 @@ export function bankStartOf(initial: unknown): BankStart {
 }
 
 /**
- * Checks `transfer` ({ from, to, amount }) and `read-all` operations, in the order of their
- * invocation. A `read-all` returns an array, or an object by account. Returns `unknown` without a
- * successful read, or when time runs out. `counts.unexplained` counts the reads that were not
- * checked because too many transfers were under way.
+ * Checks `transfer` ({ from, to, amount }) and `read-all` operations, in the order of their invocation. A `read-all`
+ * returns an array, or an object by account. Returns `unknown` without a successful read, or when time runs out.
+ * `counts.unexplained` counts the reads that were not checked because too many transfers were in flight.
  * @param start initial balances; undefined: derived from the first read
  * @throws HistoryStructureError for other functions or values; the signal's reason when aborted
  */
@@ -338,7 +337,7 @@ class Ledger {
     this.#settled = [...start];
   }
 
-  /** Whether some transfers under way explain the balances. Undefined if there are too many. */
+  /** Whether some of the transfers in flight explain the balances. Undefined if there are too many. */
   explains({ operation, balances }: BalancesRead): boolean | undefined {
     const underWay = this.#advance(operation);
     const missing = balances.map((balance, account) => balance - (this.#settled[account] as number));

@@ -25,7 +25,7 @@ import { explain, explainAcknowledgedWrites, explainVerdict } from './render.ts'
 import type { Share } from './operation-store.ts';
 import { Replicas } from './replicas.ts';
 
-/** What to check in a history. Plain values, so that they can be sent to another thread. */
+/** Options that say what to check in a history. They are plain values, so that they can be sent to another thread. */
 export interface AskedOfFile {
   /** Model of the object. Default: as the history says, or derived from its values. */
   readonly model?: HistoryModel;
@@ -33,7 +33,7 @@ export interface AskedOfFile {
   readonly consistency?: Consistency;
   /** Initial value, such as that of a register. Default: depends on the format. */
   readonly initial?: unknown;
-  /** What nil means as the answer of a read. Default: depends on the format. */
+  /** The meaning of nil as the result of a read. Default: depends on the format. */
   readonly nil?: 'absent' | 'unknown';
   /** Time limit for reading and checking together, in milliseconds, above 0. Default: no limit. */
   readonly timeLimitMs?: number;
@@ -74,14 +74,14 @@ export interface CheckedFile {
   readonly verdict: 'valid' | 'violated' | 'unknown';
   /** Why the verdict is `unknown` although no checker says so: too few operations succeeded. */
   readonly reason?: string;
-  /** What the verdict leaves out, and how to include it. */
+  /** Says what the verdict leaves out, and how to include it. */
   readonly note?: string;
   readonly results: readonly CheckerResult[];
   /** Human-readable text, without a final newline. */
   readonly summary: string;
 }
 
-/** With fewer successes, a history shows how a system fails, not whether it is right. */
+/** Minimum share of successful operations. With fewer, a history shows how a system fails, not whether it is correct. */
 export const MIN_SUCCESSES = 0.1;
 
 /**
@@ -147,7 +147,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   };
 }
 
-/** What is known of a history so far. */
+/** The facts about a history that are known so far. */
 type Progress = { -readonly [field in 'format' | 'model' | 'consistency' | 'evidence']: CheckedFile[field] };
 
 const NO_EVIDENCE: Evidence = { operations: 0, succeeded: 0, failed: 0, unknown: 0, keys: 0 };
@@ -159,7 +159,7 @@ function givenUp(known: Progress & Pick<CheckedFile, 'path'>, reason: string): C
   return { ...known, operations, verdict: 'unknown', reason, results, summary: `unknown: ${reason}` };
 }
 
-/** In many recordings, nil means that the answer was not recorded. */
+/** Explains why reads of nil were left out. In many recordings, nil means that the result was not recorded. */
 function nilReadsWords(count: number): string {
   const which = plural(count, 'read that returned nil was', 'reads that returned nil were');
   return `${which} left out, because nil may mean that the result was not recorded: --nil absent takes it for "there is no value"`;
@@ -179,7 +179,7 @@ const READS: ReadonlySet<string> = new Set(['read', 'read-all']);
 
 interface ExaminedFile {
   readonly examination: Examination;
-  /** What was left out. */
+  /** Notes on what was left out. */
   readonly notes: readonly string[];
   readonly help: Help | undefined;
   /** Returns the verdicts on the final reads. */
@@ -246,7 +246,7 @@ function askedIn(options: CheckFileOptions): AskedOfFile {
   return Object.fromEntries(names.filter((name) => name in options).map((name) => [name, options[name]]));
 }
 
-/** Undefined without any result. */
+/** Returns the worst verdict. Undefined without any result. */
 export function worstOf(results: readonly Pick<CheckedFile, 'verdict'>[]): CheckedFile['verdict'] | undefined {
   return (['violated', 'unknown', 'valid'] as const).find((verdict) => results.some((result) => result.verdict === verdict));
 }

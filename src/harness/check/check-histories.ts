@@ -134,7 +134,7 @@ export function operationsLost(checks: readonly CheckResult[]): number | undefin
   return told.length === 0 ? undefined : sum(told);
 }
 
-/** Verdict on the clients' answers. It is `unknown` if too few operations succeeded. */
+/** Returns the verdict on the results that clients got. It is `unknown` if too few operations succeeded. */
 export function answersVerdict(
   checks: readonly CheckResult[],
   checked: CheckedOperations,

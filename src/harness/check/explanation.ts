@@ -10,7 +10,7 @@ export interface ExplainedOperation {
   readonly operation: Operation;
   /** The operation in the model's words, such as 'read -> 3'. */
   readonly text: string;
-  /** False if the outcome is unknown, or if the operation was still under way. */
+  /** False if the outcome is unknown, or if the operation was still in flight. */
   readonly required: boolean;
 }
 
@@ -18,7 +18,7 @@ interface LinearizablePrefix {
   readonly length: number;
   /** The last operations that changed the state, in the order that was found. */
   readonly tail: readonly ExplainedOperation[];
-  /** State after these operations. Undefined if nobody observed it. */
+  /** State after these operations. Undefined if no operation observed it. */
   readonly state: string | undefined;
 }
 
@@ -165,9 +165,8 @@ class Explainer {
   }
 
   /**
-   * Finds the latest beginning from which the part is impossible in every state. The state sums up
-   * all that returned earlier, and operations under way become optional. A later beginning makes a
-   * stronger claim.
+   * Finds the latest beginning from which the part is impossible in every state. The state sums up all that returned
+   * earlier, and operations in flight become optional. A later beginning makes a stronger claim.
    */
   async #cutBegin(part: Part): Promise<Part | undefined> {
     const from = (at: number): Part => {

@@ -1,7 +1,7 @@
-// Checks locks with leases and fencing tokens. A holder is sure of the lock from the answer to its
-// acquire until it calls release. The system is bound only until the lease ends, which is not before
-// the call of the acquire plus the lease. M. Kleppmann describes the gap between the two, and the
-// tokens that close it, in Designing Data-Intensive Applications (2017), chapter 8.
+// Checks locks with leases and fencing tokens. A holder is sure of the lock from the response to its acquire until it
+// calls release. The system is bound only until the lease ends, which is not before the call of the acquire plus the
+// lease. M. Kleppmann describes the gap between the two, and the tokens that close it, in Designing Data-Intensive
+// Applications (2017), chapter 8.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Exclusion, EXCLUSIONS } from '../history/promises.ts';
@@ -11,7 +11,7 @@ import { HistoryStructureError, type Operation } from './operation.ts';
 import type { OperationStore } from './operation-store.ts';
 import { type CheckerVerdict, type Finding, judged } from './verdict.ts';
 
-/** The system's clock may be so much faster than ours, and round so much. */
+/** Tolerances for a lease: the system's clock may run 1 % faster than ours, and may round by 2 ms. */
 const DRIFT = 0.01;
 const ROUNDING_MS = 2;
 
@@ -24,9 +24,9 @@ interface Holder {
   readonly grantedNs: number;
   /** The earliest end of its lease. Infinity without one. */
   readonly expiresNs: number;
-  /** When it first called release. */
+  /** Position in the history of the holder's first call of release. */
   releasedAt: number;
-  /** The last moment at which it showed that it took itself for the holder, and by what. */
+  /** Position and row of the last operation in which the client acted as the holder. */
   activeAt: number;
   activeRow: number;
 }
@@ -40,7 +40,7 @@ interface Write {
 
 interface Lock {
   readonly holders: Map<unknown, Holder>;
-  /** Those that were accepted, in the order of their calls. */
+  /** The accepted writes, in the order of their calls. */
   readonly writes: Write[];
 }
 
@@ -122,7 +122,7 @@ function note(cases: Cases, ...rows: number[]): void {
   if (cases.count++ === 0) cases.rows = [...new Set(rows)];
 }
 
-/** Also counts the acquires and the writes that were answered with false. */
+/** Groups the operations by lock. Also counts the acquires and the writes that returned false. */
 function locksIn(store: OperationStore): { locks: Lock[]; refused: number; fenced: number } {
   const locks = new Map<string | undefined, Lock>();
   let [refused, fenced] = [0, 0];
@@ -181,7 +181,10 @@ function holderOf(row: number, operation: Operation): Holder {
   };
 }
 
-/** @param early receives overlaps of two leases @param late those in which a lease may have ended */
+/**
+ * @param early receives the cases in which two leases overlap
+ * @param late receives the overlaps in which a lease may have ended
+ */
 function findOverlaps(byGrant: readonly Holder[], early: Cases, late: Cases): void {
   /** The first holder whose lease still runs. */
   let first = 0;
@@ -191,14 +194,14 @@ function findOverlaps(byGrant: readonly Holder[], early: Cases, late: Cases): vo
     const hasEnded = (each: Holder) => each !== holder && (each.releasedAt < grantedAt || each.expiresNs <= grantedNs);
     while (hasEnded(byGrant[first] as Holder)) first++;
     const other = byGrant[first] as Holder;
-    // An answer may come so late that its whole lease was over before the other's began.
+    // A response may come so late that its whole lease was over before the other's began.
     if (other !== holder && expiresNs > other.grantedNs) note(early, other.row, holder.row, other.activeRow);
     else if (longest !== undefined && longest.activeAt > grantedAt) note(late, longest.row, holder.row, longest.activeRow);
     if (longest === undefined || holder.activeAt > longest.activeAt) longest = holder;
   }
 }
 
-/** Tokens are unique, and an acquire gets a higher one than all that were answered before it. */
+/** Checks that tokens are unique, and that an acquire gets a higher one than all acquires that returned before it. */
 function findFallingTokens(byCall: readonly Holder[], byGrant: readonly Holder[], cases: Cases): void {
   const owners = new Map<number, Holder>();
   let granted = 0;
@@ -213,7 +216,7 @@ function findFallingTokens(byCall: readonly Holder[], byGrant: readonly Holder[]
   }
 }
 
-/** Finds accepted writes that began after a later holder's write had been answered. */
+/** Finds accepted writes that began after a later holder's write had returned. */
 function findStaleWrites(writes: readonly Write[], cases: Cases): void {
   const byReturn = writes.toSorted((a, b) => a.returnedAt - b.returnedAt);
   let returned = 0;

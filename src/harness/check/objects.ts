@@ -68,8 +68,8 @@ interface Versioned {
 }
 
 /**
- * Register with read, write and cas of [version, value]. Every change adds 1 to the version.
- * Invocations contain no version, and answers may lack it.
+ * Register with read, write and cas of [version, value]. Every change adds 1 to the version. Invocations contain no
+ * version, and results may lack it.
  * @param initial a version of null means that the register may begin at any
  */
 export function versionedRegisterModel(initial: Versioned): Model {

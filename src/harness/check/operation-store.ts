@@ -83,7 +83,7 @@ export class OperationStore implements OperationSink {
   /** Returns the operations on a key, in the order of their invocation. @throws BudgetError */
   operationsOf(key: string | undefined): Operation[] {
     const rows = this.#rowsOf(key);
-    // Looking at the heap costs more than a few operations do.
+    // Checking the free heap takes longer than creating a few operations.
     if (rows.length >= 1_000) requireHeapFor(rows.length);
     return Array.from(rows, (row) => this.at(row));
   }
@@ -179,7 +179,7 @@ export class OperationStore implements OperationSink {
   }
 }
 
-/** Whether the answer repeats the argument, as for a compare-and-set, and need not be stored. */
+/** Whether the result repeats the argument, as for a compare-and-set, and need not be stored. */
 function isRepeated({ input, output }: Operation): boolean {
   if (!Array.isArray(input) || !Array.isArray(output) || input.length !== output.length) return false;
   return input.every((part, at) => part === output[at]);

@@ -23,7 +23,7 @@ export class HistoryStructureError extends ExpectedError {
 export interface OperationSink {
   /** Adds an operation and returns its number. Operations arrive in the order of invocation. */
   add(operation: Operation): number;
-  /** Replaces it by the completed operation. */
+  /** Replaces the operation with this number by its completed form. */
   replace(number: number, operation: Operation): void;
 }
 
@@ -73,15 +73,15 @@ export interface Evidence {
   readonly keys: number;
 }
 
-/** Idle processes that keep their entry. A history may have a new process for each operation. */
+/** Maximum number of idle processes that keep their entry. A history may have a new process for each operation. */
 const MAX_IDLE = 10_000;
 
-/** Pairs events one by one. Keeps only the operations under way in memory. */
+/** Pairs events one by one. Keeps only the operations in flight in memory. */
 export class Pairing {
   readonly #sink: OperationSink;
   /**
-   * By process, and undefined for an idle one. Deleting each entry would make V8 rebuild the table
-   * every few operations, as garbage that only full collections remove.
+   * The operation in flight of each process, or undefined for an idle one. Deleting each entry would make V8 rebuild
+   * the table every few operations, as garbage that only full collections remove.
    */
   readonly #underWay = new Map<number, { readonly number: number; readonly operation: Operation } | undefined>();
   #position = 0;

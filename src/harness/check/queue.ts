@@ -1,6 +1,5 @@
-// Checks a queue whose order does not matter, like Jepsen's total-queue: each value goes in and
-// comes out as often as promised. In a linearizable queue, an answer "empty" is also true at some
-// moment.
+// Checks a queue whose order does not matter, like Jepsen's total-queue: each value goes in and comes out as often as
+// promised. In a linearizable queue, a result "empty" must also be true at some moment.
 
 import { sum } from '../../runtime/sum.ts';
 import { plural } from '../../runtime/numbers.ts';
@@ -23,11 +22,11 @@ interface Item {
 
 interface Grouped {
   readonly all: readonly Item[];
-  /** The answers "empty", in the order of their calls. */
+  /** The operations that found the queue empty, in the order of their calls. */
   readonly empties: readonly Operation[];
-  /** Removals whose outcome is unknown. Each may have taken a value that nobody will see again. */
+  /** Removals whose outcome is unknown. Each may have taken a value that is never seen again. */
   readonly unanswered: readonly Operation[];
-  /** Whether the last removal that was answered left the queue empty. */
+  /** Whether the last successful removal left the queue empty. */
   readonly isDrained: boolean;
 }
 
@@ -113,7 +112,10 @@ function impossibleItems(items: readonly Item[]): Finding[] {
   return [];
 }
 
-/** Finds acknowledged values that never came out. `lost` of the `missing` ones have no excuse. */
+/**
+ * Finds acknowledged values that never came out (`missing`). `lost` counts those that dequeues with an unknown outcome
+ * cannot explain.
+ */
 function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: number; lost: number; findings: Finding[] } {
   const empty = empties.at(-1);
   const left = all.flatMap(({ enqueues, dequeues }) => (dequeues.length > 0 ? [] : (enqueues.find(isAcknowledged) ?? [])));
@@ -126,7 +128,7 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
     const unheard = plural(excuses, 'unanswered dequeue');
     const excused = `at least ${lost} lost: ${what}, and ${unheard} may have taken up to ${excuses} of them`;
     findings.push({
-      // Other queues may answer "empty" while a value waits for its next delivery.
+      // A queue that is not linearizable may report "empty" while a value waits for its next delivery.
       breaks: isDrained ? KEEPING : ['strict-serializable'],
       symptom: 'lost',
       reason: excuses === 0 ? `${lost} lost: ${what}` : excused,
@@ -144,8 +146,8 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
 }
 
 /**
- * Finds an answer "empty" although the queue always had an item. An item is certainly there between
- * its enqueue's return and its dequeue's call. Ignores items that were enqueued twice.
+ * Finds a result "empty" although the queue always had an item. An item is certainly there between its enqueue's return
+ * and its dequeue's call. Ignores items that were enqueued twice.
  */
 function falseEmpty({ all, empties, unanswered }: Grouped): Finding[] {
   const spans = all.flatMap((item) => {

@@ -10,7 +10,7 @@ import { HistoryStructureError, type Operation } from './operation.ts';
 import { lineOf } from './operation-line.ts';
 import { type CheckerVerdict, sampleOf } from './verdict.ts';
 
-/** How one member's answer differs from that of most members. */
+/** Describes how one member's data differs from that of most members. */
 interface Difference {
   readonly read: HistoryEvent;
   readonly usual: readonly HistoryEvent[];
@@ -22,7 +22,7 @@ const MAX_EXPLAINED = 10;
 
 export class Replicas {
   readonly #model: HistoryModel;
-  /** The last answer of each member, by key. */
+  /** The last successful read of each member, by key. */
   readonly #answers = new Map<string | undefined, Map<string, HistoryEvent>>();
   /** Members whose last read failed. */
   readonly #failures = new Map<string, HistoryEvent>();
@@ -71,7 +71,7 @@ export class Replicas {
 
   #differencesIn(reads: readonly HistoryEvent[]): Difference[] {
     const elements = (read: HistoryEvent | undefined) => elementsRead(this.#model, read?.value) ?? [];
-    // Without a majority, the fullest answer is the measure.
+    // Without a majority, the result with the most elements is the reference.
     const [usual = [], ...odd] = [...Map.groupBy(reads, ({ value }) => contentOf(this.#model, value)).values()].sort(
       (a, b) => b.length - a.length || elements(b[0]).length - elements(a[0]).length,
     );
@@ -118,7 +118,7 @@ export class Replicas {
   }
 }
 
-/** Removes each of `others` once. */
+/** Returns `elements` without one occurrence of each of `others`. */
 function without(elements: readonly unknown[], others: readonly unknown[]): unknown[] {
   const left = new Map<unknown, number>();
   for (const other of others) left.set(keyOf(other), (left.get(keyOf(other)) ?? 0) + 1);

@@ -21,7 +21,7 @@ export type SearchStatus = 'running' | 'linearizable' | 'violated';
  * Why the short cuts are sound:
  * 1. An observation that is possible now changes nothing, so it can always be taken now.
  * 2. Of equal optional operations, the first called can replace the others. Of equal required ones
- * under way, the first to return can go first.
+ * in flight, the first to return can go first.
  * 3. An optional overwrite that nothing saw before the next overwrite need not have happened.
  * 4. For subsumption, see ConfigurationCache.
  * 5. For states that must not be left, see Outstanding.
@@ -56,7 +56,7 @@ export class Search {
   /** Next node to try. While optional operations are tried, the first outstanding return. */
   #node: number;
   #optionalCursor = 0;
-  /** Earliest outstanding return. Operations called before it are under way. */
+  /** Earliest outstanding return. Operations called before it are in flight. */
   #firstReturn: number;
   #furthest = 0;
   #status: SearchStatus = 'running';
@@ -105,7 +105,7 @@ export class Search {
     return this.#taken.map((operation) => this.#timeline.operations[operation] as Operation);
   }
 
-  /** Returns the current state as readable text. Undefined if nobody observed it. */
+  /** Returns the current state as readable text. Undefined if no operation observed it. */
   describeState(): string | undefined {
     return this.#machine.describeState(this.#state);
   }
@@ -129,7 +129,7 @@ export class Search {
     if (state === ILLEGAL || !this.#take(operation, state)) this.#node = this.#next[node] as number;
   }
 
-  /** Whether an operation with the same effect is under way and returns earlier. */
+  /** Whether an operation with the same effect is in flight and returns earlier. */
   #yieldsToLike(operation: number): boolean {
     const { likeBefore, callNode, returnNode } = this.#timeline;
     let like = likeBefore[operation] as number;

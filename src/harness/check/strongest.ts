@@ -10,10 +10,13 @@ const STRICT = 'strict-serializable';
 const SESSIONS: ReadonlySet<string> = new Set(SESSION_GUARANTEES);
 /** These imply all session guarantees. */
 const ORDERED: ReadonlySet<string> = new Set([STRICT, 'strong-session-serializable']);
-/** Time for the second look at a history that is not linearizable. The verdict is known by then. */
+/** Time limit for checking the weaker models of a history that is not linearizable. The verdict is known by then. */
 const SECOND_LOOK_MS = 10_000;
 
-/** Returns nothing for linearizability that held, because the verdict says it all. */
+/**
+ * Returns the promised consistency model and the strongest that held. Returns nothing if linearizability held, because
+ * the verdict says that.
+ */
 export async function promiseOf(checked: CheckedFile, limits: Limits): Promise<Pick<CheckResult, 'promised' | 'strongest'>> {
   const { model, consistency, results } = checked;
   const isTransactions = model === 'list-append' || model === 'rw-register';
@@ -38,7 +41,7 @@ function satisfiesIn([first]: readonly CheckerResult[]): readonly string[] | und
 async function weakerThatHold({ path, model, consistency: promised }: CheckedFile, { timeLimitMs, clock }: Limits) {
   if (promised !== STRICT || !['register', 'register-map', 'append'].includes(model)) return undefined;
   const options = { consistency: 'serializable', clock, timeLimitMs: Math.min(timeLimitMs, SECOND_LOOK_MS) } as const;
-  // It may refuse values that the first checker took.
+  // The second checker may refuse values that the first one accepted.
   const again = await checkFile(path, options).catch(() => undefined);
   return satisfiesIn(again?.results ?? [])?.filter((each) => each !== STRICT);
 }

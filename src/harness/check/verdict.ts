@@ -27,7 +27,7 @@ export type CheckerVerdict =
   | (Examined & { readonly verdict: 'valid' })
   | (Examined & {
       readonly verdict: 'violated';
-      /** One sentence. */
+      /** The violation in one sentence. */
       readonly reason: string;
       /** Kinds of violations that were found, such as 'lost' or 'G-single', the gravest first. */
       readonly symptoms?: readonly string[];

@@ -14,7 +14,7 @@ export const timestamps: Checker = {
 
 /**
  * Compares only operations that do not overlap.
- * @throws HistoryStructureError for an answer that is not a number
+ * @throws HistoryStructureError for a result that is not a number
  */
 function checkTimestamps(operations: readonly Operation[]): CheckerVerdict {
   const answered = operations.filter(({ outcome }) => outcome === 'ok');

@@ -68,7 +68,7 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery): CheckerVe
       reason: `no poll reached ${totals.unread} acknowledged records: end with a read-all`,
     });
   const counted = Object.fromEntries(ANOMALIES.map((anomaly) => [anomaly, found.get(anomaly)?.count ?? 0]));
-  // A run adds up what is called `lost`, as a failure.
+  // A run adds up all counts named `lost` as failures. At-most-once delivery allows losses, so they get another name.
   const { lost = 0, ...others } = counted;
   const counts = { ...totals, [promise === 'at-most-once' ? 'missing' : 'lost']: lost, ...others };
   return judged({ checker: 'log', counts }, findings, { promise, among: DELIVERIES }, describe);
@@ -126,7 +126,7 @@ class LogCheck {
           other.shownBy,
         ]);
     }
-    /** Of the records at higher offsets, the one that was known first. */
+    /** Among the records at higher offsets, the one that was known first. */
     let earliest: LogRecord | undefined;
     let above = this.#sorted.length;
     for (let at = above - 1; at >= 0; at--) {
@@ -156,7 +156,7 @@ class LogCheck {
     return polled.view().subarray(poll === 0 ? 0 : ends.at(poll - 1), ends.at(poll));
   }
 
-  /** Offsets rise, and leave out no record. */
+  /** Checks that the offsets of a poll rise, and that it skips no record. */
   #checkPoll(poll: number): void {
     const numbers = this.#recordsOf(poll);
     if (numbers.length === 0) return;
@@ -167,7 +167,7 @@ class LogCheck {
     const isNext = (this.#sorted[first - 1]?.offset ?? null) === after;
     if (isNext && numbers.every((number, at) => this.#ranks[number] === first + at)) return;
     const start = after === null ? 0 : firstWhere(this.#sorted, ({ offset }) => isAfter(offset, after));
-    /** The ranks that it has delivered. Made only for a poll whose offsets do not rise. */
+    /** The ranks that the poll has delivered. Created only for a poll whose offsets do not rise. */
     let seen: Set<number> | undefined;
     let highest = -1;
     for (const [at, number] of numbers.entries()) {
@@ -194,7 +194,7 @@ class LogCheck {
     }
   }
 
-  /** Tells values that are gone from records that only some poll has left out. */
+  /** Distinguishes lost values from records that only some poll has skipped. */
   #checkLosses(): { acknowledged: number; unread: number } {
     const { records, appends, polled } = this.#log;
     const read = new Set<unknown>();

@@ -10,7 +10,7 @@ import { OperationStore } from '../operation-store.ts';
 export interface LogRecord {
   readonly offset: Offset;
   readonly value: unknown;
-  /** The operation that showed it first, and the position of its answer. */
+  /** The operation that showed the record first, and the position of its return. */
   readonly shownBy: number;
   readonly shownAt: number;
   /** Another record at the same offset. */
@@ -20,13 +20,13 @@ export interface LogRecord {
 
 export class Log {
   readonly key: string | undefined;
-  /** In the order in which they became known. */
+  /** All records, in the order in which they became known. */
   readonly records: LogRecord[] = [];
   /** The append of each value. */
   readonly appends = new Map<unknown, number>();
-  /** The polls that were answered. */
+  /** The polls that succeeded. */
   readonly polls = new IntList(16);
-  /** The numbers of their records, one poll after the other, and where each poll ends. */
+  /** The numbers of the records that polls returned, one poll after the other, and where each poll ends. */
   readonly polled = new IntList(16);
   readonly ends = new IntList(16);
   readonly #byOffset = new Map<Offset, LogRecord>();
@@ -47,7 +47,7 @@ export class Log {
 }
 
 export class LogSink implements OperationSink {
-  /** A poll's input there is its offset, and its output the number of its records. */
+  /** All operations. For a poll, the stored input is its offset, and the output is the number of its records. */
   readonly store = new OperationStore();
   readonly logs = new Map<string | undefined, Log>();
 

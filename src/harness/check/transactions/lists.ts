@@ -349,7 +349,7 @@ export class ListTransactions implements TransactionData {
     return anomalies;
   }
 
-  /** Connects the versions of every list. A last node stands for the appends that nobody read. */
+  /** Connects the versions of every list. A last node stands for the appends that were never read. */
   #connectVersions(graph: DependencyGraph): Map<number, Tail> {
     const tails = new Map<number, Tail>();
     for (const [number, { longest, appends }] of this.#lists.entries()) {

@@ -23,7 +23,7 @@ const NAMES: Readonly<Record<string, StepName>> = {
 
 /**
  * Returns the steps in order, with results if known.
- * @throws HistoryStructureError for other operations, or if the answer does not fit the request
+ * @throws HistoryStructureError for other operations, or if the result does not fit the request
  */
 export function stepsOf(operation: Operation): readonly Step[] {
   const { f, index, key, input, output, outcome } = operation;

@@ -20,7 +20,7 @@ export interface Cycle extends Anomaly {
   readonly dependencies: readonly Dependency[];
 }
 
-/** Worst first. */
+/** The kinds of cycles to search for, the worst first. */
 const SEARCHES: readonly { readonly mask: number; readonly walk: Walk }[] = [0, PROCESS, REAL_TIME].flatMap((order) => [
   { mask: WW | order, walk: 'free' as const },
   { mask: WW | WR | order, walk: 'free' as const },
