@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { count } from './fields.ts';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const CHECKED_HISTORY_VERSION = 1;
 
 const operation = z.strictObject({

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { growth } from './growth.ts';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const COMPARISON_VERSION = 2;
 
 /** Verdicts, with those that need attention first. */
@@ -130,7 +130,7 @@ export const comparisonSchema = z.strictObject({
 });
 export type Comparison = z.infer<typeof comparisonSchema>;
 
-/** Enough digits to show the smallest difference. */
+/** Formats a count per operation, with enough digits to show the smallest difference. */
 export function perOperation({ counted, operations }: CountComparison['base']): string {
   return String(Number((counted / operations).toPrecision(9)));
 }

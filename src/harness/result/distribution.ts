@@ -16,7 +16,7 @@ export function edgeMs(bucket: number): number {
 }
 
 export class Distribution {
-  /** One per bucket. Live: do not change. */
+  /** The count of each bucket. This is not a copy, so do not change it. */
   readonly counts: Uint32Array;
 
   constructor() {
@@ -33,7 +33,7 @@ export class Distribution {
     for (let bucket = 0; bucket < BUCKETS; bucket++) (this.counts[bucket] as number) += counts[bucket] as number;
   }
 
-  /** As `Second.distribution` in run.json; undefined if nothing was recorded. */
+  /** Encodes the counts as `Second.distribution` in run.json. Undefined if nothing was recorded. */
   encode(): number[] | undefined {
     const first = this.counts.findIndex((count) => count > 0);
     if (first < 0) return undefined;

@@ -11,20 +11,20 @@ import type {
   ThresholdResult,
 } from './schema.ts';
 
-/** Code of an operation whose answer failed the scenario's own `check`. */
+/** Error code of an operation whose response failed the scenario's own `check`. */
 export const CHECK_FAILED = 'CHECK_FAILED';
 
-/** Whether a check judges what nodes said about themselves, not their answers. */
+/** Whether a check judges the events that nodes reported, not their responses to clients. */
 export function isAboutNodes({ checker }: Pick<CheckResult, 'checker'>): boolean {
   return checker === 'raft-invariants';
 }
 
-/** Such as 'linearizability of registers', because several workloads have the same checker. */
+/** Names a check with its workload, such as 'linearizability of registers', because several workloads have the same checker. */
 export function nameOfCheck(check: Pick<CheckResult, 'checker' | 'workload'>): string {
   return nameOfChecks([check]);
 }
 
-/** Such as 'linearizability of registers, acknowledged-writes and consistency of set'. */
+/** Names several checks, such as 'linearizability of registers, acknowledged-writes and consistency of set'. */
 export function nameOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'workload'>[]): string {
   const names = [...Map.groupBy(checks, ({ workload }) => workload)].map(([workload, own]) => {
     const properties = own.map(({ checker }) => (checker === workload ? 'consistency' : checker));
@@ -33,12 +33,18 @@ export function nameOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'wor
   return names.join(', ');
 }
 
-/** Returns 'at least ' if more than `lost` are missing, which unanswered dequeues may have taken. */
+/**
+ * Returns 'at least ' if more values are missing than are counted as `lost`. Dequeues with an unknown outcome may have
+ * taken the others.
+ */
 export function boundOfLosses(checks: readonly Pick<CheckResult, 'counts'>[]): string {
   return checks.some(({ counts: { lost = Infinity, missing = 0 } }) => missing > lost) ? 'at least ' : '';
 }
 
-/** Such as 'promised serializable, but the strongest that held is read-committed'. */
+/**
+ * Compares the promised consistency model with the one that held, such as 'promised serializable, but the strongest
+ * that held is read-committed'.
+ */
 export function promiseWords({ promised, strongest, verdict }: CheckResult): string[] {
   if (promised === undefined) return [];
   if (strongest === undefined || (strongest === promised && verdict !== 'valid')) return [`promised ${promised}`];
@@ -49,7 +55,7 @@ export function promiseWords({ promised, strongest, verdict }: CheckResult): str
   ];
 }
 
-/** Those of `tailPaths` that are mostly 'other'. */
+/** Returns the `tailPaths` whose time is mostly in the part 'other'. */
 export function unexplainedPaths(traces: Pick<ScenarioTraces, 'criticalPaths'>): CriticalPath[] {
   return tailPaths(traces).filter(isUnexplained);
 }
@@ -58,7 +64,7 @@ export function isUnexplained({ shares }: CriticalPath): boolean {
   return shares.some(({ part, share }) => part === 'other' && share > 0.5);
 }
 
-/** For each load and phase but the warm-up, the path at p99, or else of the slowest requests. */
+/** Returns the path at p99, or else that of the slowest requests, for each load and phase except the warm-up. */
 export function tailPaths({ criticalPaths }: Pick<ScenarioTraces, 'criticalPaths'>): CriticalPath[] {
   const has99 = ({ load, phase }: CriticalPath) =>
     criticalPaths.some((path) => path.load === load && path.phase === phase && path.bucket === 'p99');

@@ -7,7 +7,7 @@ import { git } from './environment.ts';
 import { ResultError } from './error.ts';
 import { RUN_FILE } from './files.ts';
 
-/** Such as '20261122T160259Z-eb14d2c-dirty-2', where 2 tells equal names apart. */
+/** Matches the name of a result folder, such as '20261122T160259Z-eb14d2c-dirty-2', where 2 tells equal names apart. */
 const RESULT_NAME = /^(?<utc>\d{8}T\d{6}Z)-(?<commit>[0-9a-f]{7,40}|unversioned)(?<dirty>-dirty)?(?:-(?<number>\d+))?$/;
 
 interface Found {
@@ -99,7 +99,7 @@ async function listResults(root: string): Promise<Found[]> {
   return found.sort((a, b) => (a.utc === b.utc ? b.number - a.number : a.utc < b.utc ? 1 : -1));
 }
 
-/** Either may abbreviate the other. */
+/** Whether two hashes name the same commit. Either may be abbreviated. */
 function isSameCommit(one: string, other: string): boolean {
   return one.startsWith(other) || other.startsWith(one);
 }

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { environment } from './schema.ts';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const VALIDATION_VERSION = 1;
 
 const samples = z.array(z.number().positive());
@@ -67,7 +67,10 @@ export interface ValidationRow {
   readonly words: Readonly<Record<ValidationWord, number>>;
   /** Mean time for a benchmark. */
   readonly seconds: number;
-  /** How many were called changed: in the direction of the injection, or in either without one. */
+  /**
+   * For each control method, the number of benchmarks that it called changed: in the direction of the injected
+   * slowdown, or in either direction without one.
+   */
   readonly controls: Readonly<Record<Control, number>>;
 }
 

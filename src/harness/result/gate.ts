@@ -5,7 +5,7 @@ import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
 import { environment } from './schema.ts';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const GATE_VERSION = 2;
 
 export const GATE_FILE = 'gate.json';
@@ -13,7 +13,7 @@ export const GATE_FILE = 'gate.json';
 /** Verdicts, with those that need attention first. */
 export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed', 'same'] as const;
 
-/** The first is always shown, the others if they changed. */
+/** The measures of a benchmark. The first is always shown, the others if they changed. */
 const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions'] as const;
 
 const tree = z.strictObject({

@@ -6,7 +6,7 @@ import * as hdr from 'hdr-histogram-js';
 import { AssertionError } from '../../runtime/assert.ts';
 import { quantileRanks95 } from './quantile-ranks.ts';
 
-/** An hour. Longer latencies are recorded as this, and counted in `clipped`. */
+/** Longest latency that can be recorded, an hour. Longer ones are recorded as this, and counted in `clipped`. */
 const HIGHEST_US = 3_600_000_000;
 
 /** With fewer samples above it, a percentile is too noisy to report. */
@@ -15,7 +15,10 @@ const SAMPLES_ABOVE = 10;
 /** Each doubling of the latency has 2^10 buckets. Below 2^11 us, each microsecond has its own. */
 const BITS = 10;
 
-/** @param us a whole number below 2^32 */
+/**
+ * Returns the bucket of a latency.
+ * @param us a whole number below 2^32
+ */
 function bucketOf(us: number): number {
   const shift = 31 - BITS - Math.clz32(us | (1 << BITS));
   return (shift << BITS) + (us >>> shift);
@@ -39,7 +42,7 @@ export class LatencyHistogram {
 
   /** @param us a latency in microseconds, >= 0 */
   record(us: number): void {
-    // With `assert`, each sample would pay for the message.
+    // Not `assert`, which would build the message for every sample.
     if (!(us >= 0)) throw new AssertionError(`a latency is not negative: ${us} us`);
     if (us > HIGHEST_US) this.#clipped++;
     this.#add(Math.min(HIGHEST_US, us + 0.5) >>> 0, 1);
@@ -69,24 +72,24 @@ export class LatencyHistogram {
     return this.#clipped;
   }
 
-  /** Microseconds; 0 when empty. */
+  /** The lowest latency in microseconds, or 0 when empty. */
   get min(): number {
     return this.count === 0 ? 0 : startOf(this.#first);
   }
 
-  /** Microseconds; 0 when empty. */
+  /** The highest latency in microseconds, or 0 when empty. */
   get max(): number {
     return this.#max;
   }
 
-  /** Microseconds; 0 when empty. */
+  /** The mean latency in microseconds, or 0 when empty. */
   get mean(): number {
     let sum = 0;
     this.#eachBucket((middleUs, count) => (sum += middleUs * count));
     return this.count === 0 ? 0 : sum / this.count;
   }
 
-  /** Microseconds, however few samples there are. Needs at least one. */
+  /** The median in microseconds, however few samples there are. Needs at least one. */
   get median(): number {
     return Math.min(this.#max, this.#ofRank(this.count / 2));
   }

@@ -1,9 +1,9 @@
-// Schema of hunt.json: every try of `windtunnel hunt`, and what came of them.
+// Schema of hunt.json: every try of `windtunnel hunt`, and its outcome.
 
 import { z } from 'zod';
 import { count, ms } from './fields.ts';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const HUNT_VERSION = 1;
 
 const finding = z.strictObject({

@@ -11,7 +11,7 @@ export const SHOWN_PERCENTILES = [
   ['p99.9', 99.9],
 ] as const;
 
-/** In milliseconds. An empty histogram has no percentiles, and 0 for the other figures. */
+/** Converts a histogram to milliseconds for run.json. An empty histogram has no percentiles, and 0 for the other figures. */
 export function latencyOf(histogram: LatencyHistogram): Latency {
   return {
     min: histogram.min / 1_000,
@@ -23,7 +23,7 @@ export function latencyOf(histogram: LatencyHistogram): Latency {
   };
 }
 
-/** In milliseconds. Percentiles with fewer than 10 samples above them are absent. */
+/** Returns percentiles in milliseconds. Those with fewer than 10 samples above them are absent. */
 export function percentilesMs<Name extends PercentileName>(
   histogram: LatencyHistogram,
   ...names: readonly Name[]

@@ -1,4 +1,4 @@
-// How a load went on in run.json: its warm-up, whether it was steady, and its knee.
+// Schemas for a load's warm-up, steadiness and knee in run.json.
 
 import { z } from 'zod';
 import { count, ms, percentile } from './fields.ts';

@@ -1,4 +1,4 @@
-// The machine of a run in run.json: what it is, and how fast it was.
+// Schemas for the machine of a run in run.json: its description and its measured speed.
 
 import { z } from 'zod';
 import { count } from './fields.ts';

@@ -1,4 +1,4 @@
-// What a run saw of its members: their resources and runtimes, their errors, and their CPU profiles.
+// Schemas for the members in run.json: their resources and runtimes, their logged errors, and their CPU profiles.
 
 import { z } from 'zod';
 import { count, share } from './fields.ts';
@@ -110,7 +110,7 @@ export const memberProfile = z.strictObject({
 });
 export type MemberProfile = z.infer<typeof memberProfile>;
 
-/** The fields that a scenario's result has for them. */
+/** The fields on members in a scenario's result. */
 export const memberFields = {
   memberResources: z.array(memberResources).optional().describe('What each member used; absent if nothing could be seen'),
   machineUse: machineUse
@@ -123,7 +123,7 @@ export const memberFields = {
   profiles: z.array(memberProfile).optional().describe('CPU profiles; only with --cpu-profile'),
 };
 
-/** Whether a metric of `memberMetrics` is one of a language's runtime, and not of the service. */
+/** Whether a metric of `memberMetrics` comes from the language's runtime, not from the service's own code. */
 export function isOfRuntime(name: string): boolean {
   return /^(process|system|nodejs|v8js|go|c?python|jvm|ruby|dotnet|erlang)_/.test(name);
 }

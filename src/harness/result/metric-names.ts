@@ -1,6 +1,6 @@
 // A result has the metric of a threshold as the user wrote it, which may be with k6's name.
 
-/** k6's metrics, and ours that stand for them. */
+/** Maps k6's metric names to Windtunnel's. */
 export const K6_METRICS: ReadonlyMap<string, string> = new Map([
   ['http_req_duration', 'request_time'],
   ['grpc_req_duration', 'request_time'],

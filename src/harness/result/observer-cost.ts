@@ -1,4 +1,4 @@
-// What tracing costs, in run.json.
+// Schema for the cost of tracing in run.json.
 
 import { z } from 'zod';
 import { count, ms } from './fields.ts';

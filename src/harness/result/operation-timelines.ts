@@ -1,4 +1,4 @@
-// The course of each operation in run.json.
+// Schema for each operation's counts and times over time in run.json.
 
 import { z } from 'zod';
 

@@ -5,7 +5,7 @@ import { attempt } from '../../runtime/attempt.ts';
 import { Distribution } from './distribution.ts';
 import { count, ms, outcome, percentile, phase } from './fields.ts';
 
-/** In milliseconds. */
+/** A summary of latencies, in milliseconds. */
 const latency = z.strictObject({
   min: ms,
   mean: ms,

@@ -1,4 +1,4 @@
-// What flows measure besides their times: checks, metrics of their own, and streamed answers.
+// Schemas for what flows measure besides their times: checks, their own metrics, and streamed responses.
 
 import { z } from 'zod';
 import { count } from './fields.ts';

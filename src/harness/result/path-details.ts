@@ -1,18 +1,18 @@
-// What run.json says about a part of a request's time, and about the exceptions of failed requests.
+// Schemas for the details of a part of a request's time, and for the exceptions of failed requests.
 
 import { z } from 'zod';
 
-/** What kind of thing a part is. */
+/** The kinds of parts of a request's time. */
 export const PART_KINDS = [
-  /** The generator was late, had no free connection, or was too busy to read the answer. */
+  /** The generator was late, had no free connection, or was too busy to read the response. */
   'generator',
   /** The round trip, where it was measured. */
   'network',
   /** From sending a call until the span of `service` began: a backlog, a proxy, a stall. */
   'queue',
-  /** From the end of the span of `service` until `caller` had the answer. Either may be stalled. */
+  /** From the end of the span of `service` until `caller` had the response. Either may be stalled. */
   'answer',
-  /** In `service` while it handled the route `name`, outside all spans below. */
+  /** Time in `service` while it handled the route `name`, outside all child spans. */
   'own',
   /** A statement or command to a database or cache. */
   'statement',
@@ -35,7 +35,7 @@ export type PartKind = (typeof PART_KINDS)[number];
 
 const traceId = z.string().regex(/^[0-9a-f]{32}$/);
 
-/** All are absent in older results, for `other`, and for the steps of Windtunnel's own nodes. */
+/** Details of a part. All are absent in older results, for `other`, and for the steps of Windtunnel's own nodes. */
 export const partDetails = {
   kind: z.enum(PART_KINDS).optional().describe('What kind of thing the part is'),
   service: z.string().optional().describe('The service in which, or in front of which, the time passed'),

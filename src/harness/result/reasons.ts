@@ -1,4 +1,4 @@
-// Why a scenario did not pass, and what it warns of, as data. `verdict/` decides, and `report/`
+// Schema for the reasons why a scenario did not pass, and for its warnings. `verdict/` decides them, and `report/`
 // makes the sentences.
 
 import { z } from 'zod';

@@ -42,7 +42,7 @@ export {
   type ScenarioTraces,
 } from './traces.ts';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const SCHEMA_VERSION = 1;
 
 const scenarioResult = z.strictObject({

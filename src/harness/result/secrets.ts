@@ -126,7 +126,7 @@ const QUOTING = new Set([
   'statusReason',
 ]);
 
-/** Hides remembered secrets wherever a result quotes somebody else. */
+/** Hides remembered secrets in all fields of a result that may quote outside text. */
 export function runWithoutSecrets(run: Run): Run {
   return mapTexts(run, (text, name) => (QUOTING.has(name) ? hideSecrets(text) : text)) as Run;
 }

@@ -4,7 +4,7 @@ import { sum } from '../../runtime/sum.ts';
 import { z } from 'zod';
 import { count, ms, phase } from './fields.ts';
 
-/** Code of an operation that was still under way when its load's graceful stop was over. */
+/** Error code of an operation that was still in flight when its load's graceful stop was over. */
 export const CUT_OFF = 'cut-off';
 
 export const subjectId = z.strictObject({

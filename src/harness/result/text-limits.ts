@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util';
 
-/** In characters. */
+/** Maximum lengths in characters. */
 export const LONGEST = { message: 1_000, stack: 4_000, code: 100, name: 200 } as const;
 
 const NOTE = /… \(\d+ more characters\)$/;

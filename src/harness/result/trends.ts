@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const TRENDS_VERSION = 1;
 
 const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation'] as const;

@@ -12,7 +12,7 @@ import { didYouMean } from '../../../runtime/did-you-mean.ts';
 export class ScenarioError extends ConfigurationError {
   override readonly name = 'ScenarioError';
   readonly code = 'invalid-scenario';
-  /** Each has the origin, the path of the option and its value. */
+  /** One message per problem, with the origin, the path of the option and its value. */
   readonly problems: readonly string[];
 
   constructor(problems: readonly string[], options?: ErrorOptions) {
