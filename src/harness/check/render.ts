@@ -81,7 +81,7 @@ function table(witness: readonly ExplainedOperation[], stuck: ExplainedOperation
 function outcome({ operation: { outcome, error }, required }: ExplainedOperation): string {
   const reason = error === undefined ? '' : ` (${error})`;
   if (outcome === 'unknown') return `unknown${reason}`;
-  return `${outcome}${reason}${required ? '' : ', under way'}`;
+  return `${outcome}${reason}${required ? '' : ', in flight'}`;
 }
 
 /** Escapes control characters, because values may contain terminal escapes. */
