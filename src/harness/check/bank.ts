@@ -66,10 +66,9 @@ export function bankStartOf(initial: unknown): BankStart {
 }
 
 /**
- * Checks `transfer` ({ from, to, amount }) and `read-all` operations, in the order of their
- * invocation. A `read-all` returns an array, or an object by account. Returns `unknown` without a
- * successful read, or when time runs out. `counts.unexplained` counts the reads that were not
- * checked because too many transfers were under way.
+ * Checks `transfer` ({ from, to, amount }) and `read-all` operations, in the order of their invocation. A `read-all`
+ * returns an array, or an object by account. Returns `unknown` without a successful read, or when time runs out.
+ * `counts.unexplained` counts the reads that were not checked because too many transfers were in flight.
  * @param start initial balances; undefined: derived from the first read
  * @throws HistoryStructureError for other functions or values; the signal's reason when aborted
  */
@@ -223,7 +222,7 @@ class Bank {
     if (explained === undefined) this.#counts.unexplained++;
     if (explained === false) {
       const { settled, underWay } = ledger.around(read.operation);
-      const reason = `no choice among the ${underWay.length} transfers under way explains the balances after ${settled} that had succeeded`;
+      const reason = `no choice among the ${underWay.length} transfers in flight explains the balances after ${settled} that had succeeded`;
       return this.#violated(reason, [...underWay.slice(0, 10), read.operation]);
     }
     if (previous === undefined || ledger.leadsTo(previous, read) !== false) return undefined;
@@ -265,11 +264,11 @@ class Bank {
   /** Returns the balances in the order of the accounts, or a text that explains an error. */
   #balancesOf({ index, output }: Operation): readonly number[] | string {
     if (typeof output !== 'object' || output === null) {
-      throw new HistoryStructureError(index, `read-all answers the balances, not ${describeValue(output)}`);
+      throw new HistoryStructureError(index, `read-all must return the balances, not ${describeValue(output)}`);
     }
     const { names } = this.#money;
     const foreign = Object.keys(output).find((name) => !names.includes(name));
-    if (foreign !== undefined) return `there is an account ${JSON.stringify(foreign)}, which nobody made`;
+    if (foreign !== undefined) return `there is an account ${JSON.stringify(foreign)}, which was never created`;
     const seen = names.map((name) => (Object.hasOwn(output, name) ? (output as Record<string, unknown>)[name] : 0));
     const balances = seen.map((balance) => coinsIn(balance, this.#money));
     const odd = balances.indexOf(undefined);
@@ -338,7 +337,7 @@ class Ledger {
     this.#settled = [...start];
   }
 
-  /** Whether some transfers under way explain the balances. Undefined if there are too many. */
+  /** Whether some of the transfers in flight explain the balances. Undefined if there are too many. */
   explains({ operation, balances }: BalancesRead): boolean | undefined {
     const underWay = this.#advance(operation);
     const missing = balances.map((balance, account) => balance - (this.#settled[account] as number));

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { environment } from './schema.ts';
 
-/** Raise it when a reader of the old shape would misread the new one. */
+/** Raise this version when a reader of the old format would misread the new one. */
 export const VALIDATION_VERSION = 1;
 
 const samples = z.array(z.number().positive());
@@ -14,7 +14,7 @@ const injection = z.strictObject({ kind: z.enum(['work', 'allocation', 'tail']),
 
 const benchmark = z.strictObject({
   id: z.string(),
-  injected: injection.optional().describe('What HEAD was slowed down by. Absent: it is the same code as BASE'),
+  injected: injection.optional().describe('The slowdown that was injected into HEAD. Absent: it is the same code as BASE'),
   first: z.array(round),
   rerun: z.array(round),
   seconds: z.number().min(0),
@@ -42,9 +42,9 @@ export const validationSchema = z.strictObject({
       agreement: z
         .strictObject({ gain: z.number(), centre: z.number() })
         .optional()
-        .describe('Absent: only looks called a benchmark the same'),
+        .describe('Absent: a benchmark could be called the same only at the planned interim analyses'),
     })
-    .describe('By which it is judged: written before anything was measured'),
+    .describe('The rules for judging, written before anything was measured'),
   startedAt: z.string(),
   environment,
   commit: z.string().describe('Of BASE and of HEAD'),
@@ -67,7 +67,10 @@ export interface ValidationRow {
   readonly words: Readonly<Record<ValidationWord, number>>;
   /** Mean time for a benchmark. */
   readonly seconds: number;
-  /** How many were called changed: in the direction of the injection, or in either without one. */
+  /**
+   * For each control method, the number of benchmarks that it called changed: in the direction of the injected
+   * slowdown, or in either direction without one.
+   */
   readonly controls: Readonly<Record<Control, number>>;
 }
 

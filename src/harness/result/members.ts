@@ -1,4 +1,4 @@
-// What a run saw of its members: their resources and runtimes, their errors, and their CPU profiles.
+// Schemas for the members in run.json: their resources and runtimes, their logged errors, and their CPU profiles.
 
 import { z } from 'zod';
 import { count, share } from './fields.ts';
@@ -40,7 +40,7 @@ export const memberResources = z.strictObject({
     .strictObject({
       cores: z.number().positive().optional(),
       memoryBytes: count.optional(),
-      openFiles: count.optional().describe('Of one process'),
+      openFiles: count.optional().describe('Limit for the open files of one process'),
     })
     .optional(),
 });
@@ -71,11 +71,11 @@ export const logPattern = z.strictObject({
   pattern: z.string().describe('The message, with <*> for numbers, ids and addresses'),
   example: z.string().describe('Its first line during the load, with the beginning of its stack trace'),
   file: z.string().optional().describe('The log, relative to the folder of run.json'),
-  count: count.describe('While the load ran'),
-  countBefore: count.describe('Before the load began'),
+  count: count.describe('Number of lines while the load ran'),
+  countBefore: count.describe('Number of lines before the load began'),
   firstMs: atMs,
   lastMs: atMs,
-  around: logOccasion.optional().describe('Absent if it goes with no fault, failures or slow stretch'),
+  around: logOccasion.optional().describe('Absent if the pattern coincides with no fault, failures or slow period'),
 });
 export type LogPattern = z.infer<typeof logPattern>;
 
@@ -96,8 +96,8 @@ export const memberProfile = z.strictObject({
   hottest: z
     .array(
       profiledFunction.extend({
-        selfShare: share.describe('In the function itself'),
-        totalShare: share.describe('With all that it calls'),
+        selfShare: share.describe('Share of the time in the function itself'),
+        totalShare: share.describe('Share of the time in the function and all that it calls'),
       }),
     )
     .describe('By `selfShare`, largest first'),
@@ -110,10 +110,12 @@ export const memberProfile = z.strictObject({
 });
 export type MemberProfile = z.infer<typeof memberProfile>;
 
-/** The fields that a scenario's result has for them. */
+/** The fields on members in a scenario's result. */
 export const memberFields = {
   memberResources: z.array(memberResources).optional().describe('What each member used; absent if nothing could be seen'),
-  machineUse: machineUse.optional().describe('Of the machine that ran the members; absent for systems that run elsewhere'),
+  machineUse: machineUse
+    .optional()
+    .describe('CPU use of the machine that ran the members; absent for systems that run elsewhere'),
   logPatterns: z
     .array(logPattern)
     .optional()
@@ -121,7 +123,7 @@ export const memberFields = {
   profiles: z.array(memberProfile).optional().describe('CPU profiles; only with --cpu-profile'),
 };
 
-/** Whether a metric of `memberMetrics` is one of a language's runtime, and not of the service. */
+/** Whether a metric of `memberMetrics` comes from the language's runtime, not from the service's own code. */
 export function isOfRuntime(name: string): boolean {
   return /^(process|system|nodejs|v8js|go|c?python|jvm|ruby|dotnet|erlang)_/.test(name);
 }
@@ -133,8 +135,8 @@ export const memberMetric = z.strictObject({
   series: z.array(
     z.strictObject({
       member: z.string(),
-      labels: z.string().optional().describe('As its member writes them; absent without any'),
-      values: z.array(z.number().nullable()).describe('One for each moment; null while the member said nothing'),
+      labels: z.string().optional().describe('Labels as the member writes them; absent without any'),
+      values: z.array(z.number().nullable()).describe('One for each moment; null while the member reported nothing'),
     }),
   ),
 });

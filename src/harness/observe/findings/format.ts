@@ -29,7 +29,7 @@ export function failureCount({ result, sample: { load, phase, code } }: Evidence
   return sum(own.map(({ count }) => count));
 }
 
-/** Such as '24 of 120 requests failed with HTTP_500'. */
+/** Describes the failures of a sample, such as '24 of 120 requests failed with HTTP_500'. */
 export function failureWords(evidence: Evidence): string {
   const { load, phase, code = '' } = evidence.sample;
   const countIn = (which: Sample['phase']): number =>
@@ -49,7 +49,7 @@ const HOT_SHARE = 0.2;
 /** `clause` continues a sentence about computing, such as ', mostly in `hash` (user.js:12)'. */
 export function hotFunction(profile: MemberProfile | undefined): { readonly clause: string; readonly evidence: string } {
   if (profile === undefined)
-    return { clause: '', evidence: 'A CPU profile would name the function: --cpu-profile takes one of Node and Go.' };
+    return { clause: '', evidence: 'A CPU profile would name the function: --cpu-profile records one for Node and Go.' };
   const hottest = profile.hottest.find(({ name }) => name !== '(program)');
   if (hottest === undefined || hottest.selfShare < HOT_SHARE)
     return { clause: '', evidence: `No function has ${percent(HOT_SHARE)} of its CPU profile.` };
@@ -61,7 +61,7 @@ export function hotFunction(profile: MemberProfile | undefined): { readonly clau
   };
 }
 
-/** Such as ' (load `orders`, phase recovery)'. Empty for the baseline phase of a run with one load. */
+/** Names a sample's load and phase, such as ' (load `orders`, phase recovery)'. Empty for the baseline of a run with one load. */
 export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResult): string {
   const words = [...(loads.length > 1 ? [`load ${named(load)}`] : []), ...(phase === 'baseline' ? [] : [`phase ${phase}`])];
   return words.length === 0 ? '' : ` (${words.join(', ')})`;

@@ -12,8 +12,8 @@ export interface LabelledRecord {
 }
 
 /** Prometheus itself adds these to every scrape. */
-const UP = { name: 'up', type: 'gauge', help: 'Whether the target answered; NaN when nobody asks any more.' };
-const DURATION = { name: 'scrape_duration_seconds', type: 'gauge', help: 'How long the target took to answer.' };
+const UP = { name: 'up', type: 'gauge', help: 'Whether the target responded; NaN after its last scrape.' };
+const DURATION = { name: 'scrape_duration_seconds', type: 'gauge', help: 'How long the target took to respond.' };
 
 /**
  * Yields each family in one piece, and each series in the order of time. A series has a sample for
@@ -47,7 +47,7 @@ function* own(name: string, { labels, scrapes }: Source): Generator<string> {
   if (name === UP.name && last !== undefined) yield sampleLine(name, labels, 'NaN', last.at + FORGOTTEN_AFTER_MS);
 }
 
-/** A target is down a second after its last scrape. Prometheus would wait for five minutes. */
+/** A target is marked as down a second after its last scrape. Prometheus would wait for five minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
 
 /** Several records may have the same family, which is declared once. */

@@ -38,7 +38,7 @@ export class Profiler {
     mkdirSync(options.folder, { recursive: true });
   }
 
-  /** What a member's NODE_OPTIONS must have. Other programs ignore it. */
+  /** Returns the text to add to a member's NODE_OPTIONS. Programs other than Node ignore it. */
   nodeOptions(member: string): string {
     const profile = this.#nodes.get(member) ?? new NodeProfile(join(this.#temporary, String(this.#nodes.size)));
     this.#nodes.set(member, profile);
@@ -69,14 +69,14 @@ export class Profiler {
       })),
     );
     if (all.every(({ taken }) => taken === undefined))
-      onNote('nothing was profiled: --cpu-profile takes Node processes that the run starts, and Go programs that serve pprof');
+      onNote('nothing was profiled: --cpu-profile requires Node processes that the run starts, or Go programs that serve pprof');
     return all.flatMap(({ member, taken }) => {
       if (taken === undefined) return [];
       const { runtime, tree, files, durationMs, problem } = taken;
       if (problem !== undefined)
         onNote(
           hideSecrets(
-            `${tree.isEmpty ? `there is no profile of ${member}` : `the profile of ${member} is not whole`}: ${problem}`,
+            `${tree.isEmpty ? `there is no profile of ${member}` : `the profile of ${member} is incomplete`}: ${problem}`,
           ),
         );
       if (tree.isEmpty) return [];

@@ -24,7 +24,7 @@ export class JaegerReader implements SpanSource {
   readonly #taken = new Set<string>();
   #problem: string | undefined;
 
-  /** @param url of Jaeger's page. A user and password in it are sent by basic authentication. */
+  /** @param url address of Jaeger's page. A user and password in it are sent by basic authentication. */
   constructor(url: string) {
     const { origin, pathname, username, password } = new URL(url);
     const user = Buffer.from(`${unescape(username)}:${unescape(password)}`).toString('base64');
@@ -37,7 +37,7 @@ export class JaegerReader implements SpanSource {
     return this.#problem;
   }
 
-  /** @throws ConfigurationError if no Jaeger answers */
+  /** @throws ConfigurationError if no Jaeger responds */
   async check(): Promise<void> {
     try {
       const answer = await this.#get('services');
@@ -89,12 +89,12 @@ export class JaegerReader implements SpanSource {
     if (!ok || body === null) {
       await body?.cancel();
       if (status === 404) return undefined;
-      throw new Error(`it answered with status ${status}`);
+      throw new Error(`it responded with status ${status}`);
     }
     const pieces: Uint8Array[] = [];
     let bytes = 0;
     for await (const piece of body as AsyncIterable<Uint8Array>) {
-      if ((bytes += piece.length) > MAX_BYTES) throw new Error(`an answer has more than ${MAX_BYTES} bytes`);
+      if ((bytes += piece.length) > MAX_BYTES) throw new Error(`a response has more than ${MAX_BYTES} bytes`);
       pieces.push(piece);
     }
     return decodeJson(Buffer.concat(pieces).toString('utf8'));

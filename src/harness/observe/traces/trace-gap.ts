@@ -3,7 +3,7 @@
 import type { KeptTrace, ScenarioTraces } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 
-/** Undefined if they lack nothing. Each load and phase needs a complete trace of a slowest request. */
+/** Describes what the traces lack, or returns undefined. Each load and phase needs a complete trace of a slowest request. */
 export function gapOf(
   traces: Pick<ScenarioTraces, 'list' | 'spansLost' | 'spansDropped' | 'lostBecause'> | undefined,
 ): string | undefined {
@@ -14,5 +14,5 @@ export function gapOf(
   const key = ({ load, phase }: KeptTrace): string => JSON.stringify([load, phase]);
   const broken = [...Map.groupBy(slowest, key).values()].find((own) => own.every(({ missing }) => missing !== undefined));
   const missing = broken?.at(-1)?.missing?.at(-1);
-  return missing && `timeline and fault windows; of the traces of the slowest requests something is missing: ${missing}`;
+  return missing && `timeline and fault windows; the traces of the slowest requests are incomplete: ${missing}`;
 }

@@ -1,4 +1,4 @@
-// Heat map of latency over time. It shows what percentiles hide, such as two groups of answers.
+// Heat map of latency over time. It shows what percentiles hide, such as two groups of response times.
 
 import { Distribution } from '../../result/distribution.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -7,7 +7,7 @@ import type { HeatMap } from './client/chart-data.ts';
 import { markup, type Part } from './markup.ts';
 import { pointsOf } from './scenario-charts.ts';
 
-/** More columns would be too narrow to see. */
+/** Maximum number of columns. More would be too narrow to see. */
 const MAX_COLUMNS = 600;
 
 /** Number of colours in the style sheet: --heat-1 to --heat-7. */
@@ -25,7 +25,7 @@ export function heatMapPart(scenario: ScenarioResult, charts: ChartPlaces, group
   const rows = rowsOf(columns);
   if (rows === undefined)
     return scenario.timeline.some(({ max }) => max !== undefined)
-      ? markup`<p class="note">No heat map of the response times: this result was made by a version that did not keep how they are spread.</p>`
+      ? markup`<p class="note">No heat map of the response times: this result is from a version that did not store their distribution.</p>`
       : undefined;
   const columnS = points[0]?.seconds.length ?? 1;
   const map: HeatMap = {

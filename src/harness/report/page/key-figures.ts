@@ -13,10 +13,10 @@ export interface KeyFigure {
   readonly name: string;
   /** Colour of its small chart. */
   readonly colour: 'ok' | 'bad' | 'p50' | 'p99';
-  /** Undefined if it was not measured. */
+  /** Returns the figure's value, or undefined if it was not measured. */
   readonly value: (entry: Headline) => number | undefined;
   readonly text: (entry: Headline) => string;
-  /** What the figure rests on. */
+  /** Returns the small text that goes with the value. */
   readonly note: (entry: Headline) => string;
   readonly ofSecond: (second: Second) => number | undefined;
 }
@@ -39,7 +39,7 @@ export const KEY_FIGURES: readonly KeyFigure[] = [
     note: ({ ended, failed }) => `${formatCount(failed)} of ${formatCount(ended)} failed`,
     ofSecond: ({ fail, info }) => fail + info,
   },
-  percentileFigure('p50', () => 'half of the answers were faster'),
+  percentileFigure('p50', () => 'half of the responses were faster'),
   percentileFigure('p99', (entry) => `the slowest took ${percentileText({ ...entry, p99: entry.max }, 'p99')}`),
 ];
 
@@ -52,7 +52,7 @@ function percentileFigure(name: 'p50' | 'p99', note: KeyFigure['note']): KeyFigu
     note(entry) {
       if (entry.max === undefined) return 'nothing succeeded';
       if (entry.dropped > 0) return 'dropped arrivals have no time';
-      return entry[name] === undefined ? 'too few answers: this is the slowest' : note(entry);
+      return entry[name] === undefined ? 'too few responses: this is the slowest' : note(entry);
     },
     ofSecond: (second) => percentileOf(second, name) ?? second.max,
   };
@@ -67,7 +67,7 @@ export function successTimes({ statistics }: Pick<ScenarioResult, 'statistics'>)
   return times;
 }
 
-/** All phases together. With one phase, these are the figures that the summary prints. */
+/** Returns the figures of all phases together. With one phase, these are the figures that the summary prints. */
 export function wholeOf(scenario: ScenarioResult): Headline {
   const [only, ...others] = scenario.headline?.filter(({ load }) => load === undefined) ?? [];
   if (only !== undefined && others.length === 0) return only;
@@ -84,7 +84,7 @@ export function wholeOf(scenario: ScenarioResult): Headline {
   };
 }
 
-/** Absent if nothing was due. */
+/** Shows the four figures. Absent if no operation was due. */
 export function keyFigures(scenario: ScenarioResult): Part {
   const whole = wholeOf(scenario);
   if (whole.ended + whole.dropped === 0) return undefined;

@@ -25,7 +25,7 @@ export function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? '–' : `x${digits(ratio)}`;
 }
 
-/** A change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
+/** Formats a change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
 export function stepText({ exact }: Trend, { ratio, p }: { readonly ratio: number; readonly p: number }, where: string): string {
   return exact === true ? `x${ratio.toFixed(3)} from ${where} on` : `${ratioText(ratio)} from ${where} on, p = ${p}`;
 }
@@ -58,14 +58,17 @@ export function verdictCounts(measurements: Comparison['measurements']): string[
   });
 }
 
-/** The first line of a comparison. Times are not gated, but a large slowdown never gets a tick, nor do failures. */
+/**
+ * Returns the first line of a comparison. Times and failures are not gated, but a large slowdown or many more failures
+ * never get a ✓.
+ */
 export function openingOf({ correctness, exit, measurements, moreFailures = [] }: Comparison): {
   readonly symbol: '✓' | '!' | '?' | '✗';
   readonly mood: 'good' | 'doubtful' | 'bad';
   readonly words: string;
 } {
   const isWrong = correctness.some(({ head }) => head === 'violated');
-  if (exit.code !== 0) return { symbol: '✗', mood: 'bad', words: isWrong ? 'answers became wrong' : 'regression' };
+  if (exit.code !== 0) return { symbol: '✗', mood: 'bad', words: isWrong ? 'correctness violated' : 'regression' };
   const byWorsening = measurements.toSorted((a, b) => worseningOf(b) - worseningOf(a));
   const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
   const suspect = byWorsening.find(looksMuchSlower);
@@ -123,7 +126,7 @@ export function causePhrases({ measurements, moreFailures = [], growth = [], new
   return [failures, distinctObstacles, growth.map(growthPhrase), findings].flatMap((all) => all.slice(0, MAX_CAUSES));
 }
 
-/** Such as 'orders: correctness was violated and is valid'. The exit code covers new violations. */
+/** Returns texts such as 'orders: correctness was violated and is valid'. The exit code covers new violations. */
 export function correctnessTexts({ correctness }: Comparison): string[] {
   return correctness
     .filter(({ head }) => head !== 'violated')
@@ -141,11 +144,13 @@ export function countsText(counts: Comparison['counts']): string {
 
 /** Explains how the machine's speed was corrected for. Undefined if it is unknown or the same. */
 export function speedText({ machine, drift, measurements }: Comparison): string | undefined {
-  const limit = measurements.some(({ kind }) => kind === 'scenario') ? ' In a scenario, it may only weaken a change.' : '';
+  const limit = measurements.some(({ kind }) => kind === 'scenario')
+    ? ' For scenarios, the correction can only make a change smaller.'
+    : '';
   if (machine !== undefined)
-    return `The same work took the machine ${ratioText(machine)} as long while HEAD was recorded; "corrected" is without that.${limit}`;
+    return `The same work took the machine ${ratioText(machine)} as long while HEAD was recorded; "corrected" removes that factor.${limit}`;
   if (drift === undefined || Math.abs(Math.log(drift.ratio)) < 0.03) return undefined;
-  return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: what moves all alike is rather the machine than the code. "corrected" is without that.`;
+  return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: a change in all of them probably comes from the machine, not the code. "corrected" removes that factor.`;
 }
 
 /** Label of a result, such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */

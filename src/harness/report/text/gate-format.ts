@@ -17,7 +17,7 @@ export function changeText(ratio: number | undefined): string {
 /** An interval of fewer than four rounds would look too certain. */
 const MIN_CONFIDENCE = 0.85;
 
-/** Such as '+3.1% to +7.4%'. */
+/** Formats a confidence interval, such as '+3.1% to +7.4%'. */
 export function intervalText({ interval, confidence = 0 }: GateSubject['first']): string {
   return interval === undefined || confidence < MIN_CONFIDENCE ? '–' : `${changeText(interval[0])} to ${changeText(interval[1])}`;
 }
@@ -28,7 +28,7 @@ export function remarkText({ reason, edited, verdict }: GateSubject): string | u
   return [reason, ofSource].filter((each) => each !== undefined).join('; ') || undefined;
 }
 
-/** Such as 'main (eb14d2c)' or 'the working tree (eb14d2c with changes)'. */
+/** Names a side of the gate, such as 'main (eb14d2c)' or 'the working tree (eb14d2c with changes)'. */
 export function treeText({ ref, commit, dirty }: Gate['base']): string {
   const short = `${commit.slice(0, 7)}${dirty ? ' with changes' : ''}`;
   return ref !== undefined && commit.startsWith(ref) ? short : `${ref ?? 'the working tree'} (${short})`;
@@ -50,7 +50,7 @@ export function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
   return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
 }
 
-/** Such as ['1 slower', '12 same']. */
+/** Counts the subjects by verdict, such as ['1 slower', '12 same']. */
 export function gateCounts({ subjects }: Gate): string[] {
   return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) => `${all.length} ${word}`);
 }
@@ -89,8 +89,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
     return rounds === 0 ? seconds + MAX_ROUNDS : (seconds / rounds) * Math.max(0, MAX_ROUNDS - rounds);
   });
   const seconds = sum(missing);
-  if (seconds === 0)
-    return 'All rounds were played. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
+  if (seconds === 0) return 'All rounds were run. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
   const took = (Date.parse(finishedAt) - Date.parse(startedAt)) / 1_000;
   // A fifth is added for reruns.
   const needed = Math.ceil((1.2 * (Math.max(took, budgetSeconds) + seconds)) / MINUTE_SECONDS);
@@ -109,7 +108,7 @@ export function methodText(gate: Gate): string {
     ...(gate.counting === undefined
       ? []
       : [
-          `Instructions: counted by valgrind ${gate.counting.valgrind}, blind to caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
+          `Instructions: counted by valgrind ${gate.counting.valgrind}, which ignores caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
         ]),
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
     ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
@@ -117,7 +116,7 @@ export function methodText(gate: Gate): string {
     ...(timed.length === 0
       ? []
       : [
-          'Judged after 10, 20 and 30 rounds, huge changes after 4, and close agreement from 7 on. A rerun must confirm a slowdown.',
+          'Judged after 10, 20 and 30 rounds; after 4 for a huge change, and from 7 on if both sides agree closely. A rerun must confirm a slowdown.',
         ]),
     ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
     `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,

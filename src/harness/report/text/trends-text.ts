@@ -12,7 +12,7 @@ const MAX_BARS = 24;
 const CHANGE = '┊';
 const ROUNDING = 1e-9;
 
-/** Ends in a newline. Text from results cannot contain terminal escapes. */
+/** Returns text that ends in a newline. Text from results cannot contain terminal escapes. */
 export function renderTrends(original: Trends, options: TextOptions): string {
   const trends = plainDeep(original);
   const { style, width } = layoutOf(options);
@@ -48,8 +48,8 @@ function ofMachine({ machines, results, series: all }: Trends, machine: number, 
 }
 
 /**
- * Scales from the least value to the largest, or to 1.5 times the least, so that noise looks small.
- * Marks changes of the level.
+ * Draws a sparkline, and marks changes of the level. The scale reaches from the least value to at least 1.5 times that,
+ * so that noise looks small.
  */
 function barsOf({ points, changes = [] }: Trend): string {
   const from = Math.max(0, points.length - MAX_BARS);
@@ -93,12 +93,12 @@ function howToRead({ series: all, falseRate, leastPoints }: Trends, style: Style
   const found =
     looked === 0
       ? `No series has the ${least} that it takes to look for changes.`
-      : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Of series that only scatter, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while makes more.`;
+      : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Among series without a real change, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while causes more false alarms.`;
   return [
     ...hang('  ', found, width),
     ...hang(
       '  ',
-      'The band is the median of the points since the last change, three robust standard deviations up and down. Information, not a gate.',
+      'The band is the median of the points since the last change, plus or minus three robust standard deviations. Information, not a gate.',
       width,
     ),
   ].map(style.faint);

@@ -39,7 +39,7 @@ export const VERDICT_MARKS: Record<Verdict, { readonly symbol: Marker; readonly 
 
 const VERDICT_WIDTH = 'inconclusive'.length;
 
-/** The nodes appear only if they reported events. */
+/** Returns all verdicts of a scenario. `nodes?` appears only if the nodes reported events. */
 export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
   const { fast, correct, nodes, explained, changed } = scenario.verdicts;
   return [
@@ -94,7 +94,7 @@ function unjudgedWords({ status }: ScenarioResult): string {
   return 'no thresholds were set';
 }
 
-/** Such as '150 of 200 operations succeeded'. Empty for results of older versions. */
+/** Counts the successes, such as '150 of 200 operations succeeded'. Empty for results of older versions. */
 function successWords({ loads = [] }: ScenarioResult): string[] {
   const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
   return loads.length === 0 ? [] : [`${formatCount(ended - failed)} of ${formatCount(ended)} operations succeeded`];
@@ -106,7 +106,7 @@ function correctWords(scenario: ScenarioResult): string {
   const own = checked === undefined ? checks : checks.filter((check) => !isAboutNodes(check));
   if (verdicts.correct === 'unchecked')
     return checked === undefined || checked.of === 0
-      ? 'no checker was asked'
+      ? 'the scenario has no checker'
       : [
           ...ownCheckWords(scenario),
           `there is no consistency checker for these workloads: 0 of ${formatCount(checked.of)} operations checked`,
@@ -124,7 +124,7 @@ function correctWords(scenario: ScenarioResult): string {
   return [words[verdicts.correct], ...decisive.flatMap(promiseWords), ...evidence].join('; ');
 }
 
-/** Such as 'check found 3 wrong answers', if the scenario checks single answers. */
+/** Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has one. */
 function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioResult): string[] {
   const options = configuration['loads'] as Record<string, { workload?: { isChecked?: boolean } }> | undefined;
   const judged = loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
@@ -133,13 +133,15 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
   const wrong = sum(failures.filter(isWrong), ({ count }) => count);
   const right = sum(judged, ({ ok }) => ok);
   return [
-    wrong > 0 ? `check found ${formatCount(wrong)} wrong answers` : `check found nothing wrong in ${formatCount(right)} answers`,
+    wrong > 0
+      ? `check found ${formatCount(wrong)} wrong responses`
+      : `check found nothing wrong in ${formatCount(right)} responses`,
   ];
 }
 
 /**
- * Adds the size of the whole history, which the explanation of a violation counts. It has more
- * operations than the load.
+ * For a violation, adds the number of operations in the whole history. The explanation uses that number, which is
+ * larger than the load's.
  */
 function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOperations): string {
   const sizes = new Map<string, number>();
@@ -151,7 +153,7 @@ function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOper
     : '';
 }
 
-/** Such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. */
+/** Says how much was checked, such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. */
 export function checkedWords({ operations, of, succeeded }: CheckedOperations): string {
   const share = operations === of ? `all ${formatCount(of)}` : `${formatCount(operations)} of ${formatCount(of)}`;
   return `${share} operations checked, ${formatCount(succeeded)} of them succeeded`;
@@ -163,10 +165,12 @@ function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
   if (nodes === 'valid')
     return [`they kept Raft's invariants in ${formatCount(events)} events`, ...own.flatMap(databaseWords)].join('; ');
   const reasons = own.flatMap(({ reason }) => reason ?? []).join('; ');
-  return nodes === 'violated' ? `they broke Raft's invariants${reasons && `: ${reasons}`}` : reasons || 'they said too little';
+  return nodes === 'violated'
+    ? `they broke Raft's invariants${reasons && `: ${reasons}`}`
+    : reasons || 'they reported too few events';
 }
 
-/** Empty for a single node, and for results of older versions. */
+/** Says how many of the nodes' databases were compared. Empty for a single node, and for results of older versions. */
 function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string[] {
   if (compared === undefined || nodes < 2) return [];
   return [compared === 0 ? 'their databases were not compared' : `the databases of ${compared} of ${nodes} were compared`];
@@ -174,7 +178,7 @@ function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string
 
 function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string {
   if (diagnosis !== undefined) return diagnosis.summary;
-  // Results of older versions have none.
+  // The rest of this function is for results of older versions, which have no diagnosis.
   const slowest = traces?.list.filter(({ keptFor }) => keptFor.includes('slowest')) ?? [];
   if (verdicts.explained === 'complete')
     return `timeline, fault windows and complete traces of ${formatCount(slowest.filter(({ missing }) => missing === undefined).length)} of the slowest requests`;
@@ -185,12 +189,12 @@ function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string
     const { load, phase, bucket, shares } = unexplained;
     const other = shares.find(({ part }) => part === 'other')?.share ?? 0;
     const where = bucket === 'p99' ? 'at p99' : 'of the slowest requests';
-    return `${formatPercent(other)} of the time ${where} of ${load} (${phase}) has no name: the system sends no spans for it`;
+    return `${formatPercent(other)} of the time ${where} of ${load} (${phase}) is unexplained: the system sends no spans for it`;
   }
   const missing = slowest.flatMap((trace) => trace.missing ?? []);
   return missing.length === 0
     ? 'timeline and fault windows; no traces of the slowest requests'
-    : `timeline and fault windows; of the traces of the slowest requests something is missing: ${missing.at(-1)}`;
+    : `timeline and fault windows; the traces of the slowest requests are incomplete: ${missing.at(-1)}`;
 }
 
 const CHANGED: Record<Verdicts['changed'], string> = {
