@@ -1,4 +1,4 @@
-// Brings back a node of `cluster up` that has ended.
+// Restarts a node of `cluster up` that has exited.
 
 import { type Clock, sleep } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';

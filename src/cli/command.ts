@@ -24,11 +24,11 @@ export interface OptionSpec {
   readonly description: string;
   /** Shown in the help text. The command itself applies the default. */
   readonly defaultText?: string;
-  /** Heading in the help text, such as 'Load'. Default 'Options'. */
+  /** Heading under which the help text lists the option, such as 'Load'. Default 'Options'. */
   readonly group?: string;
 }
 
-/** Options by their long names, in the order of the help text. */
+/** A command's options by long name, in the order of the help text. */
 export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 
 /**
@@ -70,10 +70,10 @@ export interface Synopsis {
   readonly internal?: boolean;
 }
 
-/** The export of a command's file. */
+/** The definition that each command's file exports. */
 export interface CommandDefinition {
   readonly options: OptionSpecs;
-  /** Maps other tools' option names to ours: { '-z': '--duration' }. */
+  /** Maps option names of other tools to Windtunnel's, for hints in errors: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
   /** Shown below the options in the help text. */
   readonly notes?: string;
@@ -87,7 +87,10 @@ export class UsageError extends ExpectedError {
   override readonly name = 'UsageError';
 }
 
-/** @throws UsageError that names the wrong flag and perhaps the intended one */
+/**
+ * Parses a command's arguments.
+ * @throws UsageError that names the wrong flag and, if possible, suggests the right one
+ */
 export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, argv: readonly string[]): Invocation {
   const accepted = withAliases(command.options);
   const options = Object.fromEntries(
@@ -148,7 +151,7 @@ export function beforeDashes(argv: readonly string[]): readonly string[] {
 /** Matches an argument that begins with a dash but cannot be an option, such as a multipart body. */
 const DASHED_VALUE = /^(---|-[^=]*\n)/;
 
-/** Rewrites omitted values, and those that begin with a dash, as --name=VALUE, which `parseArgs` can read. */
+/** Rewrites options whose value is omitted or begins with a dash as --name=VALUE, which `parseArgs` can read. */
 function withValues(options: OptionSpecs, argv: readonly string[]): string[] {
   const end = argv.indexOf('--');
   const takesNext = (at: number): string | undefined => {
@@ -194,7 +197,10 @@ export function flag(invocation: Invocation, name: string): boolean {
   return invocation.options[name] === true;
 }
 
-/** @throws UsageError unless the value is one of `choices` */
+/**
+ * Returns the option's value, or `otherwise` if it is absent.
+ * @throws UsageError unless the value is one of `choices`
+ */
 export function choice<T extends string>(invocation: Invocation, name: string, choices: readonly T[], otherwise: T): T {
   const value = text(invocation, name);
   if (value === undefined) return otherwise;

@@ -12,7 +12,7 @@ import type { Microbenchmark } from '../harness/result/schema.ts';
 
 const NOT_SYNCHRONOUS = 'only synchronous functions can be counted';
 
-/** Each benchmark that was timed gets `instructions` or `notCounted`, or fails. */
+/** Counts the instructions of each timed benchmark. Each gets `instructions` or `notCounted`, or is marked as failed. */
 export async function countMicrobenchmarks(
   timed: readonly Microbenchmark[],
   selection: Selection,

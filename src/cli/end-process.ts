@@ -3,20 +3,20 @@
 
 import { systemClock } from '../runtime/clock.ts';
 
-/** Time for connections that are closing. A process with nothing open does not wait for it. */
+/** Grace period for connections to close. A process with nothing open exits without waiting. */
 const GRACE_MS = 250;
 
-/** Returns at once. The process ends when its readers have taken all output, however slow they are. */
+/** Schedules the exit and returns at once. The process exits only after its output is flushed, however slow the reader. */
 export function endProcess(exitCode: number): void {
   process.exitCode = exitCode;
-  // A forgotten client may throw now that its server is gone. The verdict stands.
+  // A client that the scenario left open may throw now that its server is gone. That must not change the exit code.
   process.on('uncaughtException', () => {});
   systemClock.scheduleBackground(GRACE_MS, () => {
     void Promise.all([process.stdout, process.stderr].map(flush)).then(() => process.exit());
   });
 }
 
-/** Also resolves if the stream has failed. */
+/** Resolves when the stream's buffer is flushed, or when the stream has failed. */
 function flush(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => (stream.writableLength === 0 ? resolve() : stream.write('', () => resolve())));
 }

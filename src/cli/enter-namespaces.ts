@@ -1,5 +1,5 @@
-// Moves the command into namespaces of its own, if a scenario needs them. The whole run must be
-// inside, because users' functions and the load dial the members' real addresses.
+// Restarts the command in new Linux namespaces, if a scenario needs them. The whole run must be inside, because users' functions
+// and the load connect to the members' real addresses.
 
 import { ConfigurationError } from '../runtime/exit-code.ts';
 import { checkMachineFor, namespaceNeeds } from '../harness/scenario/namespace-needs.ts';
@@ -16,16 +16,16 @@ export interface Entering {
   readonly traces?: { readonly destination: TraceDestination | undefined } | undefined;
   /** URLs of further tools that the run talks to. */
   readonly outside?: readonly string[];
-  /** Of the following it only matters whether they are defined. */
+  /** For the next three fields, only their presence matters. */
   readonly agents?: unknown;
   readonly uiPort?: unknown;
   readonly metricsAddress?: unknown;
 }
 
 /**
- * Resolves if this process is where its scenarios can run. Otherwise the command starts again.
- * @returns the way to the machine's network, if the plan needs one
- * @throws ConfigurationError if the machine lacks a mechanism, or a part of the plan cannot work inside
+ * Resolves if this process already has the namespaces that its scenarios need. Otherwise restarts the command in them.
+ * @returns the relay to the host's network, if the plan needs one
+ * @throws ConfigurationError if the machine lacks a kernel feature, or a part of the plan cannot work in the namespaces
  */
 export async function enterNamespaces(plan: Entering): Promise<Relay | undefined> {
   const { scenarios, agents, uiPort, metricsAddress, outside = [] } = plan;
@@ -42,7 +42,7 @@ export async function enterNamespaces(plan: Entering): Promise<Relay | undefined
   for (const scenario of scenarios) await checkMachineFor(scenario);
   const needsRelay =
     needs.includes('network') && [collector, uiPort, metricsAddress, ...outside].some((each) => each !== undefined);
-  // Through the relay, a collector that is missing looks like one that hangs up.
+  // Check the collector now: through the relay, a missing collector looks like one that closes the connection.
   if (needsRelay && collector) await checkDestination(collector);
   return restartAs(inNamespaces(needs, command), needsRelay ? await startRelay() : {});
 }
@@ -62,7 +62,7 @@ function portOf(url: string): number {
   return Number(port || (protocol === 'https:' ? 443 : 80));
 }
 
-/** A private network has no way out, and any other scenario may rely on one. */
+/** Refuses to combine a private network, which has no route out, with agents or with scenarios that use the host's network. */
 function refuseOutsiders(scenarios: readonly ValidScenario[], hasAgents: boolean): void {
   const inside = scenarios.find((each) => namespaceNeeds(each).includes('network'));
   if (inside === undefined) return;

@@ -42,7 +42,7 @@ function notesOf(notes: string, width: number): string[] {
   return paragraphs.flatMap((line) => (line === '' || line.startsWith(' ') ? foldIndented(line, width) : wrap(line, width)));
 }
 
-/** A command continues with a backslash, so that it still works when it is pasted. */
+/** Wraps an indented line. An example command is continued with a backslash, so that it still works when pasted. */
 function foldIndented(line: string, width: number): string[] {
   if (line.length <= width || !/^ +(npx --no-install )?windtunnel /.test(line)) return fold(line, width);
   const [first = '', ...args] = line.match(/ *(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];

@@ -1,4 +1,4 @@
-// Carries out `windtunnel hunt`: connects the hunt to processes, files and the terminal.
+// Runs `windtunnel hunt`: connects the search to child processes, files and the terminal.
 
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -39,21 +39,21 @@ import { asArgument, createFile } from './scenario-file.ts';
 import { wantsColour, widthOf } from './terminal.ts';
 
 export interface HuntOrder extends Wishes {
-  /** A name or a path. */
+  /** Name or path of the scenario. */
   readonly scenario: string;
   readonly seed: number;
   readonly budgetMs: number;
   readonly shrinkMs: number;
   readonly durationMs: number | undefined;
   readonly repeats: number;
-  /** Absolute paths. */
+  /** `save` and `results` are absolute paths. */
   readonly save: string | undefined;
   readonly results: string;
 }
 
 const HUNT_FILE = 'hunt.json';
 const SMALLEST_FILE = 'smallest.scenario.ts';
-/** A scenario that is longer than this share of the budget is not run as it is written. */
+/** The hunt also runs the unchanged scenario if it takes at most this share of the budget, or `AS_WRITTEN_ALWAYS_MS`. */
 const AS_WRITTEN_SHARE = 0.25;
 const AS_WRITTEN_ALWAYS_MS = 60_000;
 const COMMENT_WIDTH = 97;
@@ -132,7 +132,7 @@ async function survey(
   };
 }
 
-/** Called after every try, so that even a hunt that is killed leaves its results. */
+/** Writes hunt.json and the smallest failing scenario. Called after every try, so that a killed hunt leaves its results. */
 async function keep(target: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
     attempt(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));

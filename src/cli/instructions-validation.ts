@@ -19,7 +19,7 @@ import { type Invocation, text, UsageError, wholeNumber } from './command.ts';
 import { resultsFolder, shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 
-/** With ten benchmarks: 20 tries of more work, and 100 of the same. */
+/** For ten benchmarks, two turns give 20 tries with added work and 100 with unchanged work. */
 export const DEFAULT_TURNS = 2;
 
 export async function runInstructionsValidation(invocation: Invocation): Promise<number> {

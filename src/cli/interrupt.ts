@@ -4,7 +4,7 @@ import { EXIT } from '../runtime/exit-code.ts';
 import { type Clock, systemClock } from '../runtime/clock.ts';
 import { exitWithoutThreads } from '../runtime/exit-at-once.ts';
 
-/** Disposing of it restores the default behaviour. */
+/** Active signal handlers. Disposing removes them and restores the default behaviour. */
 export interface Interruption extends Disposable {
   readonly signal: AbortSignal;
 }
@@ -15,7 +15,10 @@ export interface Interruption extends Disposable {
  */
 const ECHO_MS = 500;
 
-/** @param onFirst called at the first signal, to announce what happens now */
+/**
+ * Handles SIGINT, SIGTERM and SIGHUP.
+ * @param onFirst called at the first signal, to tell the user what happens now
+ */
 export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock, exitAtOnce = exitInterrupted): Interruption {
   const controller = new AbortController();
   let firstMs: number | undefined;

@@ -5,7 +5,7 @@ import { markdown } from '../harness/report/formats/markdown.ts';
 import type { Run } from '../harness/result/schema.ts';
 import { attempt } from './run-record.ts';
 
-/** A failure is printed, and does not fail the run: nobody asked for this report. */
+/** Appends the job summary. An error is printed but does not fail the run, because the user did not request this report. */
 export async function addJobSummary(run: Run): Promise<void> {
   const file = process.env['GITHUB_STEP_SUMMARY'];
   // Other commands of the same step may have written to the file.

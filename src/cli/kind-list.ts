@@ -8,7 +8,7 @@ import { systemKinds } from '../harness/systems/registry.ts';
 import type { Descriptor } from '../harness/result/options/options.ts';
 import type { ListOptions } from './scenario-list.ts';
 
-/** The text begins with an empty line and ends in a newline. */
+/** Returns the list as text that begins with an empty line and ends in a newline. */
 export function kindList({ width, colour }: ListOptions): string {
   const style = styleOf(colour);
   const groups: Readonly<Record<string, readonly Descriptor[]>> = {

@@ -55,7 +55,7 @@ export class LiveUi {
     this.#state = { kind: 'running', step: name, load };
   }
 
-  /** Call when the run includes the finished scenario. */
+  /** Call after the finished scenario has been added to the run. */
   scenarioEnded(): void {
     this.#soFar = undefined;
   }

@@ -40,17 +40,17 @@ import { isPrinted, makeReport, prepareFiles, type Report } from './reports.ts';
 import { attempt, RunRecord } from './run-record.ts';
 import { wantsColour } from './terminal.ts';
 
-/** Before the first second has ended, a scenario has nothing to save. */
+/** Delay of a scenario's first save. There is nothing to save until its first second has ended. */
 const FIRST_SAVE_MS = 1_200;
 
-/** Phases that the line of progress names. A fault is shown by its own name. */
+/** Labels of the phases that the progress line shows. During a fault, the line shows the fault's name. */
 const PHASE_WORDS: Partial<Record<Phase, string>> = { warmup: 'warm-up', recovery: 'recovery' };
 
 export interface Plan {
   readonly profile?: string;
   readonly seed: number;
   readonly scenarios: readonly ValidScenario[];
-  /** Absent: no microbenchmarks. */
+  /** Microbenchmark options. If absent, no microbenchmarks run. */
   readonly micro?: {
     readonly timeBudgetMs: number;
     readonly filter?: string;
@@ -59,24 +59,24 @@ export interface Plan {
     /** Whether instructions are counted too. */
     readonly instructions?: boolean;
   };
-  /** Measures the cost of tracing in this many rounds. */
+  /** Number of rounds for measuring the cost of tracing. If absent, that cost is not measured. */
   readonly observerRounds?: number;
   readonly traces?: TraceOptions | undefined;
   /** Whether to take CPU profiles of the members. */
   readonly profiles?: boolean;
   /** The parent of all result folders. */
   readonly results: string;
-  /** Made at the end, besides the summary and the page. */
+  /** Reports to make at the end, in addition to the summary and the HTML page. */
   readonly reports: readonly Report[];
-  /** Machines that issue the load. Absent: this one. */
+  /** Agents that generate the load. If absent, this machine generates it. */
   readonly agents?: AgentsSource | undefined;
-  /** File that receives every request. Absent: none. */
+  /** Path of the request log. If absent, requests are not logged. */
   readonly requests?: string | undefined;
-  /** Where the harness serves its own metrics. Absent: nowhere. */
+  /** Address at which the harness serves its own metrics. If absent, they are not served. */
   readonly metricsAddress?: ListenAddress | undefined;
-  /** Prometheus or collector to which metrics are pushed. Absent: the stack, if it runs. */
+  /** URL of a Prometheus or collector to push metrics to. If absent, they go to `windtunnel stack` if it runs. */
   readonly pushTo?: string | undefined;
-  /** Port of the live page, 0 for any. Absent: no live page. */
+  /** Port of the live page; 0 picks a free one. If absent, there is no live page. */
   readonly uiPort?: number | undefined;
   /** Prints every step and the whole summary. Default: one screen. */
   readonly isVerbose?: boolean | undefined;
@@ -85,13 +85,12 @@ export interface Plan {
 }
 
 /**
- * Carries out a plan and resolves with the exit code. Prints the summary, then writes
- * results/<UTC>-<commit>/run.json, its page and the reports.
- * @throws ScenarioError before anything runs, if a threshold could never fail;
- *   ConfigurationError if a scenario cannot have the namespaces that it needs;
- *   UsageError if a report cannot be written;
- *   TraceDestinationError if nobody accepts the traces; LivePageError or MetricsServerError if the
- *   page or the metrics cannot be served; RequestLogError if requests cannot be written
+ * Runs a plan and resolves with the exit code. Prints the summary, then writes results/<UTC>-<commit>/run.json, its page and the
+ * reports.
+ * @throws ScenarioError before anything runs, if a threshold could never fail; ConfigurationError if a scenario cannot have the
+ * namespaces that it needs; UsageError if a report cannot be written; TraceDestinationError if the trace destination is
+ * unreachable; LivePageError or MetricsServerError if the page or the metrics cannot be served; RequestLogError if requests
+ * cannot be written
  */
 export async function measure(plan: Plan): Promise<number> {
   const problems = (await Promise.all(plan.scenarios.map(codeProblems))).flat();
@@ -137,7 +136,7 @@ export async function measure(plan: Plan): Promise<number> {
   const reports = plan.reports.filter((report) => report !== asked);
   const summary = asked ?? { reporter: plan.isVerbose === true ? text : screen };
   const out = reports.some(isPrinted) ? process.stderr : process.stdout;
-  // First, because the disk may be full or stalled.
+  // Print the summary before writing files, because the disk may be full or stalled.
   await makeReport(summary, run, context, out);
   for (const line of tools.end(systemClock.wallTime(), out === process.stderr)) out.write(`${line}\n`);
   const { hasResult, hasPage } = await record.save(run);
@@ -151,7 +150,7 @@ export async function measure(plan: Plan): Promise<number> {
   return run.exit.code === EXIT.passed && !(hasResult && hasRequests && hasReports) ? EXIT.error : run.exit.code;
 }
 
-/** Returns whether the file is complete. */
+/** Closes the request log, and returns whether it was written completely. */
 function closeRequests(requests: RequestLog): boolean {
   try {
     requests.close();
@@ -163,7 +162,7 @@ function closeRequests(requests: RequestLog): boolean {
   }
 }
 
-/** Measures one part after another. Saves each as unfinished, in case this process is killed. */
+/** Measures the plan's parts in order. Saves the unfinished run after each, in case this process is killed. */
 async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroundings): Promise<void> {
   const { signal, progress, ui } = surroundings;
   using ownTime = new OwnTime(systemClock);
@@ -311,7 +310,7 @@ async function runOne(
       },
       onProgress: (known) => {
         const { elapsedMs, phase, fault, snapshot } = known;
-        // Readers of the file see new requests soon, and a killed run loses only the last ones.
+        // Flush, so that readers of the log see new requests soon and a killed run loses only the last ones.
         requests?.flush();
         record.underWay = known.soFar;
         if (elapsedMs >= FIRST_SAVE_MS) record.saveIfDue();
@@ -328,7 +327,7 @@ async function runOne(
       },
     });
   } catch (error) {
-    // A failed scenario must not lose the others or earlier results.
+    // Return a failed result instead of throwing, so that earlier results are kept and later scenarios still run.
     progress.end();
     const reason = errorMessage(error);
     const measured = record.underWay?.();

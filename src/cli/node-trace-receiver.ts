@@ -7,11 +7,11 @@ import { type ExportCounts, SpanExport } from '../telemetry/span-export.ts';
 import { createExporter } from '../telemetry/trace-destination.ts';
 import type { Tracing } from '../telemetry/tracing.ts';
 
-/** Spans of this many of the latest wanted traces are also sent if they end later. */
+/** Number of requested trace ids to remember, so that their spans are also sent if they end later. */
 const MAX_WANTED = 16_384;
 
 export interface TraceReceiver {
-  /** Resolves when the spans that exist of all wanted traces are sent or dropped. */
+  /** Sends the spans of these traces. Resolves when all spans that exist so far are sent or dropped. */
   send(traceIds: readonly string[]): Promise<void>;
   close(timeoutMs: number): Promise<ExportCounts>;
 }
@@ -41,7 +41,7 @@ export async function openTraceReceiver(
   };
 }
 
-/** The traces that a line asks for, and whether it wants an answer. Undefined for other lines. */
+/** Parses a `{"want": ...}` line into trace ids and whether to acknowledge it. Returns undefined for other lines. */
 export function wantedTraces(line: string): { readonly want: readonly string[]; readonly answer: boolean } | undefined {
   if (!line.startsWith('{"want":')) return undefined;
   const { want, answer } = jsonObjectIn(line) ?? {};

@@ -1,4 +1,4 @@
-// `windtunnel run --once`: tries each flow once, before it is made a load.
+// `windtunnel run --once`: runs one iteration of each load, to debug a flow before a load test.
 
 import { runOnce } from '../harness/run/once.ts';
 import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';

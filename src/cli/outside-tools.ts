@@ -1,4 +1,4 @@
-// Connects a run to the user's own tools: the receiver of --push-metrics, or the stack if it runs.
+// Connects a run to external tools: the receiver of --push-metrics, or `windtunnel stack` if it runs.
 
 import type { TargetName } from '../harness/observe/metrics/record.ts';
 import type { Scrape } from '../harness/observe/metrics/scraper.ts';
@@ -20,7 +20,7 @@ import { errorMessage } from '../runtime/error-message.ts';
 import { warnOnStandardError } from '../telemetry/otel-variables.ts';
 import { DEFAULT_SAMPLE } from './options/trace-options.ts';
 
-/** What a run may send to. Nobody has been asked yet. */
+/** The tools that a run may send data to. Their availability has not been checked yet. */
 export interface WantedTools {
   readonly pushTo: string | undefined;
   readonly stack: Stack | undefined;
@@ -29,13 +29,13 @@ export interface WantedTools {
 }
 
 /**
- * A stack is known by the note that `windtunnel stack` leaves, so no port is ever guessed.
+ * Finds the stack through the state file that `windtunnel stack` writes; ports are never guessed.
  * @param pushTo the value of --push-metrics
  */
 export async function wantedTools(pushTo: string | undefined, hasScenarios: boolean): Promise<WantedTools> {
   if (!hasScenarios) return { pushTo: undefined, stack: undefined, addresses: [] };
   const note = stackNotePath(process.env);
-  // The run did not ask for a stack, so a broken note must not stop it.
+  // The user did not ask for a stack, so a corrupt state file causes only a warning.
   const stack = note && (await readStackNote(note).catch(warnOf));
   const ofStack = stack ? (['prometheus', 'grafana', 'jaeger', 'otlp'] as const).map((each) => addressOf(stack, each)) : [];
   return { pushTo, stack: stack || undefined, addresses: [...(pushTo === undefined ? [] : [pushTo]), ...ofStack] };
@@ -53,7 +53,7 @@ interface RunningStack {
 export class OutsideTools {
   readonly #running: RunningStack | undefined;
   readonly #receiver: MetricsReceiver | undefined;
-  /** The stack, if the metrics go there, so that its dashboards show the run. */
+  /** The stack whose dashboards show this run. Undefined if the metrics do not go to the stack. */
   readonly #shownIn: RunningStack | undefined;
   #run: { readonly id: string; readonly fromMs: number; readonly push: MetricsPush } | undefined;
 
@@ -63,7 +63,10 @@ export class OutsideTools {
     this.#shownIn = isShown ? running : undefined;
   }
 
-  /** @throws MetricsReceiverError if --push-metrics names a receiver that takes none */
+  /**
+   * Checks which tools respond.
+   * @throws MetricsReceiverError if the receiver of --push-metrics does not accept metrics
+   */
   static async connect({ pushTo, stack }: WantedTools): Promise<OutsideTools> {
     const answers = stack && (await answering(stack));
     const running = stack && answers?.prometheus === true ? { stack, answers } : undefined;
@@ -75,10 +78,10 @@ export class OutsideTools {
     return new OutsideTools(running, receiver, receiver !== undefined);
   }
 
-  /** Sends traces to the stack's Jaeger, unless they are off or have another place. */
+  /** Sends traces to the stack's Jaeger, unless tracing is off or already has a destination. */
   tracesOf(traces: TraceOptions | undefined, scenarios: readonly ValidScenario[]): TraceOptions | undefined {
     if (traces === undefined || this.#running?.answers.jaeger !== true) return traces;
-    // An export makes a running service trace every request, so only the user may ask for that.
+    // Exporting makes an already running service trace every request, so that needs an explicit flag.
     const hasSpans = traces.receive !== undefined || scenarios.every(({ system }) => factsOf(system).isLaunched);
     if (!hasSpans || (traces.destination ?? traces.readFrom) !== undefined) return traces;
     const { stack } = this.#running;
@@ -86,7 +89,10 @@ export class OutsideTools {
     return { ...traces, destination, sample: DEFAULT_SAMPLE, page: `${addressOf(stack, 'jaeger')}/trace/{traceId}` };
   }
 
-  /** Returns lines for the user. @param wallMs the time of day */
+  /**
+   * Starts pushing metrics, and returns lines to print.
+   * @param wallMs start of the run, in ms since the epoch
+   */
   begin(id: string, wallMs: number): string[] {
     if (this.#receiver !== undefined) this.#run = { id, fromMs: wallMs, push: new MetricsPush(this.#receiver, id) };
     return this.#shownIn === undefined ? [] : [lineOf(liveLink(this.#shownIn.stack, this.#shownIn.answers))];
@@ -101,8 +107,8 @@ export class OutsideTools {
   }
 
   /**
-   * Returns lines for the user: where the metrics went, and whether any were lost.
-   * @param hidesQueries whether they go to standard error, which would break a link to one run
+   * Returns lines to print: where the metrics went, and whether any were lost.
+   * @param hidesQueries whether the lines go to standard error, where masking secrets would break the query of a link
    */
   end(wallMs: number, hidesQueries: boolean): string[] {
     if (this.#run === undefined) return [];

@@ -14,7 +14,7 @@ import { wantsColour, widthOf } from './terminal.ts';
 
 export interface Report {
   readonly reporter: Reporter;
-  /** '-' is standard output. Absent: the reporter's default. */
+  /** Path of the report, or '-' for standard output. If absent, the reporter's default applies. */
   readonly file?: string | undefined;
 }
 
@@ -49,8 +49,9 @@ export function isPrinted({ reporter, file = reporter.defaultFile }: Report): bo
 }
 
 /**
- * Makes the folders of the files that users named, and tries to write the files. Removes older
- * reports, which CI would take for those of a run that is killed. @throws UsageError
+ * Checks that the named report files can be written, and creates their folders. Removes old reports, so that CI does not mistake
+ * them for this run's if the run is killed.
+ * @throws UsageError
  */
 export async function prepareFiles(reports: readonly Report[]): Promise<void> {
   for (const { reporter, file } of reports) {
@@ -68,8 +69,8 @@ export async function prepareFiles(reports: readonly Report[]): Promise<void> {
 }
 
 /**
- * Prints a report, or writes its file whole and returns the path.
- * @throws ResultError if the file cannot be written, or the run lacks what the report needs
+ * Prints a report, or writes its file atomically and returns the path.
+ * @throws ResultError if the file cannot be written, or the run lacks data that the report needs
  */
 export async function makeReport(
   report: Report,

@@ -79,7 +79,7 @@ export const LOAD_OPTIONS: OptionSpecs = {
   }),
 };
 
-/** Maps option names from wrk, hey, vegeta and k6 to ours. */
+/** Maps option names of wrk, hey, vegeta and k6 to Windtunnel's. */
 export const LOAD_OPTIONS_ELSEWHERE: Readonly<Record<string, string>> = {
   '-z': '--duration',
   '-q': '--rate',
@@ -160,7 +160,7 @@ export function requestScenario(request: Request, invocation: Invocation, file?:
   };
 }
 
-/** A few requests may fail. A run in which all fail ends early. */
+/** Default thresholds: under 1 % of requests may fail, and the run is aborted early if all fail. */
 const FAILURES: ThresholdInput[] = ['rate<0.01', { threshold: 'rate<1', abortOnFail: true, delayAbortEval: '3s' }];
 
 /**
@@ -183,7 +183,7 @@ function thresholdsOf(invocation: Invocation): Readonly<Record<string, readonly 
   return thresholds;
 }
 
-/** Options that only a file can have, written as comments. */
+/** Examples of options that have no flag. The generated scenario shows them as comments. */
 const IDEAS = {
   http: [
     'Makes each request; what it leaves out is as above.',

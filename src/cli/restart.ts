@@ -1,22 +1,28 @@
-// Replaces this process by another command. The process id, the terminal and the parent stay, so
-// signals and the exit code need nobody to pass them on.
+// Replaces this process with another command (execve). The process id, terminal and parent stay the same, so signals and the exit
+// code need no forwarding.
 
 import { ConfigurationError } from '../runtime/exit-code.ts';
 
 let isAllowed = false;
 
-/** Says that this process is the command line, and not a program that called it. */
+/** Marks this process as the windtunnel CLI, which may be replaced. A program that imports Windtunnel may not. */
 export function allowRestart(): void {
   isAllowed = true;
 }
 
-/** Returns the command line that started this process. @throws ConfigurationError if it is another program */
+/**
+ * Returns the command line that started this process.
+ * @throws ConfigurationError if the process is not the CLI
+ */
 export function ownCommand(): string[] {
   if (!isAllowed) throw new ConfigurationError('only the command line can enter namespaces: start bin/windtunnel.js');
   return [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
 }
 
-/** @param variables added to the environment */
+/**
+ * Replaces this process with the command `args`.
+ * @param variables added to the environment
+ */
 export function restartAs(args: readonly [string, ...string[]], variables: Readonly<Record<string, string>>): never {
   if (process.execve === undefined) throw new ConfigurationError('this Node cannot replace its process: use 22.19 or newer');
   return process.execve(args[0], [...args], { ...process.env, ...variables });

@@ -23,7 +23,7 @@ export type { Run, ScenarioResult };
 export interface RunOptions {
   /** Ends the load as Ctrl-C does. The result covers the time until then. */
   readonly signal?: AbortSignal | undefined;
-  /** Repeats the arrivals, keys and faults of the run that had it. Default: a fresh one. */
+  /** Seed of an earlier run, to repeat its arrivals, keys and faults. Default: a random seed. */
   readonly seed?: number | undefined;
   /** How long every load lasts. Default: the scenario's. */
   readonly duration?: Duration | undefined;
@@ -46,7 +46,7 @@ export interface RunResult {
   readonly reasons: readonly string[];
   /** Counts, times, thresholds and findings. A flow's checks are in `ownMetrics`, not in `checks`. */
   readonly scenario: ScenarioResult;
-  /** All of run.json. */
+  /** The whole content of run.json. */
   readonly run: Run;
   /** Path of the folder with run.json and report.html. */
   readonly folder: string;
@@ -54,7 +54,7 @@ export interface RunResult {
   readonly output: string;
 }
 
-/** The run did not take place, as when its scenario is invalid. The message says why. */
+/** The run could not start, for example because the scenario is invalid. The message says why. */
 export class RunError extends Error {
   override readonly name = 'RunError';
   /** The exit code of `windtunnel run`: 104 for an invalid scenario. */
@@ -129,7 +129,7 @@ export async function run(scenario: Scenario<string, string> | string | URL, opt
   };
 }
 
-/** Returns undefined if the child did not get as far as running the scenario. */
+/** Reads the child's copy of run.json. Returns undefined if the child did not get as far as running the scenario. */
 async function readCopy(temporaryFolder: string): Promise<Run | undefined> {
   const file = join(temporaryFolder, RESULT_COPY);
   const copy = existsSync(file) ? await readRun(file) : undefined;
@@ -154,7 +154,7 @@ function refuseCode(order: RunOrder): void {
   );
 }
 
-/** Finds a function, or an object that a copy would lose, such as a form. */
+/** Returns the path of the first value that cannot be sent to a child process, such as a function or a FormData. */
 function pathOfCode(value: unknown, path: string): string | undefined {
   if (typeof value === 'function') return path;
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return undefined;

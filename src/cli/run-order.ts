@@ -1,4 +1,4 @@
-// The order that the function `run` gives to its child process, and the file in which the result comes back.
+// The input that `run()` sends to its child process, and the file in which the child returns the result.
 
 import type { Duration } from '../runtime/duration.ts';
 import type { Scenario, System } from '../harness/scenario/scenario.ts';

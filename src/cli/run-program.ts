@@ -1,4 +1,4 @@
-// The child process of the function `run`.
+// The child process of `run()`.
 
 import '../runtime/node-22.ts';
 import { join } from 'node:path';

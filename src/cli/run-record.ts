@@ -1,4 +1,4 @@
-// Collects a run's results, and writes run.json now and then, and with its page at the end.
+// Collects a run's results. Writes run.json periodically, and run.json and the HTML page at the end.
 
 import { renameSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm, rmdir } from 'node:fs/promises';
@@ -32,7 +32,7 @@ export interface Saved {
 const SAVE_EVERY_MS = 2_000;
 /** Share of this thread's time that saving an unfinished run should take. */
 const SAVING_SHARE = 0.01;
-/** Most of a run that a kill may lose, however long saving takes. */
+/** Largest share of the run's time that may pass between two saves, however long saving takes. */
 const LOSABLE_SHARE = 0.1;
 
 type Known = Pick<Run, 'id' | 'startedAt' | 'command' | 'profile' | 'environment'>;
@@ -51,7 +51,7 @@ export class RunRecord {
   microbenchmarks: readonly Microbenchmark[] = [];
   readonly scenarios: ScenarioResult[] = [];
   observerCost: ObserverCost | undefined;
-  /** Makes the entry of the scenario that runs now. Undefined before its load has begun. */
+  /** Returns the partial result of the current scenario. Undefined before its load has begun. */
   underWay: (() => ScenarioResult) | undefined;
   #dueMs = -Infinity;
 
@@ -86,12 +86,15 @@ export class RunRecord {
     return join(this.folder, html.defaultFile);
   }
 
-  /** Whether anything has been measured. */
+  /** Whether nothing has been measured yet. */
   get isEmpty(): boolean {
     return this.scenarios.length + this.microbenchmarks.length === 0 && this.observerCost === undefined;
   }
 
-  /** @param underWay unfinished scenarios */
+  /**
+   * Returns the run with all results so far.
+   * @param underWay partial results of unfinished scenarios
+   */
   soFar(status: Run['status'], underWay: readonly ScenarioResult[] = []): Run {
     const { yardstick, observerCost } = this;
     const scenarios = this.scenarios.map((scenario) => ({ ...scenario, reasons: decide(scenario) }));
@@ -110,14 +113,14 @@ export class RunRecord {
     });
   }
 
-  /** Calls `saveUnfinished` now and then, so seldom that the measurement does not suffer. */
+  /** Calls `saveUnfinished` if the next save is due. Saves are rare enough not to affect the measurement. */
   saveIfDue(): void {
     if (this.#clock.now() >= this.#dueMs) this.saveUnfinished();
   }
 
   /**
-   * Replaces run.json by the run so far, in case this process is killed. It is synchronous, so that
-   * it is over before the next benchmark or signal. If it fails, the previous file stays.
+   * Replaces run.json with the run so far, in case this process is killed. Synchronous, so that the write ends before the next
+   * benchmark or signal handler runs. On failure, the previous file is kept.
    */
   saveUnfinished(): void {
     const startMs = this.#clock.now();
@@ -127,7 +130,7 @@ export class RunRecord {
       writeFileSync(temporary, layOut(runSchema.parse(run), ['configuration']));
       renameSync(temporary, this.path);
     } catch {
-      // The final `save` reports a problem that lasts.
+      // Ignore the error: if it persists, the final `save` reports it.
       void rm(temporary, { force: true }).catch(() => {});
     }
     const endMs = this.#clock.now();
@@ -161,7 +164,7 @@ async function saveElsewhere(run: Run): Promise<void> {
   process.stderr.write(`windtunnel: the result is in ${path}\n`);
 }
 
-/** Resolves with whether `write` succeeded. */
+/** Runs `write` and resolves with whether it succeeded. On an error, prints `failure` and the reason. */
 export async function attempt(failure: string, write: () => Promise<unknown>): Promise<boolean> {
   try {
     await write();

@@ -14,7 +14,7 @@ export const DEFAULT_DATA_FOLDER = '.windtunnel';
 export interface RunningCluster {
   readonly nodes: readonly { readonly endpoint: string }[];
   readonly pid: number;
-  /** Only for a cluster with TLS. */
+  /** Paths of the CA certificate and the token. Present only if the cluster uses TLS. */
   readonly access?: AccessFiles | undefined;
 }
 

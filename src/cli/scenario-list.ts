@@ -15,7 +15,7 @@ const WIDE = 110;
 type Entry = { readonly name: string } & ({ readonly scenario: ValidScenario } | { readonly problems: readonly string[] });
 
 export interface ListOptions {
-  /** Columns, >= 60. */
+  /** Terminal width in columns, at least 60. */
   readonly width: number;
   readonly colour: boolean;
 }
@@ -52,7 +52,7 @@ function factsOf(entry: Entry): { readonly columns: readonly [string, string, st
   return { columns: [name, formatDuration(totalDurationMs), members, needsOf(entry.scenario).join(', ')], words: description };
 }
 
-/** Requirements beyond this program. */
+/** Lists what a scenario needs in order to run, such as other programs, links or FUSE. */
 function needsOf({ faults, nemesis, system, loads }: ValidScenario): string[] {
   const all = [...faults, ...(nemesis?.mix ?? [])];
   return [

@@ -5,7 +5,7 @@ import type { External, Scenario } from '../harness/scenario/scenario.ts';
 
 const LINE = 100;
 
-/** Options that name a file. Written relative to the module, which then runs from any folder. */
+/** Matches options whose value is a path. These are written relative to the module, so that it runs from any folder. */
 const NAMES_A_FILE = /\.workload\.(proto|importPaths\[\d+\]|socketPath|tls\.(ca|cert|key))$/;
 
 /** A scenario that can be written as text. */
@@ -26,7 +26,7 @@ export interface SourceOptions {
   readonly comments: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Loading the module gives an equal scenario. Values must be plain data or bytes. */
+/** Returns the source of a module that defines this scenario. Values must be plain data or bytes. */
 export function scenarioSource(scenario: PlainScenario, { file, module, heading, comments }: SourceOptions): string {
   const commentsAt = (path: string, indent: string) => (comments[path] ?? []).map((line) => `${indent}// ${line}\n`).join('');
 
@@ -69,7 +69,7 @@ export function scenarioSource(scenario: PlainScenario, { file, module, heading,
   ].join('\n');
 }
 
-/** Returns an expression for `path`, which is relative to the current folder. */
+/** Returns an expression that locates `path` from the module `file`. A relative `path` starts at the current folder. */
 function besideModule(path: string, file: string): string {
   if (isAbsolute(path)) return quote(path);
   const fromModule = relative(dirname(file), path).replaceAll('\\', '/');
@@ -80,7 +80,7 @@ export function property(key: string): string {
   return /^[A-Za-z_$][\w$]*$/.test(key) && key !== '__proto__' ? key : key === '__proto__' ? "['__proto__']" : quote(key);
 }
 
-/** Prefers the kind of quotes that needs no escapes. */
+/** Returns a string literal for `text`, preferring the kind of quotes that needs no escapes. */
 export function quote(text: string): string {
   if (text.includes("'") && !/["\\]|[^\x20-\uffff]/.test(text)) return `"${text}"`;
   const escaped = JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'");

@@ -1,4 +1,4 @@
-// Templates for `windtunnel init`. Their comments name alternatives.
+// Templates for `windtunnel init`. The comments in the generated code list alternatives.
 
 import { executors } from '../harness/workloads/executors/registry.ts';
 import { faultKinds } from '../harness/faults/registry.ts';
@@ -34,7 +34,7 @@ function heading({ file, module }: TemplateOptions, system: string): string {
 import { defineScenario, ${system} } from '${module.replaceAll(/[\\']/g, '\\$&')}';`;
 }
 
-/** For a user's own service: an example server and its database, to be replaced. */
+/** Template for a user's own service: an example server and its database, for the user to replace. */
 export function serviceTemplate(options: TemplateOptions): string {
   return `${heading(options, 'processes')}
 
@@ -97,7 +97,7 @@ ${others(faultKinds, 2, 'partition', 'crash')}
 `;
 }
 
-/** For Windtunnel's own store. Runs without changes. */
+/** Template for Windtunnel's reference store. The scenario runs without changes. */
 export function referenceTemplate(options: TemplateOptions): string {
   return `${heading(options, 'reference')}
 

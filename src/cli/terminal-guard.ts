@@ -1,5 +1,5 @@
-// The last check on all that a command prints. Messages quote servers, logs and files, and a control
-// sequence in them could rewrite the screen, set the window's title or fill the clipboard.
+// Sanitises everything that a command prints. Messages quote servers, logs and files, and a control sequence in them could
+// rewrite the screen, set the window's title or fill the clipboard.
 
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
@@ -7,18 +7,15 @@ import { hideSecrets } from '../runtime/secrets.ts';
 import { wantsColour } from './terminal.ts';
 
 /* oxlint-disable no-control-regex -- these are what it looks for */
-/** How a line of progress replaces the previous one. */
+/** Matches the sequence with which a progress line overwrites the previous one. */
 const REDRAW = /^\r\u001b\[2?K/;
-/** Colours, bold and faint. Not 5 and 8, which make text blink or hide it. */
+/** Matches the sequences for colours, bold and faint. Excludes codes 5 and 8, which make text blink or hide it. */
 const COLOUR = /(\u001b\[(?:(?:[0-4]|2[2-4]|[349][0-79]|10[0-7]);?){0,4}m)/;
-/** Control characters but tab and line feed, and those that change the direction of text. */
+/** Matches control characters except tab and line feed, and characters that change the text direction. */
 const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g;
 /* oxlint-enable no-control-regex */
 
-/**
- * Removes control sequences, and shows other control characters as JSON does. So JSON keeps its
- * meaning.
- */
+/** Removes control sequences, and escapes other control characters as JSON does, so that JSON output keeps its meaning. */
 export function safeForTerminal(text: string, { isTerminal, hasColour }: { isTerminal: boolean; hasColour: boolean }): string {
   if (text.search(CONTROL) < 0) return text;
   const redraw = (isTerminal && REDRAW.exec(text)?.[0]) || '';
@@ -34,9 +31,8 @@ function withoutControls(text: string): string {
 }
 
 /**
- * Passes all later output through `safeForTerminal`, that of threads and of users' functions too.
- * Standard error also hides known secrets. Standard output may be a file that needs them, such as a
- * manifest.
+ * Passes all later output through `safeForTerminal`, including that of threads and users' functions. Known secrets are masked on
+ * standard error only: standard output may be a file that needs them, such as a manifest.
  */
 export function guardTerminal(): void {
   guard(process.stdout, (text) => text);

@@ -7,7 +7,7 @@ export function wantsColour(stream: { isTTY?: boolean }): boolean {
   return stream.isTTY === true;
 }
 
-/** Returns columns, 60 to 160. 100 if the stream is not a terminal. */
+/** Returns the terminal's width in columns, clamped to 60 to 160, or 100 if the stream is not a terminal. */
 export function widthOf(stream: { isTTY?: boolean; columns?: number }): number {
   return stream.isTTY && stream.columns ? Math.min(160, Math.max(60, stream.columns)) : 100;
 }

@@ -18,7 +18,7 @@ import {
 } from '../options/measure-options.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 
-/** quick takes under two minutes on two cores. full is long enough for a stable p99.9. */
+/** The preset 'quick' takes under two minutes on two cores. 'full' is long enough for a stable p99.9. */
 const PRESETS = {
   quick: { timeBudgetMs: 300, durationMs: undefined },
   full: { timeBudgetMs: 2_000, durationMs: 60_000 },
@@ -81,7 +81,10 @@ async function carryOut(plan: Plan): Promise<number> {
   return measure(plan);
 }
 
-/** @throws UsageError for flags that have no effect here */
+/**
+ * Builds the plan for --observer-cost.
+ * @throws UsageError for flags that have no effect on that plan
+ */
 function observerPlan(invocation: Invocation, observerRounds: number): Plan {
   const stray = [
     'preset',

@@ -75,7 +75,7 @@ Exit codes: 0 all valid, 95 one is violated, 96 one could not be decided, 1 one 
     const options = optionsOf(invocation);
     const paths = (await Promise.all(invocation.positionals.map(historiesOf))).flat();
     const html = text(invocation, 'html');
-    // Fails before the work, which may take minutes.
+    // Write the file now, so that a bad path fails before the check, which may take minutes.
     if (html !== undefined) write(html, '');
     using interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
     const reports: CheckedHistory[] = [];
@@ -118,7 +118,7 @@ function optionsOf(invocation: Invocation): AskedOfFile {
   };
 }
 
-/** Reads JSON. Anything else is text, so that users need not quote twice. */
+/** Parses a value as JSON. Invalid JSON is taken as a string, so that users need not quote twice. */
 function valueOf(written: string): unknown {
   if (written === 'nil') return null;
   const value = attempt(() => parseJson(written));
@@ -131,7 +131,7 @@ async function historiesOf(word: string): Promise<string[]> {
     const { findRun } = await import('../../harness/result/find.ts');
     path = shortPath(dirname(await findRun(word, resultsFolder(), { clock: systemClock })));
   }
-  // The folder of a result without histories still has a JSON file.
+  // Skip run.json, which every result folder has, even one without histories.
   const found = findHistories(path).filter((file) => file === path || basename(file) !== 'run.json');
   if (found.length > 0) return found;
   throw new UsageError(`no history in ${path}: it has no history.edn, history.txt, history-*.jsonl or other EDN or JSON file`);
@@ -165,7 +165,7 @@ async function* judgements(paths: readonly string[], options: AskedOfFile, signa
   }
 }
 
-/** The worst verdict decides. */
+/** Returns the exit code of the worst verdict. */
 export function exitOf(reports: readonly CheckedHistory[]): number {
   const has = (verdict: CheckedHistory['verdict']) => reports.some((report) => report.verdict === verdict);
   if (has('violated')) return EXIT.violated;

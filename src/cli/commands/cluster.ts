@@ -116,7 +116,7 @@ async function up(invocation: Invocation): Promise<number> {
     random: new Random(freshSeed()),
     nodeArguments: tls?.nodeArguments,
     tracing: { destination: undefined },
-    // Nobody can tell a new cluster from one that lost its data before all nodes have answered.
+    // A new cluster needs all nodes to start: until all have responded, it looks like a cluster that lost its data.
     onFailedStart: isNew ? undefined : (_, error) => print(`${error.message}\nThe other nodes serve without it.`),
   });
   try {

@@ -99,7 +99,10 @@ Examples:
   },
 };
 
-/** @throws UsageError if only one is of another runner */
+/**
+ * Compares two results of the same kind.
+ * @throws UsageError if only one of them comes from another benchmark runner
+ */
 function compareAny(base: Run | Recording, head: Run | Recording): Comparison {
   if (base.schema === 'foreign' && head.schema === 'foreign') return compareRecordings(base, head);
   if (base.schema !== 'foreign' && head.schema !== 'foreign') return compareRuns(base, head);

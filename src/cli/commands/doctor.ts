@@ -22,7 +22,7 @@ import { type CommandDefinition, flag } from '../command.ts';
 interface Finding {
   readonly what: string;
   readonly value: string;
-  /** Why this spoils a measurement. */
+  /** Explains why this value spoils a measurement. */
   readonly warning?: string;
 }
 
@@ -48,7 +48,10 @@ export const doctor: CommandDefinition = {
   },
 };
 
-/** @throws LaunchError without an engine, MissingPackageError without Testcontainers */
+/**
+ * Lists leftovers and old images in the Docker engine.
+ * @throws LaunchError if there is no engine; MissingPackageError if Testcontainers is not installed
+ */
 async function findInEngine() {
   const { dockerEngine, leftovers, oldImages } = await withPackage(
     'testcontainers',

@@ -232,7 +232,10 @@ Examples:
   },
 };
 
-/** The benchmarks and scenarios to measure. @throws UsageError or ScenarioError */
+/**
+ * Reads the flags that select benchmarks, scenarios and commands.
+ * @throws UsageError or ScenarioError
+ */
 async function subjectsOf(invocation: Invocation) {
   const patterns = patternsOf(invocation);
   const isOff = patterns?.includes('off') === true;
@@ -267,7 +270,10 @@ async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {
   return scenarios.map((scenario) => withOverrides(scenario, { durationMs }));
 }
 
-/** Reads '2/4'. @throws UsageError */
+/**
+ * Parses --shard, such as '2/4'.
+ * @throws UsageError
+ */
 function shardOf(invocation: Invocation): Shard | undefined {
   const value = text(invocation, 'shard');
   if (value === undefined) return undefined;
@@ -277,7 +283,10 @@ function shardOf(invocation: Invocation): Shard | undefined {
   return { index, of };
 }
 
-/** Reads '20%' or 'tail:1%'. @throws UsageError */
+/**
+ * Parses --inject, such as '20%' or 'tail:1%'.
+ * @throws UsageError
+ */
 function injectionOf(invocation: Invocation): Injection | undefined {
   const value = text(invocation, 'inject');
   if (value === undefined) return undefined;
@@ -289,7 +298,7 @@ function injectionOf(invocation: Invocation): Injection | undefined {
   return { kind, share };
 }
 
-/** Redraws one line on a terminal. Writes a line every ten seconds in a log. */
+/** Creates the progress display. On a terminal it redraws one line; in a log it writes a line every ten seconds. */
 function gateProgress() {
   const stream = process.stderr;
   const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream) });

@@ -89,7 +89,7 @@ async function readAll(root: string): Promise<LoadedResults> {
   return readEach([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path) : readGate(path)));
 }
 
-/** Lists unreadable results, such as those of another schema version, without hiding the others. */
+/** Reads all results. Unreadable ones, such as those of another schema version, are returned in `refused`. */
 async function readEach(paths: readonly string[], read: (path: string) => Promise<Recorded>): Promise<LoadedResults> {
   const runs: Recorded[] = [];
   const refused: { path: string; reason: string }[] = [];

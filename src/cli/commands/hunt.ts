@@ -1,4 +1,4 @@
-// `windtunnel hunt SCENARIO`: runs a scenario under ever other faults, and shrinks what fails.
+// `windtunnel hunt SCENARIO`: runs a scenario many times with random faults, and shrinks a failing case.
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -12,7 +12,7 @@ import { scenarioNameOf } from '../scenario-file.ts';
 const DEFAULT_BUDGET_MS = 10 * 60_000;
 const DEFAULT_REPEATS = 5;
 const MAX_REPEATS = 1_000;
-/** A warm-up, a fault with an election, and a recovery. */
+/** A try needs time for a warm-up, a fault that causes an election, and the recovery. */
 const SHORTEST_TRY_MS = 10_000;
 
 export const hunt: CommandDefinition = {
@@ -88,7 +88,7 @@ function durationOf(invocation: Invocation, name: string, leastMs: number): numb
   return ms;
 }
 
-/** Refuses now what could not be written after the hunt. */
+/** Validates the path of --save now, so that a bad path does not fail only after the hunt. */
 function newFileOf(invocation: Invocation): string | undefined {
   const file = text(invocation, 'save');
   if (file === undefined) return undefined;

@@ -15,7 +15,7 @@ import { type CommandDefinition, type Invocation, text, UsageError } from '../co
 import { packageFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';
 
-/** [HOST[:PORT]/]PATH[:TAG] */
+/** Matches an image name: [HOST[:PORT]/]PATH[:TAG]. */
 const IMAGE_NAME = /^([\w.-]+(:\d+)?\/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]{0,127})?$/;
 
 export const image: CommandDefinition = {
@@ -73,12 +73,12 @@ function namedPackage(name: string): WantedPackage {
   return { ...found, specifiers: [] };
 }
 
-/** Linked packages, such as workspaces, are left out: they travel with each run, like the scenario. */
+/** Returns the packages that the scenarios import, except linked ones such as workspaces, which each run sends itself. */
 async function importedBy(scenarios: readonly string[]): Promise<WantedPackage[]> {
   const files = scenarios.filter((path) => /\.[cm]?[jt]s$/.test(path) && existsSync(path));
   const warnings: string[] = [];
   for (const scenario of scenarios) {
-    // Loading finds variants and computed imports. It may need variables that only a run has.
+    // Loading the scenario finds variants and computed imports. Loading may fail without the environment variables of a run.
     await loadScenarios([scenario], packageFolder('scenarios')).catch((error: unknown) => {
       if (!files.includes(scenario)) throw error;
       warnings.push(`${errorMessage(error)}\n  So its imports are read from its text alone.`);

@@ -16,7 +16,7 @@ export const links: CommandDefinition = {
   async run(invocation) {
     const seed = wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed();
     const table = new LinkTable(systemClock, new Random(seed));
-    // Standard input ends when the process at its other end is gone, for whatever reason.
+    // Standard input ends when the parent process exits, for whatever reason.
     await serveLinks(table, process.stdin, process.stdout);
     await table.close();
     return EXIT.passed;

@@ -1,4 +1,4 @@
-// `windtunnel maelstrom-node`: runs our Raft as one node of a Maelstrom test.
+// `windtunnel maelstrom-node`: runs Windtunnel's Raft as one node of a Maelstrom test.
 
 import { createInterface } from 'node:readline';
 import { packetOf } from '../../maelstrom/protocol.ts';

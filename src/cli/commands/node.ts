@@ -79,7 +79,7 @@ export const node: CommandDefinition = {
     const { promise: ended, resolve: end } = Promise.withResolvers<number>();
     const id = required(invocation, 'id');
     const injections = flag(invocation, 'fault-control') ? new Injections(systemClock) : undefined;
-    // The machine's clock, even if the node's own is skewed: all nodes share one time line.
+    // Events use the machine's clock, even if the node's clock is skewed, so that all nodes share one timeline.
     const say = (event: DistributiveOmit<NodeEvent, 'time' | 'node'>) =>
       process.stdout.write(`${JSON.stringify({ ...event, time: systemClock.wallTime(), node: id })}\n`);
     const traced = await tracingOf(invocation, id);
@@ -141,7 +141,7 @@ export const node: CommandDefinition = {
   },
 };
 
-/** The options of a node that come straight from its flags. */
+/** Returns the node options that come directly from flags. */
 async function settingsOf(invocation: Invocation) {
   return {
     clusterId: required(invocation, 'cluster'),
@@ -187,7 +187,7 @@ function clockRatioOf(invocation: Invocation): number | undefined {
   return Number(given);
 }
 
-/** Docker kills a container after 10 s. */
+/** Time limit for a clean stop. Below the 10 s after which Docker kills a container. */
 const STOP_TIMEOUT_MS = 6_000;
 
 /** Time for a stopping node to send its last spans. */

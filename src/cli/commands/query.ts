@@ -89,7 +89,7 @@ function renderResult({ columns, rows, rowsAffected }: ResultSet): string {
 function renderValue(value: SqlValue): string {
   if (value === null) return 'NULL';
   if (value instanceof Uint8Array) return `x'${Buffer.from(value).toString('hex')}'`;
-  // Text from the database must not control the terminal.
+  // Escape control characters, so that text from the database cannot control the terminal.
   // oxlint-disable-next-line no-control-regex
   return String(value).replaceAll(/[\u0000-\u001f\u007f-\u009f]/g, (character) => JSON.stringify(character).slice(1, -1));
 }

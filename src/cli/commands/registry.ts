@@ -1,5 +1,5 @@
-// Names every command. A command's file is loaded only when it is needed, so that the list of
-// commands is quick, and the harness stays out of the processes of nodes.
+// Lists all commands. A command's file is loaded on demand, so that the list prints quickly and node processes do not load the
+// harness.
 
 import type { CommandDefinition, Synopsis } from '../command.ts';
 

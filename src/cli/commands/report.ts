@@ -59,7 +59,7 @@ Examples:
   },
 };
 
-/** The reports that have flags of their own. The page comes last. */
+/** Returns the reports that --json, --openmetrics, --html and --open request. The HTML page comes last. */
 function shorthandsOf(invocation: Invocation): Report[] {
   const [metrics, page] = [text(invocation, 'openmetrics'), text(invocation, 'html')];
   return [

@@ -1,4 +1,4 @@
-// `windtunnel stack`: Prometheus, Grafana and Jaeger with our dashboards, for any system.
+// `windtunnel stack`: runs Prometheus, Grafana and Jaeger with Windtunnel's dashboards, for any system.
 
 import { dirname, join, resolve } from 'node:path';
 import { COMPOSE_FILE, writeStack } from '../../harness/observe/stack/stack-files.ts';
@@ -81,7 +81,10 @@ Examples:
   },
 };
 
-/** Shows Compose's output, because pulling the images takes a while. @throws StackError */
+/**
+ * Runs Docker Compose and shows its output, because pulling the images takes a while.
+ * @throws StackError
+ */
 async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   const program = composeProgram();
   const file = join(folder, COMPOSE_FILE);
@@ -90,7 +93,7 @@ async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   if (end.code !== 0) throw new StackError(`'${[...program, ...args].join(' ')}' failed for ${file} with ${describeEnd(end)}`);
 }
 
-/** Resolves with the programs that respond, as soon as all do or the time is over. */
+/** Polls the stack until all programs respond or the timeout passes. Resolves with which of them respond. */
 async function whenReady(chosen: Stack): Promise<Answering> {
   const ready = await poll(systemClock, { intervalMs: 250, timeoutMs: READY_TIMEOUT_MS }, async () => {
     const answers = await answering(chosen);

@@ -1,5 +1,5 @@
-// The source of a scenario for a compose file. It asks only for what any such system can give: a
-// crash can always be proven, while a fault on the network needs a load that crosses that network.
+// Generates a scenario for a compose file. The only active fault is a crash, which can be proven on any system. A network fault
+// can only be proven if the load crosses that network.
 
 import { frontOf, isStorePort } from '../../harness/systems/compose/front.ts';
 import type { ComposeModel } from '../../harness/systems/compose/model.ts';
@@ -10,15 +10,15 @@ export interface ComposeSourceOptions {
   readonly name: string;
   /** Import path of `defineScenario`. */
   readonly module: string;
-  /** Relative to the new module. */
+  /** Paths of the compose files, relative to the new module. */
   readonly files: readonly string[];
   readonly profiles: readonly string[];
   readonly model: ComposeModel;
-  /** At least one service keeps running. */
+  /** The project's services. At least one of them must be long-running. */
   readonly outline: readonly ServiceOutline[];
 }
 
-/** `load` says in words what the load does. */
+/** Returns the scenario's source code, and in `load` a description of its load for the user. */
 export function composeSource(options: ComposeSourceOptions): { readonly source: string; readonly load: string } {
   const { name, module, files, profiles, model, outline } = options;
   const running = longRunning(outline);
@@ -137,7 +137,7 @@ function list(texts: readonly string[]): string {
   return `[${texts.map(quote).join(', ')}]`;
 }
 
-/** Any of JavaScript's line ends would end the comment. */
+/** Makes text safe for a `//` comment by replacing all of JavaScript's line terminators. */
 function inComment(text: string): string {
   return text.replaceAll(/[\n\r\u2028\u2029]/g, ' ');
 }

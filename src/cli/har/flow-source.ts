@@ -1,25 +1,28 @@
-// Writes a recording as the module of a scenario with one flow.
+// Generates a scenario module with one flow from a browser recording.
 
 import { quote } from '../scenario-source.ts';
 import type { Recording } from './recording.ts';
 import { requestSource } from './request-source.ts';
 import { Values } from './values.ts';
 
-/** Shorter gaps are the browser's own work. After longer ones, the user had walked away. */
+/** Range of generated pauses. Shorter gaps are the browser's own work and are dropped; longer ones are capped. */
 const SHORTEST_PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 10_000;
 const MAX_HOSTS = 5;
 
 export interface FlowSource {
   readonly source: string;
-  /** Environment variables that stand for the secrets. */
+  /** Names of the environment variables that replace the recorded secrets. */
   readonly variables: readonly string[];
 }
 
-/** The source is both TypeScript and JavaScript. @param module exports `defineScenario` */
+/**
+ * Generates source code that is valid as both TypeScript and JavaScript.
+ * @param module import path of `defineScenario`
+ */
 export function flowSource(recording: Recording, name: string, module: string): FlowSource {
   const { origin, visits, recorded, otherHosts } = recording;
-  // A value may show itself as a secret only after it was sent under a harmless name.
+  // Two passes: a value may first be sent under a harmless name, and only later be recognised as a secret.
   const values = new Values(statementsOf(recording, new Values()).values.variables.keys());
   const { statements } = statementsOf(recording, values);
   const variables = [...values.variables.values()];

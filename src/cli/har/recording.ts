@@ -18,7 +18,7 @@ const pairs = z
 const entry = z.object({
   startedDateTime: text,
   time: z.number().nullish(),
-  /** Only Chromium writes it. */
+  /** The kind of resource, such as 'image'. Only Chromium writes this field. */
   _resourceType: text,
   request: z.object({
     method: z.string(),
@@ -41,7 +41,7 @@ export interface Visit {
   readonly request: Entry['request'];
   /** The entry of the request, and those of its redirects. */
   readonly chain: readonly Entry[];
-  /** Milliseconds for which the browser had been idle before it. */
+  /** Milliseconds for which the browser was idle before this request. */
   readonly idleMs: number;
 }
 
@@ -141,7 +141,7 @@ function isWanted(chain: readonly Entry[]): boolean {
   return response.status >= 200 && !isPreflight && !STATIC_KIND.test(kind) && !(request.method === 'GET' && isFile);
 }
 
-/** Advertisements are documents too, but in frames. */
+/** Whether the request loads a top-level page. Documents in frames, such as advertisements, do not count. */
 function isPage([first]: readonly Entry[]): boolean {
   const { request } = first as Entry;
   const destination = headerOf(request, 'sec-fetch-dest');

@@ -5,7 +5,7 @@ import { property, quote } from '../scenario-source.ts';
 import { type Entry, headerOf, isEventStream, isRedirect, type Visit } from './recording.ts';
 import { looksRandom, type Values } from './values.ts';
 
-/** The client sets these itself, or they only describe the browser and its cache. */
+/** Headers to omit: the HTTP client sets them itself, or they only describe the browser and its cache. */
 const OF_BROWSER =
   /^(:.*|sec-.*|if-.*|proxy-.*|accept(-.*)?|cache-control|connection|content-(length|type|encoding)|cookie|dnt|host|origin|pragma|priority|range|referer|te|transfer-encoding|upgrade-insecure-requests|user-agent|x-client-data|traceparent|tracestate|baggage|sentry-trace)$/;
 
@@ -44,7 +44,7 @@ export function requestSource(visit: Visit, origin: string, values: Values): str
 }
 
 function pathSource(url: URL, origin: string, values: Values): { readonly source: string; readonly name: string | undefined } {
-  // Servers in Java put the id of a session behind a semicolon.
+  // Remove the session id that Java servers append after a semicolon.
   const parts = url.pathname.replaceAll(/;jsessionid=[^/]*/gi, '').split('/');
   const expressions = parts.map((part) => values.expressionOf('', attempt(() => decodeURIComponent(part)) ?? part));
   const start = url.origin === origin ? '' : url.origin;
@@ -64,7 +64,7 @@ function headerFields(
 ): Field[] {
   return request.headers.flatMap(({ name: given, value }): Field[] => {
     const name = given.toLowerCase();
-    // Many frameworks answer with HTML unless JSON is asked for.
+    // Keep this header: many frameworks respond with HTML unless JSON is requested.
     if (name === 'accept' && /^application\/[\w.+-]*json/.test(value)) return [[name, quote(value)]];
     if (name === 'content-type' && hasRawBody) return [[name, quote(value)]];
     if (OF_BROWSER.test(name)) return [];
@@ -92,7 +92,7 @@ function bodyField(request: Entry['request'], values: Values): Field | undefined
   if (/multipart\/form-data/i.test(type)) {
     const fields = (text === '' ? params : partsOf(text)).map(({ name, value, fileName, contentType }): Field => {
       if (fileName === undefined) return fieldOf(name, value, values);
-      // A recording lacks the content of a file, and its name may be private.
+      // The recording lacks the file's content, and the file's name may be private, so only its extension is kept.
       const ending = /\.\w{1,5}$/.exec(fileName)?.[0] ?? '';
       return [name, `new File(['not in the recording'], 'upload${ending}', { type: ${quote(contentType)} })`];
     });
@@ -113,7 +113,10 @@ function partsOf(text: string): Entry['request']['headers'] {
   });
 }
 
-/** @param name the names of the value and of its parents, which may show that it is a secret */
+/**
+ * Returns the source code of a JSON value.
+ * @param name the keys of the value and its parents, used to recognise secrets
+ */
 function jsonSource(name: string, value: unknown, values: Values): string {
   if (typeof value === 'string') return values.expressionOf(name, value) ?? quote(value);
   if (typeof value === 'number') return values.expressionOf(name, value) ?? String(value);

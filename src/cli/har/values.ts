@@ -1,5 +1,5 @@
-// Decides how the flow writes a recorded value: taken from an earlier answer, read from the
-// environment because it may be a secret, or as it was.
+// Decides how the flow gets each recorded value: from an earlier response, from an environment variable if it may be a secret, or
+// as a literal.
 
 import { attempt } from '../../runtime/attempt.ts';
 import { isSecretName } from '../../runtime/hidden-values.ts';
@@ -7,11 +7,11 @@ import { hideSecrets } from '../../runtime/secrets.ts';
 import { quote } from '../scenario-source.ts';
 import { type Entry, headerOf, type Visit } from './recording.ts';
 
-/** Names of what tells who a person is, or how they pay. */
+/** Matches field names that hold personal, payment or session data. */
 const PERSONAL = /user_?name|^user$|login|e_?mail|phone|card|iban|ssn|csrf|xsrf|nonce|session/i;
 /** Credentials inside a longer text, such as XML or GraphQL. `$password` is only a variable. */
 const INSIDE = /(?<![$\w])\w*(passw(or)?d|secret|token|api_?key)\w*["']?\s*[:=>]\s*["']?[^$\s]|[^\s@"']+@[^\s@"']+\.[a-z]{2,}/i;
-/** Shorter values appear in any text by chance. */
+/** Minimum length of a value to search for in responses. Shorter values would match by chance. */
 const DISTINCT = 6;
 
 interface Answered {
@@ -29,21 +29,21 @@ export function looksRandom(value: string): boolean {
 }
 
 export class Values {
-  /** Environment variables that the flow needs, by the value that each stands for. */
+  /** Maps each secret value to the name of the environment variable that replaces it. */
   readonly variables = new Map<string, string>();
-  /** Names of the replies that the flow reads. */
+  /** Variable names of the responses that the flow reads. */
   readonly replies = new Map<Visit, string>();
   readonly #answers: Answered[] = [];
   readonly #cookies = new Map<string, string>();
   readonly #sent = new Set<string>();
   readonly #secrets: ReadonlySet<string>;
 
-  /** @param secrets values that a first pass has found, which may also stand under harmless names */
+  /** @param secrets secrets found in a first pass, so that they are also recognised under harmless names */
   constructor(secrets: Iterable<string> = []) {
     this.#secrets = new Set(secrets);
   }
 
-  /** Later requests may take values from this answer. */
+  /** Records the visit's response, so that later requests can take values from it. */
   answered(visit: Visit): void {
     const { content } = (visit.chain.at(-1) as Entry).response;
     const text = content?.encoding === 'base64' ? Buffer.from(content.text, 'base64').toString() : (content?.text ?? '');
@@ -56,12 +56,12 @@ export class Values {
     }
   }
 
-  /** Returns an expression for the value, or undefined if it may stand in the flow as it is. */
+  /** Returns an expression that computes the value, or undefined if the flow can use the literal. */
   expressionOf(name: string, given: string | number): string | undefined {
     const value = String(given);
     if (value === '') return undefined;
     const isSecret = this.#isSecret(name, value);
-    // What the user has typed does not come from the server, even if the server repeats it.
+    // A value that the client sent first was typed by the user, even if a response repeats it.
     const earlier = this.#sent.has(value) ? undefined : this.#fromAnswer(name, value, isSecret);
     if (earlier !== undefined) return earlier;
     if (value.length >= DISTINCT || isSecret) this.#sent.add(value);
@@ -97,7 +97,7 @@ export class Values {
     const cookie = isDistinct ? this.#fromCookie(value) : undefined;
     if (cookie !== undefined) return cookie;
     for (const { visit, text, json } of this.#answers) {
-      // The id of something that the user has just made is another one in every iteration.
+      // The id of a newly created resource differs in every iteration, so it must be read from the response.
       const isMade = visit.request.method !== 'GET' && /^$|^id$|_id$|Id$/.test(name);
       if (!isDistinct && !isMade) continue;
       const path = pathTo(json, (key, found) => String(found) === value && (isDistinct || /^id$|_id$|Id$/.test(key)));
@@ -139,7 +139,7 @@ function unused(name: string, taken: ReadonlyMap<unknown, string>): string {
 
 const DEEPEST = 20;
 
-/** Such as '.items[0].id'. */
+/** Returns the property path of the first wanted value, such as '.items[0].id'. */
 function pathTo(json: unknown, isWanted: (key: string, value: unknown) => boolean, depth = 0): string | undefined {
   if (typeof json !== 'object' || json === null || depth > DEEPEST) return undefined;
   for (const [key, value] of Object.entries(json)) {
@@ -150,7 +150,7 @@ function pathTo(json: unknown, isWanted: (key: string, value: unknown) => boolea
   return undefined;
 }
 
-/** Finds the value in the last URL, a header or the text of an answer. */
+/** Finds the value in a response's final URL, headers or body. Returns a generator of the code that reads it there. */
 function readingOf({ chain }: Visit, text: string, value: string): ((reply: string) => string) | undefined {
   const { request, response } = chain.at(-1) as Entry;
   const [parameter] = (chain.length > 1 ? [...new URL(request.url).searchParams] : []).find(([, found]) => found === value) ?? [];
@@ -161,7 +161,7 @@ function readingOf({ chain }: Visit, text: string, value: string): ((reply: stri
   return pattern && ((reply) => `${String(pattern)}.exec(${reply}.text())?.[1] ?? ''`);
 }
 
-/** A pattern that finds the value by what stands around it in its tag or line. */
+/** Returns a regular expression that extracts the value by the surrounding text in its tag or line. */
 function patternOf(text: string, value: string): RegExp | undefined {
   const at = text.indexOf(value);
   const end = text[at + value.length];

@@ -23,7 +23,7 @@ export function connectionsOf(invocation: Invocation): number | undefined {
   return wholeNumber(invocation, 'connections', 1, 10_000);
 }
 
-/** Undefined without TLS flags. */
+/** Reads the TLS flags. Returns undefined if none is given. */
 export function tlsOf(invocation: Invocation): TlsOptions | undefined {
   const [ca, cert, key] = ['cacert', 'cert', 'key'].map((name) => text(invocation, name));
   const tls: TlsOptions = {

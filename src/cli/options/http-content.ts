@@ -1,4 +1,4 @@
-// Headers and body of `windtunnel http`, from flags that are read as curl reads them.
+// Builds the headers and body of `windtunnel http` from its flags, with curl's semantics.
 
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
@@ -16,7 +16,7 @@ const DATA_FLAGS: ReadonlySet<string> = new Set(['data', 'data-raw', 'data-binar
 
 export interface Content {
   readonly headers: Readonly<Record<string, string>>;
-  /** Text if possible, which is more readable in a saved scenario. */
+  /** The body is a string if it is valid UTF-8, which is more readable in a saved scenario. */
   readonly body: string | Buffer | undefined;
   /** The data, if --get moves it to the query. */
   readonly query?: string;
@@ -39,7 +39,7 @@ export async function contentOf(invocation: Invocation, { url, user, http2 }: Ta
     withHeaders({ ...Object.fromEntries(implied), ...(removed.has('user-agent') && { 'user-agent': '' }) }, given),
     login,
   );
-  // Browsers copy headers that follow from the body, or that HTTP/2 forbids.
+  // Drop headers that "Copy as cURL" includes but that depend on the body or are forbidden in HTTP/2.
   const stray = http2 ? /^(content-length|connection|keep-alive|proxy-connection|upgrade)$/i : /^content-length$/i;
   const headers = Object.fromEntries(Object.entries(all).filter(([name]) => !stray.test(name)));
   const type = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1];
@@ -67,7 +67,7 @@ function fieldsOf({ typed = [] }: Invocation): FormField[] {
   );
 }
 
-/** Headers that other flags stand for. -H replaces them. */
+/** Returns the headers implied by flags such as --cookie and --json. -H overrides them. */
 async function impliedHeaders(invocation: Invocation, url: URL): Promise<Record<string, string>> {
   const json = invocation.options['json'] === undefined ? undefined : 'application/json';
   const all = {
@@ -81,12 +81,12 @@ async function impliedHeaders(invocation: Invocation, url: URL): Promise<Record<
   return Object.fromEntries(Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : [[name, asSent(value)]])));
 }
 
-/** A header is sent as one byte for each character, and curl sends UTF-8. */
+/** Encodes a header value as UTF-8, like curl. Node sends one byte for each character of a header. */
 function asSent(value: string): string {
   return Buffer.from(value).toString('latin1');
 }
 
-/** `removed` has the names, in lower case, of which -H 'Name:' asks that they are not sent. */
+/** Parses the -H flags. `removed` has the lower-case names of headers that -H 'Name:' suppresses. */
 async function headersOf(invocation: Invocation): Promise<{ given: Record<string, string>; removed: Set<string> }> {
   const given: Record<string, string> = {};
   const removed = new Set<string>();
@@ -106,7 +106,7 @@ async function headersOf(invocation: Invocation): Promise<{ given: Record<string
   return { given, removed };
 }
 
-/** The rest may be a secret. */
+/** Shortens a malformed header to its beginning for an error message, because the rest may be a secret. */
 function beginningOf(line: string): string {
   return line.replace(/^([a-z-]{0,20}).*/is, (whole, name: string) => (name === whole ? whole : `${name}...`));
 }
@@ -120,7 +120,10 @@ async function headerLines(invocation: Invocation): Promise<string[]> {
   return lines;
 }
 
-/** Joins all pieces with '&', but those of --json. @param type the content type that the user gave */
+/**
+ * Joins the values of the data flags with '&'; --json values get no separator.
+ * @param type the user's Content-Type
+ */
 async function bodyOf({ typed = [] }: Invocation, type: string | undefined): Promise<Buffer | undefined> {
   const pieces: Buffer[] = [];
   for (const { name, value = '' } of typed.filter((option) => DATA_FLAGS.has(option.name))) {
@@ -142,8 +145,8 @@ async function urlEncoded(word: string): Promise<Buffer> {
 }
 
 /**
- * Removes the line breaks of JSON or a form, as curl does, and a byte order mark. curl does so with
- * every file, which destroys images and lists of JSON lines, so other files stay as they are.
+ * Removes line breaks and a byte order mark from JSON or a form. Other files stay unchanged: curl strips line breaks from every
+ * file, which corrupts images and JSON Lines.
  */
 function onOneLine(file: Buffer, type: string | undefined): Buffer {
   if (encodingOf(file) === 'utf-8' && !isUtf8(file)) return file;

@@ -1,4 +1,4 @@
-// The Cookie header of `-b`, which takes cookies or a file of them, as in curl.
+// Builds the Cookie header from `-b`, which takes cookies or a cookie file, as in curl.
 
 import { errorMessage } from '../../runtime/error-message.ts';
 import { systemClock } from '../../runtime/clock.ts';

@@ -5,7 +5,7 @@ import { encodeMultipart, type FormPart } from '../../harness/workloads/http/mul
 import { UsageError } from '../command.ts';
 
 export interface FormField {
-  /** Such as 'photo=@tea.png;type=image/png'. */
+  /** The flag's value, such as 'photo=@tea.png;type=image/png'. */
   readonly text: string;
   /** Whether '@', '<' and ';' in the value are ordinary characters, as with --form-string. */
   readonly isLiteral: boolean;

@@ -62,7 +62,7 @@ export const KUBERNETES_OPTIONS = {
 } satisfies Record<string, OptionSpec>;
 
 const MAX_AGENTS = 1_000;
-/** Time for a run's warm-ups and checks. */
+/** Extra time in the job's deadline for a run's warm-ups and checks. */
 const SPARE_SECONDS = 3_300;
 const LONGEST_START_MS = 24 * 3_600_000;
 
@@ -158,7 +158,7 @@ function objectNames(invocation: Invocation, name: string): readonly string[] {
   return all(invocation, name);
 }
 
-/** Written as for `kubectl taint`. What is left out matches any value or effect. */
+/** Parses a taint in the syntax of `kubectl taint`. An omitted value or effect matches any. */
 function tolerationOf(taint: string): V1Toleration {
   const [, key = '', value, effect] = /^([^=:]+)(?:=([\w.-]*))?(?::(.*))?$/.exec(taint) ?? [];
   if (!KEY.test(key) || (effect !== undefined && !EFFECTS.includes(effect)))

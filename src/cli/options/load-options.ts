@@ -1,4 +1,4 @@
-// The load of `windtunnel http` and `windtunnel grpc`, from their flags.
+// Builds the load of `windtunnel http` and `windtunnel grpc` from their flags.
 
 import { perSecondOf, type Rate, readAmount, readRate } from '../../runtime/amount.ts';
 import { attempt } from '../../runtime/attempt.ts';
@@ -65,7 +65,7 @@ export function loadOf(workload: HttpWorkload | GrpcWorkload, invocation: Invoca
 
 const TIME_WORDS: Readonly<Record<string, string>> = { '1s': 'a second', '1m': 'a minute', '1h': 'an hour' };
 
-/** Targets are users, as in k6, unless one has a unit or there is --rate. */
+/** Builds the load for --stage. Targets count users, as in k6, or requests if a target has a unit or --rate is given. */
 function rampOf(
   invocation: Invocation,
   vus: number | undefined,
@@ -98,7 +98,7 @@ function stageOf(word: string): { readonly duration: string; readonly target: Ra
   throw new UsageError(`--stage takes a time and a target, such as 30s:50 for users or 30s:200/s for requests, not '${word}'`);
 }
 
-/** A request takes the timeout at most, or a little longer with late timers. */
+/** Returns the users needed to sustain a rate if every request takes the whole timeout, plus 1 s for late timers. */
 function usersFor(perSecond: number, timeout: string): number {
   return Math.max(1, Math.min(MAX_VUS, Math.ceil((perSecond * (parseDuration(timeout) + 1_000)) / 1_000)));
 }
@@ -116,7 +116,10 @@ function rateOf(word: string): Rate {
   throw new UsageError(`--rate takes a number of requests a second above 0 such as 200, 1k or 30/min, not '${word}'`);
 }
 
-/** Returns the duration as the user wrote it, for the file. @throws UsageError */
+/**
+ * Validates a duration flag and returns it as typed, for the generated scenario.
+ * @throws UsageError
+ */
 export function durationOf(invocation: Invocation, name: string): string | undefined {
   const word = text(invocation, name)?.trim();
   if (word === undefined) return undefined;

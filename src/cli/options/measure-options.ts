@@ -50,7 +50,7 @@ export function generatorsOf(invocation: Invocation): number | undefined {
   return wholeNumber(invocation, 'generators', 1, MAX_GENERATORS);
 }
 
-/** Where a run's result goes, and how it is shown. */
+/** Flags that choose where a run's result goes and how it is shown. */
 export const OUTPUT_OPTIONS = {
   verbose: VERBOSE_OPTION,
   results: RESULTS_OPTION,
@@ -68,7 +68,7 @@ export function outputsOf(invocation: Invocation): Pick<Plan, 'results' | 'repor
   };
 }
 
-/** What a run of scenarios records, and where that goes. */
+/** Flags that choose what a run of scenarios records, and where the recordings go. */
 export const RECORDING_OPTIONS = {
   ...TRACE_OPTIONS,
   'metrics-port': METRICS_OPTION,
