@@ -12,7 +12,7 @@ import { ResultError } from '../result/error.ts';
 import { type Acceptance, acceptanceSchema, type GateSubject } from '../result/gate.ts';
 import type { Tree } from './trees.ts';
 
-/** The gate cannot find out whether an acceptance holds. */
+/** The gate cannot determine whether an accepted slowdown applies. */
 class AcceptanceError extends ExpectedError {
   override readonly name = 'AcceptanceError';
 }
@@ -32,7 +32,10 @@ export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promi
   }
 }
 
-/** Acceptances of commits only in HEAD. @throws AcceptanceError if a shallow clone cannot tell */
+/**
+ * Returns the acceptances whose commit is in HEAD but not in BASE.
+ * @throws AcceptanceError if a shallow clone cannot tell
+ */
 export async function acceptancesBetween(
   accepted: readonly Acceptance[],
   base: Tree,
@@ -54,7 +57,7 @@ export async function acceptancesBetween(
   return holding;
 }
 
-/** Acceptances whose commit is not part of HEAD, as after a rebase or a squash. */
+/** Returns the acceptances whose commit is not an ancestor of HEAD, as after a rebase or a squash. */
 export async function lapsedAcceptances(accepted: readonly Acceptance[], head: Tree, clock: Clock): Promise<Acceptance[]> {
   const lapsed: Acceptance[] = [];
   for (const each of accepted)
@@ -63,8 +66,8 @@ export async function lapsedAcceptances(accepted: readonly Acceptance[], head: T
 }
 
 /**
- * Accepts a slower subject whose estimate exceeds an accepted ratio by at most 3 % (0.5 % if counted), because no two
- * runs agree exactly. The interval does not count: the wider it is, the more would pass.
+ * Accepts a slower subject whose estimate exceeds an accepted ratio by at most 3 % (0.5 % for instruction counts), because no two
+ * runs agree exactly. The confidence interval is ignored; otherwise noisier measurements would pass more easily.
  */
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
   const { verdict, better, first, id } = subject;

@@ -1,4 +1,4 @@
-// A microbenchmark as a contest of the gate. Each round is a duet.
+// Adapts a microbenchmark to the gate's `Contest` interface. Each round is a duet (see duet.ts).
 
 import { assert } from '../../runtime/assert.ts';
 import { medianOf } from '../../runtime/median.ts';
@@ -25,8 +25,8 @@ interface Figure extends Metric {
 }
 
 /**
- * The median time comes first. The mean reveals rare slow calls, and memory the possible cost of a
- * speedup. Metrics that vary more must change by more.
+ * Returns a benchmark's metrics, the median time first. The mean reveals rare slow calls, and memory shows what a speedup may
+ * have cost. Noisier metrics need a larger change to count.
  */
 function figuresOf(id: string, leastChange: number | undefined): readonly Figure[] {
   const lower = { better: 'lower' } as const;
@@ -96,12 +96,12 @@ export class BenchmarkContest implements Contest {
     this.#options = options;
   }
 
-  /** Calls in a sample of HEAD; undefined before the first round. */
+  /** Number of calls in each sample of HEAD. Undefined before the first round. */
   get calls(): number | undefined {
     return this.#prepared?.duet.head.calls;
   }
 
-  /** Empty if the benchmark counts nothing, and before the first round. */
+  /** The benchmark's deterministic counts on both sides. Empty if it has none, or before the first round. */
   get counts(): CountComparison[] {
     const { base, head } = this.#prepared?.counts ?? {};
     if (base === undefined || head === undefined) return [];
@@ -112,7 +112,10 @@ export class BenchmarkContest implements Contest {
     ]);
   }
 
-  /** Undefined before the first round. @throws DuetError, or the signal's reason */
+  /**
+   * Profiles both sides. Resolves with undefined before the first round.
+   * @throws DuetError, or the signal's reason
+   */
   async profile(
     medians: Readonly<Record<'base' | 'head', number>>,
     surroundings: Surroundings,
@@ -120,12 +123,15 @@ export class BenchmarkContest implements Contest {
     return this.#prepared && profileBenchmark(this.#prepared.duet, medians, surroundings);
   }
 
-  /** What to count on each side. Undefined if one is asynchronous. @throws as `play` does */
+  /**
+   * Returns each side's benchmark for instruction counting, or undefined if a side is asynchronous.
+   * @throws as `play` does
+   */
   async countable(surroundings: Surroundings): Promise<Record<Side, CountedBenchmark> | undefined> {
     const { projects, injection } = this.#options;
     const { id, files, names } = this.#benchmark;
     const prepared = await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
-    // Timing needs a sample size that was found while nothing was being counted.
+    // An asynchronous benchmark is timed later. Discard this calibration, which ran while valgrind loaded the machine.
     if (prepared.isAsync) return undefined;
     this.#prepared = prepared;
     const of = (side: Side) => ({

@@ -30,7 +30,7 @@ export interface BenchmarkList {
   readonly added: readonly string[];
   readonly removed: readonly string[];
   readonly broken: readonly BrokenSuite[];
-  /** Apparent benchmarks that are not compared. They do not fail the gate. */
+  /** Files and entries that look like benchmarks but are not compared. They do not fail the gate. */
   readonly skipped: readonly Skipped[];
 }
 
@@ -42,14 +42,17 @@ export interface Selection {
   readonly renamings?: readonly Renaming[] | undefined;
 }
 
-/** @throws the signal's reason */
+/**
+ * Lists the benchmarks of both trees and pairs them.
+ * @throws the signal's reason
+ */
 export async function listBenchmarks(
   projects: Projects,
   { patterns, filter = '', renamings = [] }: Selection,
   surroundings: Surroundings,
 ): Promise<BenchmarkList> {
   const [base, head] = await Promise.all([
-    // The filter names what HEAD has, and BASE may call it something else.
+    // With renamings, list all of BASE: the filter matches HEAD's names, and BASE may use other names.
     listSide('base', projects, { patterns, filter: renamings.length === 0 ? filter : '' }, surroundings),
     listSide('head', projects, { patterns, filter }, surroundings),
   ]);
@@ -108,7 +111,7 @@ interface SideList {
   readonly skipped: readonly Skipped[];
 }
 
-/** Suites share one process. A file that crashes or hangs it does not affect the others. */
+/** Lists one side's benchmarks. Files share a process, which is replaced if a file crashes or hangs it. */
 async function listSide(
   side: Side,
   projects: Projects,
@@ -153,7 +156,7 @@ async function listSide(
   return { found: [...found.values()], broken, skipped };
 }
 
-/** The error with the name of its file, and without the temporary folder, which will be gone. */
+/** Formats a load error: adds the file's name, and removes the path of the temporary tree, which will be deleted. */
 function problemOf({ message }: DuetError, file: string, project: string): string {
   const said = message.replaceAll(join(project, sep), '').replace(/^in (base|head): /, '');
   const isBuilt = /Cannot find (module|package) '.*\b(dist|build|lib|out)\//.test(said);
@@ -248,7 +251,7 @@ async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: b
 
 export type Size = Pick<DuetSide, 'calls' | 'sampleMs'>;
 
-/** The other side's number of calls, unless a call takes much longer on one of the sides. */
+/** Returns the sample size for one side: the other side's number of calls, unless a call takes much longer on either side. */
 export function sizeBeside(other: Size, own: Size): Size {
   const callMs = own.sampleMs / own.calls;
   return areWithin(MUCH_LONGER, callMs, other.sampleMs / other.calls)

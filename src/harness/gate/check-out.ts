@@ -15,13 +15,16 @@ export interface CheckOut {
   readonly signal: AbortSignal;
 }
 
-/** Hooks of the repository must not run for trees that nobody works in. */
+/** Git options that disable the repository's hooks, which must not run for temporary trees. */
 const GIT = ['-c', 'core.hooksPath=/dev/null', '-c', 'advice.detachedHead=false'];
 
-/** Results of runs and gates, which are not code. */
+/** Pathspec that excludes the result folders of runs and gates. */
 const RESULTS = ':(exclude,glob)**/????????T??????Z-*/**';
 
-/** Resolves with whether the tree has changes. `cleanup` removes the tree. @throws TreeError */
+/**
+ * Checks out the tree, and resolves with whether it has uncommitted changes. `cleanup` removes it.
+ * @throws TreeError
+ */
 export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): Promise<boolean> {
   const { repository, tree, commit, withChanges, signal } = what;
   const inRepository = { cwd: repository, signal };
@@ -43,7 +46,7 @@ export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): P
   return isChanged;
 }
 
-/** Also handles the partial worktree that git leaves when a second Ctrl-C kills it. */
+/** Removes a worktree, including the partial one that git leaves when a second Ctrl-C kills it. */
 async function removeTree(repository: string, tree: string): Promise<void> {
   const remove = () => runInTree('git', ['worktree', 'remove', '--force', tree], { cwd: repository });
   await remove().catch(async () => {
@@ -64,8 +67,8 @@ async function removeAbandoned(repository: string, signal: AbortSignal): Promise
 async function snapshot({ repository, tree, signal }: CheckOut): Promise<string> {
   const index = `${tree}.index`;
   const usual = await ask(['rev-parse', '--path-format=absolute', '--git-path', 'index'], { cwd: repository, signal });
-  // The copied index knows which files are unchanged, so git need not read them. It must keep its
-  // time: git reads a file again that is not older than the index, because it may have changed unseen.
+  // With a copy of the index, git need not read unchanged files. The copy must keep its timestamp: git rereads any file that is
+  // not older than the index, because that file may have changed unnoticed.
   await cp(usual, index, { preserveTimestamps: true }).catch(() => {});
   const options = { cwd: repository, signal, environment: { GIT_INDEX_FILE: index } };
   try {
@@ -82,7 +85,7 @@ async function submodulesOf(content: string, tree: string, signal: AbortSignal) 
   return [...listed.matchAll(/(?:^|\0)160000 commit (\w+)\t([^\0]+)/g)].map(([, commit = '', path = '']) => ({ commit, path }));
 }
 
-/** Fetches the commit if it is missing: a CI clone has only the one that HEAD asks for. */
+/** Fetches a submodule's commit if it is missing: a CI clone has only the commit that HEAD refers to. */
 async function fetchMissing(submodule: string, commit: string, signal: AbortSignal): Promise<void> {
   const options = { cwd: submodule, signal };
   const has = await ask(['cat-file', '-e', commit], options).catch(() => undefined);

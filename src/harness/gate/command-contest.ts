@@ -1,6 +1,6 @@
-// The command of another benchmark runner as a contest of the gate. Each round runs it once for
-// each side, and they take turns going first. Only the figures that it reports count, never its
-// duration. It is not pinned to a core, because its benchmarks may use several.
+// Adapts the command of another benchmark runner to the gate's `Contest` interface. Each round runs the command once for each
+// side, in alternating order. Only the figures that it reports count, never its duration. The command is not pinned to a core,
+// because its benchmarks may use several.
 
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { LOOKS } from '../benchmarks/compare/gate-rule.ts';
@@ -12,12 +12,12 @@ import { type CommandOptions, NoFiguresError, runCommand } from './run-command.t
 import { leastChangeFor, type Threshold } from './thresholds.ts';
 import { TreeError } from './run-in-tree.ts';
 
-/** Limit for one run of a command, if the gate has no budget of the user's. */
+/** Time limit for one run of a command, if the user gave no budget. */
 const LIMIT_MS = 3_600_000;
 
 const MIN_MEMORY_CHANGE = Math.log(1.1);
 
-/** Go divides what the set-up allocated by the iterations, so a few bytes come and go. */
+/** Smaller differences in memory are ignored. Go divides set-up allocations by the iterations, so a few bytes vary. */
 const STRAY_BYTES = 8;
 
 export interface CommandsOptions extends Pick<CommandOptions, 'folder' | 'clock' | 'signal'> {
@@ -57,7 +57,7 @@ export async function listCommands(commands: readonly string[], options: Command
         return await run(side);
       } catch (error) {
         if (!(error instanceof ContestError)) throw error;
-        // HEAD may add the first benchmarks.
+        // BASE may have no benchmarks yet, if HEAD adds the first ones.
         if (side === 'base' && error instanceof NoFiguresError) return { figures: [], skipped: [] };
         const text = hideSecrets(`${name}, in ${side}: ${error.message}`);
         list.broken.push({ side, file: name, error: text, ...(side === 'base' && { unchanged: true }) });
@@ -92,7 +92,7 @@ function selected({ figures }: Figures, filter: string): ReadonlyMap<string, Fig
   return new Map(figures.filter(({ benchmark }) => benchmark.includes(filter)).map((figure) => [figure.id, figure]));
 }
 
-/** Names a benchmark once if the other side has none of its figures. */
+/** Returns the ids of figures that `other` lacks. A benchmark that `other` lacks entirely is listed once, by its name. */
 function missing(one: ReadonlyMap<string, Figure>, other: ReadonlyMap<string, Figure>): Set<string> {
   const benchmarks = new Set([...other.values()].map(({ benchmark }) => benchmark));
   const lacking = [...one.values()].filter(({ id }) => !other.has(id));

@@ -1,4 +1,4 @@
-// What the gate measures on both sides, round by round: a microbenchmark, or a scenario.
+// A contest is something that the gate measures on both sides, round by round: a microbenchmark, a scenario or a command.
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -10,7 +10,7 @@ export interface Contest {
   /** 'suite/name' of a benchmark, or the name of a scenario. */
   readonly id: string;
   readonly metrics: readonly Metric[];
-  /** Whether a round stays on the core that it is given, so that others can use the rest. */
+  /** Whether a round runs only on its assigned core, so that other contests can use the remaining cores. */
   readonly needsOneCore?: boolean;
   /**
    * Plays one round. Resolves with a pair for each metric.
@@ -27,7 +27,7 @@ export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure'>
   readonly leastChange?: number;
 }
 
-/** Memory hardly varies between processes, so a memory change needs no rerun. */
+/** Whether a metric measures memory. Memory hardly varies between processes, so a change in it needs no rerun. */
 export function isMemory({ measure }: Pick<Metric, 'measure'>): boolean {
   return measure === 'allocated' || measure === 'prepared' || measure === 'retained';
 }
@@ -48,7 +48,7 @@ export interface Surroundings {
   readonly spareCore?: number | undefined;
 }
 
-/** Rounds that lead to a verdict, or fresh ones that confirm it. */
+/** 'first' rounds lead to a verdict. 'rerun' rounds are fresh ones that confirm it. */
 export type RoundKind = 'first' | 'rerun';
 
 /** One side cannot be measured. The message says which, and why. */

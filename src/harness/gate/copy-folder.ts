@@ -11,14 +11,14 @@ export interface FolderCopy {
   /** Links into this folder become links into `toRoot`. */
   readonly root: string;
   readonly toRoot: string;
-  /** Whether to hard-link files, ten times as fast. Only for copies that nobody changes. */
+  /** Whether to hard-link files, which is ten times as fast. Safe only if the copy is never modified. */
   readonly shareFiles: boolean;
 }
 
-/** Package managers write these in place, so they are never shared. */
+/** Files that package managers rewrite in place. These are always copied, never hard-linked. */
 const REWRITTEN = /^\.(package-lock\.json|modules\.yaml|yarn-integrity|yarn-state\.yml)$/;
 
-/** Caches of build tools are large, and belong to the other tree. */
+/** Caches of build tools. They are not copied, because they are large and specific to the source tree. */
 const CACHE = /^\.(cache|vite|vitest|vite-temp|turbo)$/;
 
 /**
@@ -45,13 +45,13 @@ function copyOne(from: string, to: string, share: boolean): void {
       linkSync(from, to);
       return;
     } catch {
-      // Fails across file systems, and on those without hard links.
+      // Hard links fail across file systems and on some file systems. Fall back to a copy.
     }
   }
   copyFileSync(from, to, constants.COPYFILE_FICLONE);
 }
 
-/** A link within the tree leads to the copy's own file, any other to the same place as before. */
+/** Returns the target for a copied symlink. Links within the tree point into the copy; others keep their target. */
 function linkFor(from: string, to: string, { root, toRoot }: FolderCopy): string {
   const target = readlinkSync(from);
   const place = resolve(realpathSync(dirname(from)), target);

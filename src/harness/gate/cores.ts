@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';
 import { type CommandLine, runProgram, runProgramSync } from '../../runtime/program.ts';
 
-/** Cores that this process may use and can pin others to; empty without Linux or taskset. */
+/** Returns the cores to which this process can pin others. Empty without Linux or taskset. */
 export function pinnableCores(): number[] {
   const status = attempt(() => readFileSync('/proc/self/status', 'utf8'));
   if (status === undefined) return [];
@@ -28,7 +28,7 @@ export function pinned(core: number | undefined, command: CommandLine): CommandL
   return core === undefined ? command : ['taskset', '-c', String(core), ...command];
 }
 
-/** Moves a process, its threads and descendants. Resolves with the reason if that fails. */
+/** Moves a process, its threads and its descendants to a core. Resolves with the error message if that fails. */
 export async function moveToCore(pid: number, core: number): Promise<string | undefined> {
   try {
     // A descendant may end meanwhile, which does not matter.

@@ -18,8 +18,8 @@ export interface CountedSides extends Readonly<Record<Side, readonly number[]>> 
 }
 
 /**
- * Counts both sides with one seed, and with the others only if the counts differ or were not steady.
- * @throws what `count` throws, when both sides have ended
+ * Counts both sides with one seed, and with the other seeds only if the counts differ or were not steady.
+ * @throws the error of `count`, after both sides have ended
  */
 export async function countSides(
   count: (side: Side, seed: number) => Promise<InstructionCount>,
@@ -37,7 +37,7 @@ export async function countSides(
 
 type Options = Pick<PlayOptions, 'budgetMs' | 'random' | 'clock' | 'signal' | 'onProgress'>;
 
-/** A subject for each benchmark, except the asynchronous ones. A budget or an abort leaves some undecided. */
+/** Counts and judges each synchronous benchmark. Any that the budget or an abort cuts off are 'undecided'. */
 export async function countSubjects(benchmarks: readonly BenchmarkContest[], options: Options): Promise<GateSubject[]> {
   const { clock, onProgress } = options;
   const startMs = clock.now();
@@ -72,7 +72,10 @@ const NOTHING: GateSubject['first'] = { rounds: [], judged: 0, pSlower: 1, pFast
 
 const WORDS = { more: 'slower', fewer: 'faster', same: 'same', undecided: 'undecided' } as const;
 
-/** Undefined if a side is asynchronous. @throws ContestError, or the signal's reason */
+/**
+ * Counts and judges one benchmark. Returns undefined if a side is asynchronous.
+ * @throws ContestError, or the signal's reason
+ */
 async function countBenchmark(benchmark: BenchmarkContest, { clock, signal, random }: Options): Promise<Found | undefined> {
   signal.throwIfAborted();
   const sides = await benchmark.countable({ clock, signal, random, core: undefined });

@@ -14,7 +14,7 @@ import { runInTree, TreeError } from './run-in-tree.ts';
 interface Manager {
   readonly name: string;
   readonly lockFiles: readonly string[];
-  /** Must accept an outdated lock file, because it cannot be fixed in an old commit. */
+  /** Arguments of the install command. They must accept an outdated lock file, which cannot be fixed in an old commit. */
   readonly install: readonly string[];
 }
 
@@ -37,7 +37,7 @@ const DEPENDENCIES = ['dependencies', 'devDependencies', 'optionalDependencies',
 
 const DECISIVE = [...DEPENDENCIES, 'bundleDependencies', 'overrides', 'resolutions', 'pnpm', 'workspaces'];
 
-/** npm runs these after installing a project. Their output may be in none of the packages. */
+/** Scripts that npm runs when it installs a project. They may write outside node_modules, where a copy would miss it. */
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'prepare', 'postprepare'];
 
 export interface DependencyOptions {
@@ -82,7 +82,9 @@ export async function provideDependencies(options: DependencyOptions): Promise<v
   await linkOutside(declared, options, place);
 }
 
-/** The pattern 'node_modules/' does not ignore a link. Installing would write through it. */
+/**
+ * Removes node_modules symlinks, or the install would write through them. Git's pattern 'node_modules/' does not ignore a link.
+ */
 async function unlinkPackages(folder: string, manifests: readonly string[]): Promise<void> {
   for (const path of manifests.map((place) => join(folder, place, 'node_modules')))
     if ((await lstat(path).catch(() => undefined))?.isSymbolicLink() === true) await rm(path);
@@ -114,7 +116,7 @@ async function inputsOf(folder: string, manifests: readonly string[]): Promise<u
   ];
 }
 
-/** Scripts that install git hooks do not count: nobody commits in this tree. */
+/** Whether a package has an install script. Scripts that only install git hooks are ignored, as the tree gets no commits. */
 function hasInstallScript({ manifest }: Declared): boolean {
   const { gateSkipsInstallScripts } = (manifest['windtunnel'] ?? {}) as Manifest;
   if (gateSkipsInstallScripts === true) return false;

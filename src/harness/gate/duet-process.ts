@@ -1,4 +1,4 @@
-// The gate's end of the channel to a process that runs benchmarks (duet-program.ts).
+// Starts and controls a child process that runs benchmarks (duet-program.ts).
 
 import { fileURLToPath } from 'node:url';
 import type { Clock } from '../../runtime/clock.ts';
@@ -9,7 +9,7 @@ import { moveToCore, pinned } from './cores.ts';
 import { ContestError } from './contest.ts';
 import type { DuetAnswer, DuetCommand } from './duet-protocol.ts';
 
-/** A benchmark threw, or its process ended or stopped answering. The message names the side. */
+/** A benchmark threw, or its process exited or stopped responding. The message names the side. */
 export class DuetError extends ContestError {
   override readonly name = 'DuetError';
 }
@@ -24,7 +24,7 @@ export interface DuetProcessOptions {
   readonly signal: AbortSignal;
 }
 
-/** Preparing a suite may take seconds. Everything else takes much less. */
+/** Time limit for the reply to a command. Preparing a suite may take seconds; all other commands take much less. */
 const ANSWER_LIMIT_MS = 60_000;
 
 /** Time to close the suite before the process is killed. */
@@ -50,7 +50,7 @@ export class DuetProcess {
     const program = startProgram(command, {
       cwd: options.folder,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      // Ctrl-C in a terminal reaches the whole process group, and the suite must be closed first.
+      // Use a separate process group, so that Ctrl-C in a terminal does not kill the child before it has closed the suite.
       detached: true,
     });
     this.#child = program.child;
@@ -63,12 +63,15 @@ export class DuetProcess {
     });
   }
 
-  /** Whether the process can take a command. False after it has ended or has left a command unanswered. */
+  /** Whether the process can take a command. False after it has exited, or while a command has no reply. */
   get isAlive(): boolean {
     return this.#end === undefined && this.#pending === undefined;
   }
 
-  /** Sends a command and waits for the answer. Calls must not overlap. @throws DuetError, or the signal's reason */
+  /**
+   * Sends a command and waits for the reply. Calls must not overlap.
+   * @throws DuetError, or the signal's reason
+   */
   async ask<T extends DuetAnswer['is']>(command: DuetCommand, ...expected: T[]): Promise<Extract<DuetAnswer, { is: T }>> {
     const { signal, side } = this.#options;
     signal.throwIfAborted();

@@ -1,8 +1,8 @@
-// Runs the benchmarks of one tree, as the gate asks. It belongs to the Windtunnel that runs the
-// gate, and loads only benchmark files from the tree.
+// Child process that runs the benchmarks of one tree for the gate. This code comes from the Windtunnel that runs the gate; only
+// benchmark files are loaded from the tree.
 //
-// Started in the project's folder as `node duet-program.ts FOLDER [CHECKOUT]`, with an IPC channel,
-// and ends when the channel does. It refuses modules below CHECKOUT, which belong to no commit.
+// Started in the project's folder as `node duet-program.ts FOLDER [CHECKOUT]`, with an IPC channel. Exits when the channel
+// closes. Refuses modules below CHECKOUT, which belong to no commit.
 
 import { Session } from 'node:inspector/promises';
 import { runInNewContext } from 'node:vm';
@@ -21,7 +21,7 @@ import { watchHelperThreads } from './helper-threads.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
 import { wasPreempted } from './preemption.ts';
 
-/** Long enough that timer interrupts and the messages between samples do not matter. */
+/** Target duration of a sample: long enough that timer interrupts and the messages between samples do not matter. */
 const SAMPLE_MS = 3;
 
 const CALIBRATION_MS = 60;
@@ -34,11 +34,11 @@ const LONGEST_WARM_UP_MS = 8 * WARM_UP_MS;
 const STEADY = 0.97;
 
 const clock = systemClock;
-/** Leaves out the time that other processes took from this thread. */
+/** A clock that excludes the time in which this thread waited for a CPU. */
 const ownTime = new OwnTime(clock);
 const folder = known(process.argv[2], 'the folder of the project is the argument');
 const checkout = process.argv[3];
-// Decides only which batches get an injected tail.
+// Used only to choose which calls get an injected slow tail.
 const random = new Random(freshSeed());
 const never = new AbortController().signal;
 
@@ -51,7 +51,7 @@ async function prepare(file: string, name: string): Promise<DuetAnswer> {
   return { is: loaded === undefined ? 'missing' : 'prepared' };
 }
 
-/** Returns the memory in use after exactly `memoryAfter` calls, if that is above 0. */
+/** Warms the benchmark up. If `memoryAfter` is above 0, returns the bytes in use after exactly that many calls. */
 async function warm(calls: number, injected?: Injected, memoryAfter = 0): Promise<number | undefined> {
   const startedMs = clock.now();
   const batches: { readonly endMs: number; readonly tookMs: number }[] = [];
@@ -72,7 +72,7 @@ async function warm(calls: number, injected?: Injected, memoryAfter = 0): Promis
 
 const SIZE_ATTEMPTS = 10;
 
-/** Verifies the result of `calibrate`: on a busy machine it may have seen only a few batches. */
+/** Finds the calls per sample. Checks the result of `calibrate`, which may have seen only a few batches on a busy machine. */
 async function sizeOfSample(): Promise<{ readonly calls: number; readonly sampleMs: number }> {
   const each = theBenchmark();
   await warm(await calibrate(each, ownTime, CALIBRATION_MS / 4, never, SAMPLE_MS));
@@ -115,11 +115,11 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   const clockMs = clock.now() - clockStartMs;
   const after = process.resourceUsage();
   const helpedMs = Math.max(0, helperTimeMs() - helpedBeforeMs);
-  // `ownTime` excludes the work that helpers did while this thread was ready to run.
+  // Add the helper threads' CPU time: `ownTime` excludes it if they ran while this thread waited for the core.
   const elapsedMs = Math.min(clockMs, ownMs + helpedMs);
   return {
     nanoseconds: ((timedMs === undefined ? elapsedMs : timedMs + workMs) * 1e6) / (calls * each.operationsPerCall),
-    // If another process does the work, this one leaves its core, which looks like preemption.
+    // A benchmark that runs a child process gives up its core, which would look like preemption.
     preempted: !each.isProcess && wasPreempted(elapsedMs - helpedMs, before, after),
   };
 }
@@ -138,7 +138,7 @@ function measureMemory(): number {
   return heapUsed + external;
 }
 
-/** Compiling and measuring allocate some tens of KiB themselves. */
+/** Noise floor of the allocation measurement: compiling and measuring allocate some tens of KiB themselves. */
 const ALLOCATION_NOISE_BYTES = 128 * 1_024;
 
 /** Measures heap growth plus collected bytes. V8's own total moves in steps of 256 KiB. */

@@ -1,5 +1,4 @@
-// Messages over IPC between the gate and a process that runs benchmarks: one command, one answer.
-// `list` is answered by `listed`, and so on.
+// IPC messages between the gate and a process that runs benchmarks. Each command gets one reply: `list` gets `listed`, and so on.
 
 import type { Profiler } from 'node:inspector';
 import type { Counts } from '../benchmarks/micro/benchmark.ts';
@@ -9,7 +8,7 @@ import type { Injection } from './injection.ts';
 export type DuetCommand =
   /** Lists the file's benchmarks, unless no 'suite/name' can contain `filter`. */
   | { readonly do: 'list'; readonly file: string; readonly filter: string }
-  /** Answered by `missing` if the suite lacks the benchmark. */
+  /** Loads a benchmark. The reply is `missing` if the suite does not have it. */
   | { readonly do: 'prepare'; readonly file: string; readonly name: string }
   /** Finds the number of calls in a sample. */
   | { readonly do: 'calibrate' }
@@ -21,7 +20,7 @@ export type DuetCommand =
   /** Finds how much extra work takes as long as a batch. */
   | { readonly do: 'calibrate-injection'; readonly calls: number; readonly injection: Injection }
   | { readonly do: 'sample'; readonly calls: number; readonly injected?: Injected }
-  /** Collects garbage first. */
+  /** Collects garbage, then measures the memory in use. */
   | { readonly do: 'measure-memory' }
   | { readonly do: 'measure-allocation'; readonly calls: number }
   | { readonly do: 'profile'; readonly calls: number }

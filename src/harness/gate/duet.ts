@@ -1,5 +1,5 @@
-// A round of a benchmark: a fresh process for each side, on the same core, with alternating
-// samples. Whatever else the machine does affects both.
+// A duet is one round of a benchmark: a fresh process for each side, on the same core, with alternating samples. Other load on
+// the machine then affects both sides equally.
 
 import { known } from '../../runtime/assert.ts';
 import { sum } from '../../runtime/sum.ts';
@@ -16,13 +16,13 @@ const SAMPLES = 24;
 const MAX_SAMPLING_MS = 250;
 const MIN_SAMPLES = 3;
 
-/** If samples are disturbed, at most this many times as many are taken. */
+/** Limit on the number of samples when some are preempted, as a multiple of the wanted number. */
 const MAX_TIMES_AS_MANY = 3;
 
 /** If less than this share of the wanted samples is undisturbed, all samples count. */
 const MIN_UNDISTURBED = 1 / 3;
 
-/** Allocation is measured over the calls of this many samples. */
+/** Allocation is measured over a batch that is as large as this many samples. */
 const ALLOCATION_SAMPLES = 8;
 
 /** Retained memory is measured after the calls that the slower side makes in this time. */
@@ -48,7 +48,7 @@ export interface Duet extends Readonly<Record<Side, DuetSide>> {
   readonly name: string;
 }
 
-/** Nanoseconds per operation, in the order in which they were taken. */
+/** Each side's samples in nanoseconds per operation, in the order in which they were taken. */
 export type DuetSamples = Readonly<Record<Side, readonly number[]>>;
 
 export interface DuetRound {
@@ -65,7 +65,10 @@ interface MemoryUse {
   readonly finalBytes: number;
 }
 
-/** No process is left when the promise settles. @throws DuetError, or the signal's reason */
+/**
+ * Measures one round. Both processes have exited when the promise settles.
+ * @throws DuetError, or the signal's reason
+ */
 export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<DuetRound> {
   const { random, signal, clock, core, spareCore } = surroundings;
   const { projects, name } = duet;
@@ -94,8 +97,8 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
     await ready(first, core);
     await ready(second, core);
   } else {
-    // Both prepare at once, in half the time. A randomly chosen one then moves to the other's
-    // core. A discarded sample of each refills the caches.
+    // Both sides prepare in parallel, which halves the time. A randomly chosen side then moves to the other's core. One discarded
+    // sample of each side refills the CPU caches.
     const [, moved] = await Promise.all([ready(first, core), ready(second, spareCore)]);
     await moved.moveTo(core);
     for (const side of [second, first]) await sample(side);
@@ -106,7 +109,7 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   // Always sample in pairs: after a sample of the same side, caches and core are still warm.
   while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
-  // The same number for both sides, because the noise floor depends on it.
+  // Use the same number of calls on both sides, because the noise floor depends on it.
   const calls = ALLOCATION_SAMPLES * Math.min(duet.base.calls, duet.head.calls);
   const memoryUse = async (side: Side): Promise<MemoryUse> => {
     const allocated = await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated');
@@ -126,10 +129,7 @@ function undisturbed(samples: readonly Sample[]): Sample[] {
   return samples.filter(({ preempted }) => !preempted);
 }
 
-/**
- * Leaves out samples in which the process lost its core, unless too few others remain: the threads
- * of one benchmark compete for a single core.
- */
+/** Drops preempted samples, unless too few would remain, as when a benchmark's own threads compete for its single core. */
 function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: number): DuetSamples {
   const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < MIN_UNDISTURBED * wanted);
   const of = (side: Side) => (keepsAll ? samples[side] : undisturbed(samples[side])).map(({ nanoseconds }) => nanoseconds);

@@ -4,7 +4,9 @@ import type { GateSubject } from '../result/gate.ts';
 import { ContestError, type Surroundings } from './contest.ts';
 import type { ScenarioContest } from './scenario-contest.ts';
 
-/** Adds the growth to the first slower subject of each scenario. One that cannot be traced keeps its verdict. */
+/**
+ * Traces each slower scenario, and adds the parts that grew to its first slower subject. A tracing failure changes no verdict.
+ */
 export async function explainSlower(
   judged: readonly GateSubject[],
   scenarios: readonly ScenarioContest[],

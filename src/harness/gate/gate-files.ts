@@ -1,4 +1,4 @@
-// The folder results/<UTC>-<commit>-gate: gate.json, gate.md and CPU profiles of what got slower.
+// Writes and reads the folder results/<UTC>-<commit>-gate: gate.json, gate.md and CPU profiles of slower benchmarks.
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';

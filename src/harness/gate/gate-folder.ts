@@ -4,12 +4,12 @@ import { abandonedFolders, makeTemporaryFolder } from '../../runtime/temporary-f
 
 const COMPILE_CACHE = 'NODE_COMPILE_CACHE';
 
-/** Git uses these to tell a hook its repository. A gate works with several. */
+/** Variables with which git tells a hook its repository. They must be unset, because a gate works with several. */
 const OF_ONE_REPOSITORY = ['GIT_DIR', 'GIT_WORK_TREE', 'GIT_INDEX_FILE', 'GIT_PREFIX', 'GIT_COMMON_DIR'];
 
 /**
- * Makes the gate's temporary folder, which `cleanup` removes. It also holds Node's compile cache:
- * in the usual one, each gate would leave megabytes, and HEAD would start warmer than BASE.
+ * Creates the gate's temporary folder, which `cleanup` removes. Node's compile cache is moved there too: in the default cache,
+ * each gate would leave megabytes, and HEAD would start with a warmer cache than BASE.
  */
 export async function makeGateFolder(cleanup: AsyncDisposableStack): Promise<string> {
   await removeAbandoned();

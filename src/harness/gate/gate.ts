@@ -1,4 +1,4 @@
-// Runs a gate: both trees, the rounds, the verdicts, the acceptances, the exit code.
+// Runs a gate: prepares both trees, measures rounds, judges them, applies accepted slowdowns and chooses the exit code.
 
 import type { Profiler } from 'node:inspector';
 import { join } from 'node:path';
@@ -57,7 +57,7 @@ const AROUND_WINDOW_MS = 16_000;
 
 const MIN_BUDGET_MS = 600_000;
 
-/** Milliseconds that suffice for every look. 65 benchmarks needed 21 of their 54 minutes. */
+/** Returns a time budget in ms that suffices for all rounds. In one run, 65 benchmarks needed 21 of their 54 minutes. */
 export function budgetFor(benchmarks: number, scenarios: readonly Pick<ValidScenario, 'totalDurationMs'>[]): number {
   const windowsMs = sum(scenarios, ({ totalDurationMs }) => 2 * (totalDurationMs + AROUND_WINDOW_MS));
   const { rounds } = known(LOOKS.at(-1), 'there is a last look');
@@ -85,7 +85,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** The commit to judge. Undefined means the working tree. */
   readonly head: string | undefined;
   readonly seed: number;
-  /** Whether undecided subjects fail the gate even if they cannot be much slower. */
+  /** Whether undecided subjects fail the gate even if a large slowdown is ruled out. */
   readonly strict: boolean;
   /** Paths of accepted.json and thresholds.json; the files may be missing. */
   readonly acceptedPath: string;
@@ -100,7 +100,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** The part of the benchmarks and scenarios to measure. Default: all. */
   readonly shard?: Shard | undefined;
   readonly command: readonly string[];
-  /** Receives advice on the lists, such as which ids of version 0.1 they use. */
+  /** Receives notes for the user, such as that accepted.json or thresholds.json uses ids of version 0.1. */
   readonly onNote?: (note: string) => void;
 }
 
@@ -110,9 +110,9 @@ export interface GateOutcome {
 }
 
 /**
- * No process and no checkout is left when the promise settles.
- * @throws TreeError, DuetError, ResultError or AcceptanceError when the gate cannot start, and the
- * signal's reason when it is aborted before the first round
+ * Runs the gate. All processes have exited and both trees are removed when the promise settles.
+ * @throws TreeError, DuetError, ResultError or AcceptanceError when the gate cannot start, and the signal's reason when it is
+ * aborted before the first round
  */
 export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const { clock, seed, signal, onProgress, shard } = options;
@@ -181,7 +181,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     ? await profileSlower(judged, benchmarks, { clock, signal, random, core: cores[0] }, onStep)
     : { subjects: judged, profiles: new Map<string, Profiler.Profile>() };
   const used = new Set(subjects.map(({ acceptance }) => acceptance));
-  // A shard cannot tell whether another one needs an acceptance.
+  // A shard reports an acceptance as unused only for its own metrics, because another shard may use the rest.
   const metrics = new Set([...benchmarks, ...timed].flatMap((contest) => contest.metrics.map(({ id }) => id)));
   const isHere = (metric: string) => shard === undefined || metrics.has(metric);
   const result: Omit<Gate, 'exit'> = {
@@ -241,7 +241,7 @@ async function profileSlower(
   return { subjects, profiles };
 }
 
-/** A benchmark that cannot be profiled keeps its verdict. */
+/** Ignores a profiling failure or an abort, so that the benchmark keeps its verdict. Rethrows other errors. */
 function withoutProfile(error: unknown, signal: AbortSignal): undefined {
   if (!(error instanceof ContestError) && !signal.aborted) throw error;
 }
@@ -251,8 +251,8 @@ function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] 
 }
 
 /**
- * Subjects for all metrics. Metrics other than time are listed only if they seem to have changed.
- * @param by what ended the measuring, for metrics with too few rounds
+ * Judges all metrics and returns them as subjects. Metrics other than time are listed only if they seem to have changed.
+ * @param by what ended the measuring, named for metrics with too few rounds
  */
 export function subjectsOf(all: readonly Series[], benchmarks: readonly BenchmarkContest[], by: CutShort): GateSubject[] {
   const judgements = judgeMetrics(all.map(({ metric, first }) => ({ metric, worsenings: worseningsOf(metric.better, first) })));
@@ -313,7 +313,7 @@ function verdictOf(
     : concluded;
 }
 
-/** States ratio and interval as HEAD / BASE. The judgement is of how much worse HEAD got. */
+/** Converts a judgement to HEAD / BASE ratios. The judgement measures how much worse HEAD is, whichever direction is better. */
 function ratiosOf(
   { better }: Metric,
   rounds: readonly number[],
@@ -366,7 +366,7 @@ export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean): Gate['exit'
   return { code: reasons[0]?.code ?? EXIT.passed, reasons: reasons.map(({ text }) => text) };
 }
 
-/** 'orders/total is slower: x2.10', 'orders/total allocated: x3.00'. */
+/** Describes a regression: 'orders/total is slower: x2.10', 'orders/total allocated: x3.00'. */
 function worseText({ id, measure, first }: GateSubject): string {
   if (measure === 'instructions') return `${id} takes more instructions: x${(first.ratio ?? NaN).toFixed(3)}`;
   return `${id}${measure === 'time' ? ' is slower' : ''}: x${(first.ratio ?? NaN).toFixed(2)}`;

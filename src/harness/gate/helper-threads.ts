@@ -1,6 +1,6 @@
-// Threads and processes that work for a benchmark: workers, Node's thread pool, and children. They
-// share its one core, so the kernel may count their work as time in which the benchmark waited for
-// a processor. That wait belongs to the benchmark, unlike the wait for a neighbour.
+// Measures the CPU time of a benchmark's helpers: workers, Node's thread pool and child processes. They share the benchmark's
+// single core, so the kernel may count their work as time in which the benchmark waited for a CPU. That wait is part of the
+// benchmark's cost, unlike a wait caused by other programs.
 
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';

@@ -1,4 +1,4 @@
-// Known slowdowns, to prove that the gate sees them: real work, done after the benchmark's own.
+// Injects known slowdowns to test that the gate detects them. Each is real work, done after the benchmark's own.
 
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
@@ -13,7 +13,7 @@ export interface Injection {
    * - tail: `share` of its operations take ten times as long. With 1 %, the mean grows by 9 %.
    */
   readonly kind: InjectionKind;
-  /** Above 0; 0.2 is 20 %. */
+  /** Size of the slowdown, above 0: 0.2 is 20 %. */
   readonly share: number;
 }
 
@@ -48,8 +48,8 @@ function workOf(kind: InjectionKind): (units: number) => void {
 }
 
 /**
- * Alternates batches and work of about the same length, so that a busy machine disturbs both alike.
- * The lower quartile of each counts, because disturbances only add time.
+ * Calibrates the injection. Times batches and extra work of about equal length alternately, so that a busy machine disturbs both
+ * equally. Uses the lower quartile of each, because disturbances only add time.
  */
 export async function unitsPerBatch(
   { kind }: Injection,
@@ -76,7 +76,7 @@ function lowerQuartile(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[numbers.length >>> 2] as number;
 }
 
-/** Extra work of a batch. Draws random numbers now, because the returned function is timed. */
+/** Returns a function that does a batch's extra work. Random numbers are drawn now, because that function is timed. */
 export function injectedWork({ kind, share }: Injection, units: UnitsPerBatch, calls: number, random: Random): () => void {
   const work = workOf(kind);
   if (kind !== 'tail') return () => work(Math.round(share * units));

@@ -1,5 +1,5 @@
-// The benchmarks on which counting is validated, and trees that hold them. Each operation works
-// through 100 items, so 101 items are 1 % more work, whatever an item costs.
+// The benchmarks used to validate instruction counting, and a generator of projects that contain them. Each operation processes
+// 100 items, so 101 items are 1 % more work, whatever an item costs.
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import type { Random } from '../../runtime/random.ts';
 
 export const ITEMS = 100;
 
-/** By name: what is made once, and the work for one item. `sum` receives its result. */
+/** Source code of each benchmark, by name: its set-up, and the work for one item, which stores its result in `sum`. */
 export const CORPUS: Readonly<Record<string, readonly [setUp: string, item: string]>> = {
   arithmetic: [
     'let state = 1;',
@@ -54,8 +54,8 @@ export const CORPUS: Readonly<Record<string, readonly [setUp: string, item: stri
 export const CORPUS_FILE = 'bench/corpus.mjs';
 
 /**
- * Writes a project with one benchmark of the corpus, and resolves with its folder. Chance decides
- * on all that must not matter: its path, its comments, and code that the benchmark never calls.
+ * Writes a project with one benchmark of the corpus, and resolves with its folder. Randomises everything that must not affect the
+ * count: the path, comments, and code that the benchmark never calls.
  */
 export async function writeCorpusTree(parent: string, name: string, items: number, random: Random): Promise<string> {
   const [setUp, item] = CORPUS[name] ?? [];

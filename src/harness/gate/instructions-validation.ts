@@ -1,6 +1,6 @@
-// Records how often counting is right. In each try, HEAD is a new tree that differs from BASE in
-// what must not matter, and in one try of six it also does 1 % more work. The tries of a benchmark
-// share one BASE, which halves their cost.
+// Measures how often instruction counting gives the right verdict. In each try, HEAD is a new tree that differs from BASE only in
+// irrelevant ways; in one try of six it also does 1 % more work. The tries of a benchmark share one BASE, which halves their
+// cost.
 
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
@@ -16,19 +16,19 @@ import { countSides } from './counted-subjects.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import { CORPUS, CORPUS_FILE, ITEMS, writeCorpusTree } from './instructions-corpus.ts';
 
-/** Tries of the same work for each one of more work. */
+/** Number of tries with unchanged work for each try with added work. */
 const SAME_TRIES = 5;
 
 export interface InstructionsValidationOptions {
   /** Names of benchmarks of `CORPUS`. */
   readonly names: readonly string[];
-  /** Tries of more work for each benchmark. */
+  /** Number of tries with added work for each benchmark. */
   readonly turns: number;
   readonly seed: number;
   readonly clock: Clock;
   /** When aborted, the tries so far are the result. */
   readonly signal: AbortSignal;
-  /** Called after every try, one call at a time, so that its record survives whatever happens later. */
+  /** Called after every try, one call at a time, so that the results so far can be saved. */
   readonly onTry: (soFar: InstructionsValidation, planned: number) => Promise<void>;
 }
 
@@ -49,7 +49,7 @@ export async function validateInstructions(options: InstructionsValidationOption
   await using cleanup = new AsyncDisposableStack();
   const folder = await makeGateFolder(cleanup);
   const random = new Random(seed);
-  /** Writes a tree. The function that it returns counts it once for each seed. */
+  /** Writes a tree, and returns a function that counts its instructions. Counts are cached by seed. */
   const treeOf = async (name: string, label: string, items: number) => {
     const project = await writeCorpusTree(join(folder, name, label), name, items, random.fork(`${name} ${label}`));
     const count = async (by: number) => {

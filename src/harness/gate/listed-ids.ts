@@ -1,4 +1,4 @@
-// Reads the former ids in accepted.json and thresholds.json as the ids of today.
+// Translates benchmark ids of version 0.1 in accepted.json and thresholds.json to current ids.
 
 import { type BenchmarkIds, splitMetricId } from '../benchmarks/micro/former-ids.ts';
 import type { Acceptance } from '../result/gate.ts';
@@ -37,7 +37,7 @@ export function withListedIds(lists: GateLists, benchmarks: readonly GatedIds[],
     const benchmark = `${found.id}${suffix}`;
     return applies('accepted.json', entry.benchmark, benchmark, found.isAmbiguous) ? { ...entry, benchmark } : entry;
   });
-  // The first entry that matches counts, so an entry for a former id goes before all others.
+  // The first matching threshold wins, so translated entries go before all others.
   const added = changed.flatMap(({ id, formerId, isAmbiguous }): Threshold[] => {
     const first = lists.thresholds.find((each) => matchesThreshold(id, each) || matchesThreshold(formerId, each));
     if (first === undefined || matchesThreshold(id, first)) return [];

@@ -1,4 +1,4 @@
-// A neighbour for measuring on a busy machine. It ends when its IPC channel does.
+// A noisy neighbour: loads the CPU and allocates in random bursts, to simulate a busy machine. Exits when its IPC channel closes.
 
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';

@@ -20,8 +20,8 @@ type Locked = Readonly<Record<string, LockedPackage>>;
 const REPEATED = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'] as const;
 
 /**
- * npm records what it has installed, but also does so with --package-lock-only, which installs
- * nothing. So the version of each package is checked too.
+ * Whether node_modules matches the lock file. Each package's version is checked too, because npm also updates
+ * node_modules/.package-lock.json with --package-lock-only, which installs nothing.
  * @param manifests folders with a package.json, relative to `folder`
  */
 export async function npmHasInstalled(folder: string, manifests: readonly string[]): Promise<boolean> {
@@ -45,7 +45,7 @@ export async function npmHasInstalled(folder: string, manifests: readonly string
   );
 }
 
-/** False when somebody changed a package.json but not the lock file. */
+/** Whether the lock file lists the same dependencies as each package.json. */
 async function isUpToDate(locked: Locked, folder: string, manifests: readonly string[]): Promise<boolean> {
   for (const place of manifests) {
     const repeated = locked[place] as Readonly<Record<string, unknown>> | undefined;

@@ -1,4 +1,4 @@
-// Pairs the benchmarks of two commits by their real names. results/renamed.json pairs the rest.
+// Pairs the benchmarks of two commits by their full names, and by results/renamed.json if they were renamed.
 
 import { z } from 'zod';
 import type { ListedBenchmark } from '../benchmarks/micro/names.ts';
@@ -12,7 +12,10 @@ const renamingSchema = z
   .refine(({ from, to }) => from.includes('/') === to.includes('/'), "from and to are both suites, or both 'suite/name'");
 export type Renaming = z.infer<typeof renamingSchema>;
 
-/** A missing file is an empty list. @throws ResultError naming the invalid field */
+/**
+ * Reads renamed.json. A missing file is an empty list.
+ * @throws ResultError naming the invalid field
+ */
 export function readRenamings(path: string): Promise<Renaming[]> {
   return readReviewed(path, renamingSchema);
 }
@@ -24,12 +27,12 @@ export interface FoundBenchmark extends ListedBenchmark {
   readonly file: string;
 }
 
-/** What an id leaves out of a name, and may decide its meaning: 'a + b' is not 'a * b'. */
+/** Returns the symbols in a name, which its id drops but which may change its meaning: 'a + b' is not 'a * b'. */
 function symbolsOf({ key }: FoundBenchmark): string {
   return key.replaceAll(/ > |(?<=\S)-(?=\S)|[\p{L}\p{N}\p{M}\s.,:_()'"]/gu, '');
 }
 
-/** Today's form of an id or a suite's name. One of version 0.1 counts only if it can mean nothing else. */
+/** Returns the current form of an id or a suite's name. A name of version 0.1 is translated only if it is unambiguous. */
 function resolveName(name: string, all: readonly FoundBenchmark[]): string {
   const meanings = all.flatMap(({ id, formerId, suite, formerSuite }) => [
     ...(name === id || name === formerId ? [id] : []),
@@ -39,7 +42,7 @@ function resolveName(name: string, all: readonly FoundBenchmark[]): string {
   return only !== undefined && other === undefined ? only : name;
 }
 
-/** Whether the former id of a benchmark of HEAD is, or in BASE was, an id of another benchmark too. */
+/** Whether another benchmark, in HEAD or in BASE, has this benchmark's former id as its current or former id. */
 export function hasAmbiguousFormerId(
   after: FoundBenchmark,
   before: FoundBenchmark,
@@ -51,7 +54,7 @@ export function hasAmbiguousFormerId(
   return formerId !== undefined && (all.head.some(isRival) || all.base.some(isRival));
 }
 
-/** The partner in BASE of each benchmark of HEAD that has one. Real names win over renamings. */
+/** Maps each benchmark of HEAD to its counterpart in BASE, if it has one. Identical names take priority over renamings. */
 export function pairBenchmarks(
   base: readonly FoundBenchmark[],
   head: readonly FoundBenchmark[],
@@ -63,7 +66,7 @@ export function pairBenchmarks(
     (before, after) => before.key === after.key && before.suite === after.suite,
     (before, after) => isRenamed(before.id, after.id),
     (before, after) => before.key === after.key && isRenamed(before.suite, after.suite),
-    // Such as 'Parse JSON' and 'parse json', or a file that moved to another runner.
+    // Names that differ only in spelling, such as 'Parse JSON' and 'parse json', or a file that moved to another runner.
     (before, after) => before.id === after.id && symbolsOf(before) === symbolsOf(after),
   ];
   const left = new Set(base);

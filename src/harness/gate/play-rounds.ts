@@ -1,11 +1,10 @@
-// Plays rounds of every contest until each metric can be judged, and reruns slowdowns, all
-// within a budget.
+// Measures rounds of every contest until each metric can be judged, and reruns slowdowns, all within a time budget.
 //
-// Contests take turns, one round each, so the rounds of a contest are minutes apart, and a busy
-// minute affects only one of them. When the budget ends, all have about as many rounds.
+// Contests take turns, one round each. The rounds of a contest are thus minutes apart, and a busy minute affects only one of
+// them. When the budget ends, all contests have about the same number of rounds.
 //
-// Rounds of a large suite run side by side, one on each core. The last few contests, and every
-// rerun that confirms a slowdown, have the machine to themselves.
+// Rounds of a large suite run in parallel, one on each core. The last few contests, and every rerun that confirms a slowdown, run
+// alone.
 
 import { availableParallelism } from 'node:os';
 import { inLanes } from '../../runtime/lanes.ts';
@@ -32,7 +31,7 @@ import {
 export interface GateProgress {
   readonly step: string;
   readonly elapsedMs: number;
-  /** Estimate for the current look; undefined before the first round. */
+  /** Estimated time until the next verdicts. Undefined before the first round. */
   readonly remainingMs: number | undefined;
 }
 
@@ -58,11 +57,11 @@ export interface Series {
   readonly base: readonly number[];
   readonly head: readonly number[];
   readonly seconds: number;
-  /** Why the contest left the gate. */
+  /** The error that made the gate drop this contest. */
   readonly error: string | undefined;
-  /** Whether the contest left because the system gave a wrong response. */
+  /** Whether the contest was dropped because the system gave a wrong response. */
   readonly violated: boolean;
-  /** Whether the contest left because neither side does any work. */
+  /** Whether the contest was dropped because neither side does any work. */
   readonly idle: boolean;
   /** Why the contest has fewer rounds than planned. */
   readonly disturbed: string | undefined;
@@ -70,7 +69,7 @@ export interface Series {
 
 interface Entry {
   readonly contest: Contest;
-  /** For each round, a pair per metric. */
+  /** The measured rounds. Each has one pair of values per metric. */
   readonly rounds: Record<RoundKind, (readonly Pair[])[]>;
   milliseconds: number;
   played: number;
@@ -84,7 +83,7 @@ const STAGES: readonly number[] = [HUGE.rounds, ...LOOKS.map(({ rounds }) => rou
 
 const FIRST_LOOK = known(LOOKS[0], 'there is a first look').rounds;
 
-/** More rounds at once would compete for memory and caches. */
+/** Limit on parallel rounds. More would compete for memory and caches. */
 const MAX_LANES = 4;
 
 /** Share of the budget that is kept for reruns. */
@@ -93,7 +92,7 @@ export const RERUN_SHARE = 0.15;
 /** A contest is abandoned after this many disturbed rounds in a row: the machine is too busy. */
 const MAX_DISTURBANCES = 5;
 
-/** A series per metric, in the order of the contests. A budget or an abort leaves fewer rounds. */
+/** Returns one series per metric, in the order of the contests. Series are shorter if the budget ends or the gate is aborted. */
 export async function playRounds(contests: readonly Contest[], options: PlayOptions): Promise<Series[]> {
   const gate = new RoundKeeper(contests, options);
   for (const rounds of STAGES) {
@@ -179,7 +178,7 @@ class RoundKeeper {
       const due = random.shuffle(entries.filter((each) => this.#isDue(each, which, rounds)));
       if (isOver || due.length === 0) return;
       const narrow = which === 'first' ? due.filter(({ contest }) => contest.needsOneCore === true) : [];
-      // With fewer than two contests for each, a lane would often wait for the others.
+      // Give each parallel lane at least two contests, or lanes would often wait for each other.
       const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MAX_LANES, narrow.length >>> 1));
       const play = async (entry: Entry, lane: number | undefined) => {
         const isLate = this.#elapsedMs() > (1 - RERUN_SHARE) * budgetMs;
@@ -227,7 +226,7 @@ class RoundKeeper {
     }
   }
 
-  /** Each round has its own random numbers, and the next core or that of its lane. */
+  /** Gives a round its own random generator and a core: that of its lane, or else the next one in rotation. */
   #surroundings(lane: number | undefined): Surroundings {
     const round = this.#begun++;
     const { clock, signal, random, cores } = this.#options;
@@ -241,7 +240,7 @@ class RoundKeeper {
     };
   }
 
-  /** A contest without any round is assumed to take as long as the mean of all rounds. */
+  /** Estimates the remaining time. A contest without rounds so far is assumed to take the mean time of all rounds. */
   #remainingMs(rounds: number, entries: readonly Entry[], which: RoundKind): number | undefined {
     if (this.#rounds === 0) return undefined;
     const mean = sum(this.#entries, ({ milliseconds }) => milliseconds) / this.#rounds;
@@ -265,12 +264,12 @@ class RoundKeeper {
   }
 }
 
-/** Whether a time is undecided, or another metric is undecided and suspect. */
+/** Whether a contest needs more rounds: a time is undecided, or another metric is undecided and seems worse. */
 function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
   const { metrics } = entry.contest;
   const verdictOf = ({ id }: Metric) => judged.get(id)?.verdict;
   const { length } = entry.rounds.first;
-  // Few rounds prove little, so a hint keeps the contest from leaving before the first look.
+  // Few rounds prove little. If any metric hints at a slowdown, keep measuring until the first scheduled test (`LOOKS[0]`).
   const isEarly = length < FIRST_LOOK && metrics.some((metric) => metric.measure === 'time' && verdictOf(metric) === 'same');
   const looked = STAGES.findLast((rounds) => rounds <= length) ?? 0;
   return metrics.some((metric, at) => {
@@ -294,22 +293,28 @@ function worsenings(entry: Entry, at: number, which: RoundKind): number[] {
   return worseningsOf(metric.better, pairsOf(entry, at, which).map(logRatio));
 }
 
-/** A 0, as of code that allocates nothing, counts as half of 1, or of the other side if that is less. */
+/**
+ * Returns ln(HEAD / BASE). A value of 0, as for code that allocates nothing, counts as 0.5, or as half of the other side's value
+ * if that is less.
+ */
 function logRatio({ base, head }: Pair): number {
   if (base === head) return 0;
   const zero = Math.min(1, Math.max(base, head)) / 2;
   return Math.log((head || zero) / (base || zero));
 }
 
-/** Input for the rule: above 0 where HEAD is worse. @param rounds ln(HEAD / BASE) of each */
+/**
+ * Orients the rounds for the gate's rule, so that above 0 means that HEAD is worse.
+ * @param rounds ln(HEAD / BASE) of each round
+ */
 export function worseningsOf(better: Metric['better'], rounds: readonly number[]): number[] {
   return rounds.map((round) => (better === 'lower' ? round : -round));
 }
 
-/** One-sided level at which a metric is worth more rounds. It is not a verdict. */
+/** One-sided significance level at which a metric gets more rounds. Verdicts do not use it. */
 const SUSPICION_LEVEL = 0.07;
 
-/** Whether rounds suggest that HEAD is worse. Two or three never do. */
+/** Whether the rounds suggest that HEAD is worse. Always false for fewer than four rounds. */
 export function looksWorse({ leastChange = MIN_CHANGE }: Metric, rounds: readonly number[]): boolean {
   return highMedianOf(rounds) > leastChange && signedRankTest(rounds).above < SUSPICION_LEVEL;
 }
@@ -319,7 +324,7 @@ export interface MeasuredMetric {
   readonly worsenings: readonly number[];
 }
 
-/** Judges each measure by itself, so that memory does not make times harder to judge. */
+/** Judges each kind of measure as a separate family of tests, so that memory metrics do not weaken the tests of times. */
 export function judgeMetrics(all: readonly MeasuredMetric[]): Map<string, Judgement> {
   const least = new Map(all.map(({ metric }) => [metric.id, metric.leastChange ?? MIN_CHANGE]));
   const groups = Map.groupBy(all, ({ metric }) => metric.measure);

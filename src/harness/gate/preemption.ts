@@ -4,12 +4,11 @@ const MAX_TAKEN = 0.01;
 type Usage = Pick<NodeJS.ResourceUsage, 'userCPUTime' | 'systemCPUTime' | 'involuntaryContextSwitches'>;
 
 /**
- * Whether another process had the core during `elapsedMs`. Context switches alone do not show that,
- * because threads that collect this process's garbage take the core several times in a sample. Nor
- * does unused time, because the process may have waited.
+ * Whether another process used the core during `elapsedMs`. Context switches alone do not prove it, because this process's own GC
+ * threads take the core several times in a sample. Unused time alone does not either, because the process may have waited.
  *
- * Measured on two cores, in samples of 3 ms: undisturbed ones used all of their time, within
- * 0.1 ms. Those beside a busy neighbour used 1 to 3 ms less.
+ * Measured on two cores with samples of 3 ms: undisturbed samples used all of their time, within 0.1 ms. Samples beside a busy
+ * process used 1 to 3 ms less.
  */
 export function wasPreempted(elapsedMs: number, before: Usage, after: Usage): boolean {
   const ownMs = (after.userCPUTime - before.userCPUTime + after.systemCPUTime - before.systemCPUTime) / 1_000;

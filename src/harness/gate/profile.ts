@@ -21,7 +21,8 @@ export interface ProfiledBenchmark {
 }
 
 /**
- * @param medians measured nanoseconds per operation, because the profiler slows operations down
+ * Profiles both sides and compares their functions.
+ * @param medians nanoseconds per operation without the profiler, which slows operations down; profiles are scaled to them
  * @throws DuetError, or the signal's reason
  */
 export async function profileBenchmark(

@@ -19,8 +19,8 @@ const OUTPUT_TAIL_LENGTH = 2_000;
 const NOT_FOUND = 127;
 
 /**
- * Runs "$1" beside a watcher of the pipe on descriptor 3. When the gate ends, however it does, the
- * pipe closes and the watcher kills the process group.
+ * Shell script that runs "$1" and watches the pipe on descriptor 3. When the gate exits for any reason, the pipe closes and the
+ * watcher kills the process group.
  */
 const WATCHED = '{ read -r _ <&3; kill -KILL 0; } >/dev/null 2>&1 & exec sh -c "$1" 3<&-';
 
@@ -34,18 +34,21 @@ export interface CommandOptions {
   readonly signal: AbortSignal;
 }
 
-/** The command succeeded, and reported no benchmark. */
+/** The command succeeded but reported no benchmark. */
 export class NoFiguresError extends ContestError {
   override readonly name = 'NoFiguresError';
 }
 
-/** Resolves with at least one figure. @throws ContestError, NoFiguresError, or the signal's reason */
+/**
+ * Runs the command once. Resolves with at least one figure.
+ * @throws ContestError, NoFiguresError, or the signal's reason
+ */
 export async function runCommand(command: string, options: CommandOptions): Promise<Figures> {
   // Each run has a new path, so that it cannot report the file of an earlier one.
   const scratch = await mkdtemp(join(options.folder, 'output-'));
   const path = join(scratch, 'figures.json');
   const { folder } = options.tree;
-  // The two trees have different paths, which must not get into names.
+  // Replace the tree's path with '.', so that benchmark names are equal on both sides.
   const anywhere = (text: string) => text.replaceAll(realpathSync(folder), '.').replaceAll(folder, '.');
   try {
     const line = command.replaceAll(/(["']?)\{output\}\1/g, '"$WINDTUNNEL_OUTPUT"');
@@ -73,7 +76,7 @@ async function written(path: string): Promise<string> {
 
 /** Returns the command's environment, changed so that cargo and Python do not run the same code on both sides. */
 function environmentOf(project: string): NodeJS.ProcessEnv {
-  // With one target folder, cargo takes the build of one side for that of the other.
+  // With a shared target folder, cargo would reuse the build of one side for the other.
   const { CARGO_TARGET_DIR: _, CARGO_BUILD_TARGET_DIR: __, ...environment } = process.env;
   if (!['pyproject.toml', 'setup.py', 'setup.cfg'].some((file) => existsSync(join(project, file)))) return environment;
   // After `pip install -e .`, Python would import the checkout.
@@ -81,7 +84,7 @@ function environmentOf(project: string): NodeJS.ProcessEnv {
   return { ...environment, PYTHONPATH: paths.filter((each) => each !== '').join(delimiter) };
 }
 
-/** Resolves with the standard output. Leaves no process of the command's group. */
+/** Runs a shell command and resolves with its standard output. Kills its whole process group at the end. */
 async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, clock, signal }: CommandOptions): Promise<string> {
   signal.throwIfAborted();
   const program = startProgram(['sh', '-c', WATCHED, 'sh', line], {

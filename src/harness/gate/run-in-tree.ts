@@ -4,7 +4,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { ProgramError, runProgram } from '../../runtime/program.ts';
 
-/** A commit that cannot be prepared. The message says what to do. */
+/** A commit's tree cannot be prepared. The message says what to do. */
 export class TreeError extends ExpectedError {
   override readonly name = 'TreeError';
 }

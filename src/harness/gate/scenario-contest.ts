@@ -1,7 +1,6 @@
-// A scenario as a contest of the gate. Each round plays it on a fresh cluster of BASE and on one of
-// HEAD, in turn. Both get the same seed, so they see the same arrivals, keys and faults, and the
-// same harness. They take turns going first (ABBA), so that machine drift favours
-// neither.
+// Adapts a scenario to the gate's `Contest` interface. Each round runs it on a fresh system of BASE and then of HEAD, or the
+// reverse. Both use the same harness and seed, so they see the same arrivals, keys and faults. The order alternates (ABBA), so
+// that drift in the machine's speed favours neither side.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -72,8 +71,8 @@ export class ScenarioContest implements Contest {
   }
 
   /**
-   * Plays one more round, with traces, to find the parts that grew. Timed rounds have none, because
-   * tracing costs time. Rejects like `play`.
+   * Runs one more round with traces, to find the parts of a request that grew. Timed rounds are not traced, because tracing costs
+   * time. Rejects like `play`.
    */
   async growth(surroundings: Surroundings): Promise<Growth[]> {
     const traces = { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
@@ -81,7 +80,7 @@ export class ScenarioContest implements Contest {
     return growthOf(base, await this.#window('head', surroundings, traces), MIN_GROWTH);
   }
 
-  /** Plays the scenario once. */
+  /** Runs the scenario once on one side. */
   async #window(side: Side, { clock, signal, random }: Surroundings, traces?: TraceOptions): Promise<ScenarioResult> {
     const { sides, headEnvironment, run = runWhereNeeded } = this.#options;
     const { system, ...where } = sides[side];
@@ -119,7 +118,7 @@ export class ScenarioContest implements Contest {
     const [casualty] = failingCasualties(result);
     if (casualty !== undefined) throw new ContestError(`${name}: ${casualty.reason}`);
     if (result.invalid[0] !== undefined) throw new DisturbedError(`${name}: ${result.invalid[0]}`);
-    // Only successes are timed, so a side that refuses half of its requests must not look as fast.
+    // Only successful operations are timed, so a side with many failures could look fast. Reject such rounds.
     const silent = loadsWithoutSuccess(result)[0];
     if (silent !== undefined) throw new ContestError(`${name}: ${noSuccessWords(silent)}`);
     const failures = result.thresholds.find((threshold) => !threshold.passed && isAboutFailures(threshold));
@@ -136,7 +135,7 @@ export class ScenarioContest implements Contest {
 }
 
 /**
- * Response times outside faults for loads with an arrival rate, throughput if all loads are closed
+ * Returns a scenario's metrics: response times outside faults for loads with an arrival rate, throughput if all loads are closed
  * loops, and for each fault the time until writes succeed again.
  */
 function figuresOf(scenario: ValidScenario): readonly Figure[] {
@@ -179,7 +178,7 @@ function baselineOf({ statistics }: ScenarioResult): ScenarioResult['statistics'
   return statistics.filter(({ phase, outcome }) => phase === 'baseline' && outcome === 'ok');
 }
 
-/** Milliseconds; undefined if there are too few operations. */
+/** Returns a percentile of the baseline's response times in ms, or undefined if there are too few operations. */
 function quantile(result: ScenarioResult, loads: readonly string[], percentile: number): number | undefined {
   const all = new LatencyHistogram();
   for (const { load, responseTime } of baselineOf(result))

@@ -14,7 +14,7 @@ import { LaunchError } from '../systems/running-system.ts';
 import type { SideOrder } from './scenario-program.ts';
 
 export interface SideOptions extends RunScenarioOptions {
-  /** The module that has the system. Default: that of the scenario. */
+  /** Path of the module that defines the system. Default: the scenario's module. */
   readonly systemFile?: string | undefined;
 }
 

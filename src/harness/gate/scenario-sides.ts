@@ -1,4 +1,4 @@
-// What a scenario starts for each side: the user's service as BASE has it, and as HEAD has it.
+// Chooses the system that a scenario starts on each side: the service as defined in BASE, and as defined in HEAD.
 
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -12,11 +12,11 @@ import type { Tree, Trees } from './trees.ts';
 
 export interface ScenarioSide {
   readonly system: SystemData;
-  /** The module that has the system. Default: that of the scenario. */
+  /** Path of the module that defines the system. Default: the scenario's module. */
   readonly systemFile?: string | undefined;
   /** Folder against which the system's relative paths are resolved. */
   readonly systemFolder?: string | undefined;
-  /** The bin/windtunnel.js that starts our own nodes. */
+  /** Path of the bin/windtunnel.js that starts the nodes of the reference cluster. */
   readonly program?: string | undefined;
 }
 

@@ -14,7 +14,10 @@ const thresholdSchema = z.strictObject({
 });
 export type Threshold = z.infer<typeof thresholdSchema>;
 
-/** A missing file is an empty list. @throws ResultError naming the invalid field */
+/**
+ * Reads thresholds.json. A missing file is an empty list.
+ * @throws ResultError naming the invalid field
+ */
 export function readThresholds(path: string): Promise<Threshold[]> {
   return readReviewed(path, thresholdSchema);
 }

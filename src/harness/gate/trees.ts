@@ -1,5 +1,5 @@
-// The two commits of a gate, each in its own folder with its own dependencies. The checkout is
-// never measured, because it may have what a commit lacks.
+// Prepares the two commits of a gate, each in its own folder with its own dependencies. The user's checkout is never measured
+// directly, because it may contain files that the commit lacks.
 
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
@@ -35,7 +35,10 @@ export interface Trees {
   readonly checkout: string;
 }
 
-/** `cleanup` removes the trees, also after a failure. @throws TreeError, or the signal's reason */
+/**
+ * Checks out, installs and builds both trees. `cleanup` removes them, also after a failure.
+ * @throws TreeError, or the signal's reason
+ */
 export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposableStack): Promise<Trees> {
   const { clock, signal, onStep, checkout, folder } = options;
   const root = await git(checkout, clock, 'rev-parse', '--show-toplevel');

@@ -1,5 +1,5 @@
-// Records gates with a known ground truth: of the same code, alone and beside a busy neighbour, and
-// of code that was slowed down by a known share. The benchmarks to slow down are chosen at random.
+// Records gates whose right verdicts are known: unchanged code on a quiet and on a busy machine, and code that was slowed down by
+// a known share. The benchmarks to slow down are chosen at random.
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -58,7 +58,7 @@ export interface ValidationOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
-  /** Called after every gate, so that its record survives whatever happens later. */
+  /** Called after every gate, so that the results so far can be saved. */
   readonly onGate: (soFar: Validation) => Promise<void>;
 }
 
@@ -82,7 +82,7 @@ export async function validateGate(options: ValidationOptions): Promise<Validati
     seed,
     gates: [],
   };
-  // The file states the rule before anything is measured.
+  // Save the rule before anything is measured, so that it cannot be fitted to the results.
   await options.onGate(validation);
   const random = new Random(seed);
   for (let turn = 0; turn < options.gates; turn++) {
@@ -167,7 +167,7 @@ async function recordGate(
   };
 }
 
-/** Five digits are more than a clock can resolve. */
+/** Rounds samples to five significant digits, which is more than the clock resolves. */
 function rounded({ base, head }: DuetSamples): { base: number[]; head: number[] } {
   const round = (samples: readonly number[]) => samples.map((sample) => Number(sample.toPrecision(5)));
   return { base: round(base), head: round(head) };

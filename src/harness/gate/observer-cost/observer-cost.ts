@@ -16,7 +16,7 @@ import { runRound, type VariantRun } from './round.ts';
 import { timeWithin } from './turns.ts';
 
 export interface ObserverCostOptions {
-  /** Measurements of each variant, at least 1. Six give an interval of 96.9 %. */
+  /** Number of measurements of each variant, at least 1. Six give a 96.9 % confidence interval. */
   readonly rounds: number;
   readonly seed: number;
   readonly clock: Clock;
@@ -29,7 +29,7 @@ export interface ObserverCostOptions {
 
 const CONFIDENCE = 0.95;
 
-/** Tracing costs more until the JIT has compiled it. */
+/** The warm-up is long because tracing costs more until the JIT has compiled it. */
 const TIMES = { warmUpMs: 15_000, measuredMs: 15_000 };
 
 const SAMPLES: Readonly<Record<Observer, number | undefined>> = { off: undefined, kept: 0, '1 %': 0.01, '100 %': 1 };
@@ -71,7 +71,7 @@ function tracesOf(sample: number | undefined, url: string): TraceOptions | undef
   return { sample, destination: sample === 0 ? undefined : { kind: 'otlp', url }, resource: { 'service.name': HARNESS_SERVICE } };
 }
 
-/** Counts only the time of the variant's own turns. */
+/** Returns successful operations per second, counting only the time in which the variant was not frozen. */
 function okPerSecondOf({ result: { statistics, phases, startedAt }, turns }: VariantRun): number {
   const ok = sum(statistics, ({ phase, outcome, count }) => (phase === 'baseline' && outcome === 'ok' ? count : 0));
   const { startMs, endMs } = known(
@@ -82,7 +82,7 @@ function okPerSecondOf({ result: { statistics, phases, startedAt }, turns }: Var
   return (ok * 1_000) / timeWithin(turns, { startMs: originMs + startMs, endMs: originMs + endMs });
 }
 
-/** Failed operations distort the rate, and lost spans make tracing look cheap. */
+/** Returns why a run is invalid, if it is. Failed operations distort the rate, and lost spans make tracing look cheap. */
 function flawOf({ result: { statistics, traces, verdicts } }: VariantRun): string | undefined {
   if (verdicts.correct !== 'valid') return `its history is ${verdicts.correct}`;
   if ((traces?.spansLost ?? 0) > 0) return `spans were lost (${traces?.lostBecause})`;

@@ -1,4 +1,4 @@
-// One round: starts a new harness and cluster for each way of tracing, and lets them take turns.
+// Runs one round: starts a new harness and cluster for each tracing variant, and lets the variants take turns.
 
 import { fileURLToPath } from 'node:url';
 import { known } from '../../../runtime/assert.ts';
@@ -40,7 +40,7 @@ export async function runRound(ways: readonly (TraceOptions | undefined)[], opti
     signal.aborted || variants.some(({ failure }) => failure !== undefined) || variants.every((each) => each.stage >= stage);
   const waitFor = (stage: number): Promise<unknown> => poll(clock, { intervalMs: TURN_MS }, () => haveReached(stage));
   try {
-    // A variant that began early would be warmer than the others.
+    // Start all loads together: a variant that began early would be warmer than the others.
     await waitFor(STAGE.ready);
     for (const variant of variants) variant.begin();
     await waitFor(STAGE.loading);

@@ -1,6 +1,5 @@
-// Every process and thread of a variant loads this first. A variant runs for only a share of the
-// time, so its periodic work, such as exports and scrapes, must become as much rarer. Timers that
-// are shorter than a turn already fire only while it runs.
+// Preloaded by every process and thread of a variant. A variant is frozen most of the time, so its periodic work, such as exports
+// and scrapes, is slowed down by the same factor. Timers shorter than a turn already fire only while the variant runs.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { TURN_MS } from './turns.ts';

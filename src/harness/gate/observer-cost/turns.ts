@@ -23,7 +23,7 @@ export interface TurnOptions {
 }
 
 /**
- * Returns the turns of each program. Afterwards all programs run again, even if this process dies.
+ * Runs the programs in turns, and returns the turns of each. All are resumed afterwards, even if this process dies.
  * @param roots the first process of each program. Processes that they start later are not frozen
  */
 export async function takeTurns(roots: readonly number[], { clock, random, isOver }: TurnOptions): Promise<Period[][]> {

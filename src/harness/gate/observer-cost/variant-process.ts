@@ -67,7 +67,7 @@ async function waitForOthers(signal: AbortSignal): Promise<void> {
   await Promise.all([once(process, 'message', { signal }), tellParent({ type: 'ready' })]);
 }
 
-/** Also resolves if the parent is gone. */
+/** Sends a message to the parent. Also resolves if the parent has exited. */
 function tellParent(message: VariantMessage): Promise<unknown> {
   return new Promise((resolve) => process.send?.(message, resolve));
 }
