@@ -1,9 +1,9 @@
-// Runs a scenario in a child process. The child can enter namespaces of its own, and it shares no
-// event loop, timers or modules with the parent. serve-order.ts is the child's side.
+// Runs a scenario in a child process. The child can enter its own namespaces, and shares no event loop, timers or modules with
+// the parent. serve-order.ts is the child's side.
 //
-// The order and the result travel as files in a temporary folder. An IPC channel would be closed when
-// the child replaces itself to enter namespaces. Output goes to a file too, because a program that the
-// scenario starts could keep a pipe open forever.
+// The child's input (the order) and its result are passed as files in a temporary folder, because an IPC channel would close when
+// the child re-executes itself to enter namespaces. Output goes to a file too, because a program that the scenario starts could
+// keep a pipe open forever.
 
 import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
@@ -26,8 +26,8 @@ type OutputUse = 'capture' | 'inherit' | 'ignore';
 export interface ChildRunOptions<Result> {
   readonly command: CommandLine;
   /**
-   * Plain data, which the child gets from `receiveOrder` or `serveOrder`. The path of the temporary folder
-   * is then added to `command` as the last argument.
+   * The child's input: plain data, which it reads with `receiveOrder` or `serveOrder`. If set, the path of the temporary folder
+   * is added to `command` as the last argument.
    */
   readonly order?: object;
   /**
@@ -41,16 +41,18 @@ export interface ChildRunOptions<Result> {
   readonly stderr: OutputUse;
   /** Keeps Ctrl-C in a terminal from reaching the child, so that the parent decides when to interrupt it. */
   readonly detached?: boolean;
-  /** When it is aborted, also before the start, the child gets SIGINT. */
+  /** Aborting sends SIGINT to the child, even if the signal was aborted before the start. */
   readonly signal?: AbortSignal | undefined;
   /** A child that still runs after `afterMs` gets SIGINT, and SIGKILL a minute later. Default: no limit. */
   readonly timeout?: { readonly clock: Clock; readonly afterMs: number };
   /**
-   * Kills the child when this process exits, as after a second Ctrl-C. The run's guard then stops the members.
-   * Otherwise, and if this process is killed, a child with an order interrupts itself.
+   * Kills the child when this process exits, as after a second Ctrl-C. The run's guard process then stops the members. Without
+   * this option, or if this process is killed, a child that got an `order` interrupts itself.
    */
   readonly killOnExit?: boolean;
-  /** Opens an IPC channel, for a child that does not replace its process. */
+  /**
+   * Receives the child's IPC messages. Setting it opens the channel, which only works if the child does not re-execute itself.
+   */
   readonly onMessage?: (message: unknown) => void;
 }
 
@@ -158,7 +160,7 @@ async function readServedResult<Result>(folder: string): Promise<Result | undefi
   return existsSync(file) ? (deserialize(await readFile(file)) as Result) : undefined;
 }
 
-/** Returns '' if the file is gone, because something has cleaned the temporary folder. */
+/** Returns the last MiB of a file, or '' if the file is gone because the temporary folder was cleaned. */
 async function readTail(path: string): Promise<string> {
   const file = await open(path).catch(() => undefined);
   if (file === undefined) return '';
@@ -172,7 +174,7 @@ async function readTail(path: string): Promise<string> {
   }
 }
 
-/** A failure must not hide the outcome. `windtunnel doctor --clean` removes what is left. */
+/** Ignores errors, which must not hide the outcome. `windtunnel doctor --clean` removes what is left. */
 function removeFolder(folder: string): void {
   attempt(() => rmSync(folder, { recursive: true, force: true }));
 }

@@ -10,8 +10,8 @@ import { factsOf } from '../systems/registry.ts';
 import { workloadKind } from '../workloads/registry.ts';
 
 /**
- * Reports thresholds with a code that none of their operations can have, as these would always
- * hold. A user's functions and clients have their own codes, so any code is allowed there.
+ * Reports thresholds on an error code that their operations can never have, because these would always pass. Any code is allowed
+ * for a user's functions and clients, which define their own.
  */
 export async function codeProblems(scenario: ScenarioData): Promise<string[]> {
   const problems = await Promise.all(scenario.thresholds.map((threshold) => problemOf(threshold, scenario)));

@@ -2,7 +2,7 @@ import type { RunningSystem } from '../systems/running-system.ts';
 import type { SystemFacts } from '../systems/system-kind.ts';
 import type { KnownMember } from '../workloads/driver.ts';
 
-/** Returns the members as they are now. One that has ended or left is a matter for other verdicts. */
+/** Returns the members and whether each is running now. Other checks report members that have exited or left. */
 export function knownMembers({ members, events, membership }: RunningSystem, facts: SystemFacts): KnownMember[] {
   const absent = membership?.absent() ?? [];
   return members.map(({ id, endpoint, httpEndpoint }) => {

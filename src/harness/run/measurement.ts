@@ -48,7 +48,7 @@ export interface ScenarioProgress {
   readonly phase: Phase;
   /** Kind and target of the fault that is active now. */
   readonly fault: string | undefined;
-  /** What a fault waits for, if the system says. */
+  /** What the current fault is waiting for, if the system reports it. */
   readonly awaited?: string | undefined;
   readonly snapshot: RecorderSnapshot;
   /** Builds a result from everything known so far. This is slow: call it once a second at most. */
@@ -70,7 +70,7 @@ export interface MeasurementOptions {
   readonly requests?: RequestLog | undefined;
 }
 
-/** The running system and everything that loads, disturbs and watches it. */
+/** The running system, and the parts that load it, inject faults and observe it. */
 export interface MeasuredParts {
   readonly system: RunningSystem;
   /** Endpoints of the system's metrics. */
@@ -118,7 +118,7 @@ class Measurement {
   /** Aborted by a generator that failed, or by an error. */
   readonly #failed = new AbortController();
   readonly #stop: AbortSignal;
-  /** Faults that last now, as progress names them. */
+  /** The active faults, with their labels for the progress line. */
   readonly #lasting = new Map<ScheduledFault, string>();
 
   constructor(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts) {
@@ -147,7 +147,7 @@ class Measurement {
     );
     this.#live = new LiveThresholds(scenario.thresholds, this.#recorder);
     this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
-    // Time between the two readings would shift each root span, so we take the closest of many.
+    // Any delay between the two clock readings would shift every root span, so take the tightest of 100 pairs.
     const wallOffsetMs = Math.max(...Array.from({ length: 100 }, () => clock.wallTime() - clock.now()));
     this.#originMs = clock.now();
     this.#startedWallMs = this.#originMs + wallOffsetMs;
@@ -187,7 +187,7 @@ class Measurement {
     }
   }
 
-  /** If one rejects, ends the other and waits for it. A fault's timer would keep the process alive. */
+  /** Awaits both promises. If one rejects, aborts the other and waits for it, or a fault's timer would keep the process alive. */
   async #together<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
     try {
       return await Promise.all([first, second]);
@@ -359,7 +359,7 @@ class Measurement {
     };
   }
 
-  /** Reasons not to use the numbers, apart from late generators. */
+  /** Returns the reasons why the measurement is invalid, except late generators. */
   #problems(load: GenerateReport, { faults, skipped }: FaultsOutcome): string[] {
     const [scenario, recorder] = [this.#scenario, this.#recorder];
     const isAborted = this.#stop.aborted;

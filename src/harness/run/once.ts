@@ -1,5 +1,5 @@
-// Runs one iteration of each load, and tells everything that it sends and gets. Nothing is measured
-// or saved, so all of it runs on this thread.
+// Runs one iteration of each load, and prints every request and response. Nothing is measured or saved, so everything runs on
+// this thread.
 
 import { rm } from 'node:fs/promises';
 import { sleep } from '../../runtime/clock.ts';
@@ -26,8 +26,8 @@ export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' |
 }
 
 /**
- * Starts the system, and causes no fault. A mix runs each of its choices. Resolves with whether
- * every iteration, check and hook has passed.
+ * Starts the system and runs each load once, without faults. A mix runs each of its choices. Resolves with whether every
+ * iteration, check and hook has passed.
  * @throws LaunchError or ScenarioError
  */
 export async function runOnce(scenario: ValidScenario, options: OnceOptions): Promise<boolean> {

@@ -11,9 +11,9 @@ import { type ChildOutcome, startChildRun } from './child-run.ts';
 
 export interface RunFileOptions {
   readonly seed: number;
-  /** Receives run.json, the report and the logs. It must exist and have no subfolder. */
+  /** Folder for run.json, the report and the logs. It must exist and have no subfolder. */
   readonly folder: string;
-  /** After this time the run is taken to hang, and is stopped. */
+  /** A run that takes longer is considered hung, and is stopped. */
   readonly timeoutMs: number;
   readonly clock: Clock;
   /** When it is aborted, the run ends as on Ctrl-C. */
@@ -27,7 +27,7 @@ export function runScenarioFile(file: string, options: RunFileOptions): Promise<
   return startChildRun({
     command: [process.execPath, ...process.execArgv, windtunnelProgram(), ...args],
     readResult: () => collectResult(folder),
-    // Otherwise each of hundreds of tries would add its summary to the CI job's.
+    // Disable the job summary, or each of hundreds of tries would add its own to the CI job.
     env: { GITHUB_STEP_SUMMARY: '' },
     stdout: 'ignore',
     stderr: 'capture',

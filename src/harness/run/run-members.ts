@@ -1,4 +1,4 @@
-// Watches the members during a run: what they use, what they send and log, and their profiles.
+// Observes the members during a run: their resource usage, metrics, logs and CPU profiles.
 
 import { join } from 'node:path';
 import { type Clock, every } from '../../runtime/clock.ts';
@@ -30,7 +30,7 @@ export interface RunMembersOptions {
   readonly profiles?: boolean | undefined;
 }
 
-/** The load, while it runs. */
+/** The context of the running load. */
 export interface WatchedLoad {
   readonly system: RunningSystem;
   readonly endpoints: readonly MetricsEndpoint[];
@@ -39,7 +39,7 @@ export interface WatchedLoad {
   readonly isWarmingUp: () => boolean;
 }
 
-/** Time to wait for the members' last metrics. It exceeds the interval at which they are told to send. */
+/** Time to wait for the members' last metrics. Longer than the export interval that the members are configured with. */
 const LAST_METRICS_MS = 2_500;
 const POLL_INTERVAL_MS = 50;
 
@@ -90,7 +90,7 @@ export class RunMembers {
     this.nodeOptions = profiler && ((member) => profiler.nodeOptions(member));
   }
 
-  /** Call it before the scenario's clock starts, because the first reading takes longest. */
+  /** Starts to sample the members' resource usage. Call before the scenario's clock starts, because the first sample is slow. */
   attach(system: RunningSystem, endpoints: readonly MetricsEndpoint[]): void {
     for (const { instance, job } of endpoints) if (job !== undefined && job !== 'external') this.#services.set(instance, job);
     if (this.#profiler !== undefined) this.#pprofOrigins = pprofOrigins(system, endpoints);
@@ -112,7 +112,7 @@ export class RunMembers {
     this.#stops.push(stop);
   }
 
-  /** Receives every scrape, and all that members send. */
+  /** Receives every scrape, and the metrics that members push. */
   scraped({ job, instance }: TargetName, { atMs, answer }: Scrape): void {
     if (job !== HARNESS_JOB) this.#resources?.reported(instance, atMs, 'families' in answer ? answer.families : undefined);
   }
@@ -142,7 +142,7 @@ export class RunMembers {
       this.#load?.metrics.pushed(this.#targetOf(member), { atMs: clock.wallTime(), answer });
   }
 
-  /** The members must run until this resolves. */
+  /** Resolves with the CPU profiles. The members must keep running until then. */
   profiles(): Promise<MemberProfile[]> {
     return this.#profiles;
   }
@@ -160,7 +160,7 @@ export class RunMembers {
     return memberResources.length > 0 ? { memberResources } : {};
   }
 
-  /** Adds the members' data to the result. The system must have stopped, so that its logs are whole. */
+  /** Adds the members' data to the result. The system must have stopped, so that its logs are complete. */
   async addedTo(result: ScenarioResult, resources: readonly MemberResources[]): Promise<ScenarioResult> {
     await this.#signals.close();
     const times = { startedWallMs: this.#load?.startedWallMs ?? 0, durationMs: result.durationMs };

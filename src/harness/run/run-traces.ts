@@ -47,7 +47,7 @@ export interface TraceOptions {
   readonly resource: ResourceAttributes;
   /** Address of a page that shows a trace. {traceId} stands for the trace's id. */
   readonly page?: string | undefined;
-  /** Further addresses at which OTLP is taken, for services that the run does not start. */
+  /** Additional addresses on which to receive OTLP, for services that the run does not start. */
   readonly receive?: readonly ListenAddress[] | undefined;
   /** Address of the Jaeger that has the system's spans. */
   readonly readFrom?: string | undefined;
@@ -152,7 +152,7 @@ export class RunTraces {
     this.#dropsBefore = parts.dropsBefore;
   }
 
-  /** @throws ConfigurationError if a port of `receive` is taken, or if no Jaeger answers */
+  /** @throws ConfigurationError if a port of `receive` is in use, or if the Jaeger at `readFrom` does not respond */
   static async start(options: RunTracesOptions): Promise<RunTraces> {
     const { random, clock, destination, resource, receive = [], readFrom, onSignal } = options;
     const jaeger = readFrom === undefined ? undefined : new JaegerReader(readFrom);
@@ -170,7 +170,10 @@ export class RunTraces {
     return traces;
   }
 
-  /** Services record every request if their spans can reach us or the user. Else they are left alone. */
+  /**
+   * Tracing options for the generators. Requests are marked as sampled only if the service's spans can reach the harness or the
+   * user's destination, so that other services do no needless work.
+   */
   get generatorTracing(): Omit<GeneratorTracing, 'seed'> {
     const { scenario, destination, sample, resource, receive = [], readFrom } = this.#options;
     const wantsSpans = factsOf(scenario.system).isLaunched || receive.length > 0 || (destination ?? readFrom) !== undefined;
@@ -244,7 +247,7 @@ export class RunTraces {
       scenario: scenario.name,
       onKept: (spans) => this.#exportKept(spans),
     });
-    // A sampled span that arrives from now on could not be sent any more.
+    // Stop forwarding sampled spans: any that arrive from now on could not be exported any more.
     this.#ids = [];
     const page = this.#options.page ?? (jaeger && `${jaeger.origin}/trace/{traceId}`);
     return {
@@ -293,7 +296,7 @@ export class RunTraces {
     await Promise.all([this.#collection.close(), this.#export?.close(0)]);
   }
 
-  /** Members send to us alone, so we pass on their part of the traces that are exported live. */
+  /** Members send their spans only to the harness, which forwards those of sampled traces to the destination. */
   #received(spans: readonly ReceivedSpan[]): void {
     this.#hasForeignSpans ||= spans.length > 0;
     this.#options.onSpans?.(spans);
@@ -338,7 +341,7 @@ function sameForLoopback(host: string): string {
   return /^(127\..*|\[?::1\]?)$/.test(host) ? 'localhost' : host;
 }
 
-/** Returns how many datagrams the receiver has dropped. Only known if it is on this machine. */
+/** Returns how many datagrams the receiver has dropped. Returns 0 unless it uses UDP on this machine. */
 async function dropsAt(destination: TraceDestination | undefined): Promise<number> {
   if (destination?.kind !== 'jaeger-udp' || hostOf(destination) !== 'localhost') return 0;
   return droppedDatagrams(destination.port);

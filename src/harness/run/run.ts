@@ -1,5 +1,4 @@
-// Runs one scenario, from an empty machine to a result: starts the system, loads and disturbs it,
-// stops it, and checks its answers.
+// Runs one scenario from start to result: starts the system, applies load and faults, stops it, and checks the history.
 
 import { mkdir, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
@@ -49,13 +48,13 @@ export interface RunScenarioOptions extends MeasurementOptions {
   readonly onStep: (step: string) => void;
   /** Awaited when system and generators are ready. Delays the start of the scenario. */
   readonly beforeLoad?: () => Promise<void>;
-  /** Environment variables of each member, for known-bad variants. */
+  /** Returns extra environment variables for a member, to start known-bad variants. */
   readonly environment?: (member: string) => Readonly<Record<string, string>>;
-  /** Default: nothing is traced. */
+  /** Tracing options. Default: nothing is traced. */
   readonly traces?: TraceOptions | undefined;
   /** Whether to take CPU profiles of the members. Default false. */
   readonly profiles?: boolean | undefined;
-  /** Path of the bin/windtunnel.js that starts node processes. Default: ours. */
+  /** Path of the bin/windtunnel.js that starts node processes. Default: that of this package. */
   readonly program?: string | undefined;
   /** Base of the system's relative paths. Default: the folder of the scenario's file. */
   readonly systemFolder?: string | undefined;
@@ -67,7 +66,7 @@ export interface RunScenarioOptions extends MeasurementOptions {
 
 /** How long the system may take to serve again before a final read counts as failed. */
 const FINAL_TIMEOUT_MS = 30_000;
-/** For a system whose members have all ended for good. */
+/** Shorter timeout for the final reads, used if all members have exited and will not restart. */
 const HOPELESS_TIMEOUT_MS = 1_000;
 const CHECK_TIME_LIMIT_MS = 60_000;
 
@@ -116,7 +115,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const memberSpans = (traces && askedFor(scenario).protocol ? await system.spans?.() : undefined) ?? [];
   cleanup.defer(() => memberSpans.forEach((member) => member.close()));
 
-  // Without a warm-up, a cold start is measured. A running system gets no extra tables.
+  // Skip the warm-up if the scenario measures a cold start, or if the system already runs and must get no extra tables.
   const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
   const isWarmedUp = facts.store?.warmUp === true && wantsWarmUp && scenario.warmupLimitMs > 0;
   if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
@@ -129,7 +128,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
 
   if (traces) onStep('collecting traces');
   const notes: string[] = [];
-  // Every process that holds spans must still run here.
+  // Gather the traces now, while every process that holds spans is still running.
   const notKept = (error: unknown): undefined => void notes.push(`the traces could not be kept: ${errorMessage(error)}`);
   await traces?.gather({ statistics: measured.recorder.statistics(), isAborted: signal.aborted }).catch(notKept);
   // Ctrl-C skips the final reads. They still run if a threshold ended the load.
@@ -138,7 +137,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     const isGone = facts.isLaunched && system.members.every(({ id }) => watch.fallen.includes(id));
     const timeoutMs = isGone ? HOPELESS_TIMEOUT_MS : FINAL_TIMEOUT_MS;
     const problem = await generators.readBack(measured.finalReads, timeoutMs, knownMembers(system, facts));
-    // A member that is gone explains a failed read, and is the finding.
+    // If a crashed member explains the failed read, the crash is the finding, and the run stays valid.
     const lost = failingCasualties(casualtiesOf(system.events, measured.faults, measured.startedWallMs));
     if (problem !== undefined)
       (lost.some(({ member }) => watch.fallen.includes(member)) ? notes : measured.invalid).push(problem);
@@ -183,17 +182,17 @@ interface EndedRun extends StartedSystem {
   /** `problem` says why there are no files. */
   readonly histories: Histories & { readonly problem?: string };
   readonly measured: Measured;
-  /** What was cut or could not be kept. */
+  /** Notes on data that was truncated or could not be kept. */
   readonly notes: string[];
   readonly teardownProblem: string | undefined;
 }
 
-/** Checks what a run left behind, and makes its result. */
+/** Checks the histories and thresholds of a finished run, and builds its result. */
 async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: EndedRun): Promise<ScenarioResult> {
   const { system, watch, agents, generators, traces, members, kept, histories, measured, notes } = run;
   const failures = [...(await withCauses(generators.failures, agents)), ...watch.diskFailures];
   measured.invalid.push(...failures, ...agentProblems(agents));
-  // It fails the run, but the numbers may be used.
+  // A failed teardown fails the run, but does not make its measurements invalid.
   if (run.teardownProblem !== undefined) failures.push(run.teardownProblem);
   const traceCounts = [
     ...((await traces?.sent()) ?? []),
@@ -274,7 +273,7 @@ async function startGenerators(
   { addresses, watch }: StartedSystem,
 ): Promise<Generators> {
   checkReach(agents, addresses);
-  // Agents have clocks of their own, and may not reach the address that --traces names.
+  // No tracing with agents: their clocks differ, and they may be unable to reach the address of --traces.
   const tracing = agents.length > 0 ? undefined : traces?.generatorTracing;
   try {
     return await Generators.start({ agents, scenario, addresses, folder, seed, clock, tracing });
@@ -286,7 +285,7 @@ async function startGenerators(
 }
 
 interface Answers extends Pick<EndedRun, 'histories' | 'system' | 'measured'> {
-  /** Relative to the folder of run.json. */
+  /** Paths of the history files, relative to the folder of run.json. */
   readonly historyFiles: readonly string[];
 }
 
@@ -297,7 +296,7 @@ async function checkAnswers(
 ): Promise<CheckResult[]> {
   const [diskFailure] = new SystemWatch(system.events).diskFailures;
   if (diskFailure !== undefined) return uncheckedHistories(files, diskFailure);
-  // If a write is missing in a history, its value looks as if nobody had written it.
+  // Do not check an incomplete history: a missing write would make a correct read look like a violation.
   const answers = complete
     ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>
         uncheckedHistories(files, `the histories could not be checked: ${errorMessage(error)}`),

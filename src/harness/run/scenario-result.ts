@@ -60,7 +60,7 @@ export interface Measured {
   readonly loadSummaries: readonly LoadSummary[];
   /** Whether a threshold with abortOnFail ended the run. */
   readonly aborted: boolean;
-  /** Undefined if there was no warm-up, or if its end was not looked for. */
+  /** Undefined if there was no warm-up, or if the run did not try to detect its end. */
   readonly warmUp: WarmUp | undefined;
   readonly medians: ResponseMedians;
   readonly recorder: Recorder;
@@ -76,7 +76,7 @@ export interface Measured {
   readonly figures: readonly FaultFigures[];
   readonly instrument: Instrument;
   readonly simulatedDisks?: SimulatedDisksResult | undefined;
-  /** Reasons not to use the numbers. */
+  /** Reasons why the measurement is invalid. */
   readonly invalid: string[];
 }
 
@@ -158,7 +158,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   };
 }
 
-/** The counts and histograms, which a running scenario has too. */
+/** Returns the counts and histograms. These are also available while the scenario runs. */
 function countedOf(
   scenario: ValidScenario,
   { recorder, times, network: ofNetwork }: Pick<Measured, 'recorder' | 'times' | 'network'>,
@@ -193,7 +193,7 @@ function countedOf(
   };
 }
 
-/** Adds what only the generators know of a load's end. Its rows have run out when those of all generators have. */
+/** Adds the generators' reports on how a load ended. The load's data rows have run out only if they did in all generators. */
 function withEnding(result: LoadResult, summaries: readonly LoadSummary[]): LoadResult {
   const own = summaries.filter(({ name }) => name === result.load);
   const cutOffInPause = sum(own, (each) => each.cutOffInPause);
@@ -206,7 +206,7 @@ function withEnding(result: LoadResult, summaries: readonly LoadSummary[]): Load
   };
 }
 
-/** `own` has the results of the scenario's thresholds. `thresholds` adds those of the defaults. */
+/** Evaluates the thresholds. `own` has the results of the scenario's own; `thresholds` also includes the default ones. */
 function judgeThresholds(
   scenario: ValidScenario,
   parts: ResultParts,
@@ -227,7 +227,7 @@ function judgeThresholds(
     ...own,
     ...defaultThresholds({ loads, subjects, thresholds: own, saturatedLoad: scenario.saturation?.load, isWhole }),
   ];
-  // A run that was interrupted, or lost a generator, never reached some thresholds. They have not failed.
+  // If the run was interrupted or a generator failed, thresholds without data are omitted instead of failed.
   const isCutShort = parts.interrupted || (failure !== undefined && parts.invalid.length > 0);
   const thresholds = isCutShort ? all.filter(({ observed }) => observed !== undefined) : all;
   return { own, thresholds };
@@ -313,7 +313,7 @@ function windowOf(record: FaultRecord, { figures: all, recorder }: ResultParts):
   };
 }
 
-/** Removes secrets, and the file's path, which means nothing on another machine. */
+/** Returns the scenario for run.json, without secrets and without file paths, which mean nothing on another machine. */
 function configurationOf({ module: _module, basedOn: _basedOn, ...scenario }: ValidScenario): Record<string, unknown> {
   return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>, secretOptions(scenario));
 }
@@ -343,7 +343,7 @@ export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): S
     durationMs: elapsedMs,
     phases,
     ...countedOf(scenario, known, phases),
-    // Some generators have not reported the last seconds yet. These would look like a collapse.
+    // Omit the last seconds, which some generators have not reported yet. They would look like a drop in throughput.
     timeline: seconds.slice(0, seconds.length - recorder.unfinishedSeconds),
     faults: recorder.faults.all().map(({ kind, target, startMs, endMs = elapsedMs }) => ({
       kind,

@@ -30,9 +30,9 @@ export function receiveOrder(): ReceivedOrder {
 }
 
 /**
- * Calls `work` with the parent's order, writes its result or its error for the parent, and exits.
- * The signal is aborted when the parent interrupts the run or is gone.
- * @param work resolves with plain data. Its first parameter has the type of the parent's order
+ * Calls `work` with the parent's order, writes its result or its error for the parent, and exits. The signal is aborted when the
+ * parent interrupts the run or exits.
+ * @param work must resolve with plain data. Its first parameter has the type of the parent's order
  */
 export async function serveOrder(work: (order: never, signal: AbortSignal) => Promise<object>): Promise<never> {
   const interruption = new AbortController();

@@ -1,4 +1,4 @@
-// The load begins when somebody leads. But some leaders exist only after a client's `setup`.
+// Waits for a leader before the load begins. Some systems have a leader only after a client's `setup` has run.
 
 import type { Roles } from '../systems/parts.ts';
 
@@ -7,9 +7,9 @@ const LEADER_TIMEOUT_MS = 30_000;
 const BEFORE_SETUP_MS = 2_000;
 
 /**
- * Calls `connect`, which runs the clients' `setup`, and resolves when the system has a leader too.
- * If `connect` fails while nobody leads, it is called again once somebody does.
- * @throws LaunchError if nobody comes to lead
+ * Calls `connect`, which runs the clients' `setup`, and resolves when the system also has a leader. If `connect` fails while
+ * there is no leader, it is called again once there is one.
+ * @throws LaunchError if no leader appears in time
  */
 export async function withLeader<T>(roles: Roles | undefined, connect: () => Promise<T>): Promise<T> {
   if (roles === undefined) return connect();
@@ -25,7 +25,7 @@ export async function withLeader<T>(roles: Roles | undefined, connect: () => Pro
     connected = await connect();
   } catch (error) {
     if (await leadsWithin(LEADER_TIMEOUT_MS)) return connect();
-    // If the setup was to make the leader, its error is the cause.
+    // There is still no leader. The setup may be what creates it, so report the setup's error.
     throw error;
   }
   await roles.waitForLeader(LEADER_TIMEOUT_MS);
