@@ -29,10 +29,13 @@ export interface Wishes {
   readonly majorities: boolean;
 }
 
-/** Stands for all kinds that the system can have, and that are not harsh. */
+/** Keyword of --faults for all kinds that the system supports, except harsh ones, which may break even a correct system. */
 export const USUAL = 'usual';
 
-/** @throws ExpectedError if a kind that was asked for cannot be drawn */
+/**
+ * Returns the faults that the hunt may draw.
+ * @throws ExpectedError if a requested kind cannot be drawn
+ */
 export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): Choice[] {
   const { system, nemesis, faults } = target.valid;
   const { members } = factsOf(system);
@@ -62,7 +65,7 @@ export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): C
   });
 }
 
-/** Harsh kinds that the system can have, and that are not among the choices. */
+/** Returns the harsh kinds that the system supports and that are not among the choices. */
 export function harshKinds({ system }: ValidScenario, choices: readonly Choice[]): string[] {
   return faultKinds
     .all()
@@ -100,7 +103,7 @@ function templatesOf(descriptor: FaultKind, members: readonly Member[], majoriti
   );
 }
 
-/** Members are named, and not 'random', so that a plan hits the same ones while it is shrunk. */
+/** Returns a fault's possible targets. None is 'random', so that a plan hits the same members while it is shrunk. */
 function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], majorities: boolean): string[] {
   const single = [...roleSelectors('leader', members), ...roleSelectors('follower', members), ...members.map(({ id }) => id)];
   if (hunted?.isHarsh === true) return single;
@@ -117,7 +120,7 @@ function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], maj
 const KIND_PATIENCE = 4;
 const TARGET_PATIENCE = 2;
 
-/** Leaves out faults that only spoil tries, such as those of a disk that a member does not use. */
+/** Drops faults that never have an observable effect and so make tries invalid, such as faults on an unused disk. */
 export function withoutIdle(choices: readonly Choice[], tries: readonly Pick<HuntTry, 'faults'>[]): readonly Choice[] {
   const begun = tries.flatMap(({ faults }) => faults);
   const isIdle = (all: typeof begun, patience: number): boolean => all.length >= patience && all.every(({ proven }) => !proven);

@@ -9,17 +9,20 @@ import { collide, harmsSyncedData } from '../../faults/together.ts';
 import { weighted } from '../../scenario/nemesis.ts';
 import { type Choice, endOf, type SearchSpace, type Plan, type Template, tenths, type TimedFault } from './plan.ts';
 
-/** When the second fault of a pair begins: after the first one's recovery, in it, or before it. */
+/** Timing of the second fault of a pair: after the recovery from the first, during that recovery, or overlapping the first. */
 const RHYTHMS = ['apart', 'in-recovery', 'overlapping'] as const;
 type Rhythm = (typeof RHYTHMS)[number];
 
 /** The first try, and every fourth after it, runs the scenario's own fault schedule. */
 const AS_WRITTEN_EVERY = 4;
 const MAX_KINDS = 3;
-/** Share of the faults that are drawn among those on a leader. The rest may hit one too. */
+/** Probability of choosing among only the faults that target a leader. The other draws may hit a leader too. */
 const AT_LEADERS = 0.6;
 
-/** @param attempt gives another plan for the same try, if one turns out to be impossible */
+/**
+ * Draws the plan of try `number`.
+ * @param attempt increase it to get another plan for the same try, if a plan is invalid
+ */
 export function drawPlan(space: SearchSpace, huntSeed: number, number: number, attempt = 0): Plan {
   const random = new Random(huntSeed).fork(`try ${number}/${attempt}`);
   const seed = random.integer(1, 999_999_999);
@@ -55,7 +58,10 @@ function someOf(choices: readonly Choice[], count: number, random: Random): Choi
   return [first, ...someOf(rest, count - 1, random)];
 }
 
-/** @param hasHarm whether a member has lost data already; no system survives that again and again */
+/**
+ * Draws one fault.
+ * @param hasHarm whether an earlier fault destroys synced data; no system survives that repeatedly
+ */
 function drawTemplate(mix: readonly Choice[], hasHarm: boolean, random: Random): Template | undefined {
   const allowed = mix.filter(({ kind }) => !(hasHarm && harmsSyncedData({ kind })));
   const templates = weighted(allowed, random)?.templates;
@@ -64,7 +70,7 @@ function drawTemplate(mix: readonly Choice[], hasHarm: boolean, random: Random):
   return random.pick(aimed.length > 0 && random.chance(AT_LEADERS) ? aimed : templates);
 }
 
-/** Most faults outlast the usual timeouts of failure detectors. Some end before anybody notices. */
+/** Draws a fault's duration. Most outlast the usual timeouts of failure detectors; some end before they are detected. */
 function drawDuration({ lasts, shortestFaultMs }: SearchSpace, random: Random): number {
   const luck = random.float();
   const [low, high] = lasts
@@ -97,7 +103,7 @@ function placed(
   return { ...next, atMs: endOf(last) + between(100, 1_500, random) };
 }
 
-/** Whether the fault must not overlap another. A system need not survive that for a harsh or an unknown kind. */
+/** Whether the fault must not overlap another. True for harsh and unknown kinds, whose overlaps a system need not survive. */
 function isSolitary({ fault }: Template): boolean {
   const { hunted } = faultKind(fault.kind);
   return hunted === undefined || hunted.isHarsh === true;

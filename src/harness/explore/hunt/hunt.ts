@@ -114,7 +114,7 @@ class Hunter {
     return shrinker.smallest;
   }
 
-  /** The runs that chose the smallest case do not count, because they were chosen for failing. */
+  /** Measures how often the smallest case fails. Earlier runs do not count, because they were selected for failing. */
   async #repeat(plan: Plan, failure: HuntFailure): Promise<void> {
     const { repeats: wanted, signal } = this.#options;
     const { repeats } = failure;
@@ -151,7 +151,7 @@ class Hunter {
       ...announced,
       outcome: outcome.findings.length > 0 ? 'failed' : outcome.doubts.length > 0 ? 'invalid' : 'passed',
       ...outcome,
-      // The doubts of an interrupted run are caused by the interruption, so they are replaced.
+      // An interrupted try is invalid because of the interruption, so report only that reason.
       ...(this.#options.signal.aborted && outcome.doubts.length > 0 && { doubts: [CUT_SHORT] }),
     };
     this.#tries.push(played);
@@ -186,13 +186,13 @@ class Hunter {
   }
 }
 
-/** A run that failed in another way has shown that this failure is absent. */
+/** Tells whether a try showed the failure of this kind. A try that failed in another way counts as 'absent'. */
 function sightingOf({ findings, outcome }: HuntTry, kind: string): Sighting {
   const same = findings.find((finding) => finding.kind === kind);
   return same ? { outcome: 'same', atMs: same.atMs } : { outcome: outcome === 'invalid' ? 'invalid' : 'absent' };
 }
 
-/** A hunt passes only if at least one try counted. */
+/** Returns the exit code. A hunt passes only if at least one try was valid. */
 export function exitCodeOf({ status, tries, failure }: Hunt): number {
   const findings = tries.flatMap((each) => each.findings);
   if (failure !== undefined) return findings.some(({ what }) => what === 'violation') ? EXIT.violated : EXIT.thresholds;

@@ -9,10 +9,10 @@ import { endOf, type LoadSize, type Plan } from './plan.ts';
 
 type Options = Readonly<Record<string, unknown>>;
 
-/** Options that say how many users a load has, and those that say its rate. */
+/** Names of the options that set a load's number of users, and of those that set its rate. */
 const USERS = ['vus', 'startVUs', 'preAllocatedVUs', 'connections'];
 const RATES = ['rate', 'startRate'];
-/** At a lower rate, a short fault meets no operation. */
+/** Lowest rate, in operations per second. At a lower one, a short fault might affect no operation. */
 const MIN_RATE = 2;
 /** Multiplier for the number of users that an open loop needs, because a timeout may be noticed late. */
 const HEADROOM = 1.5;
@@ -25,7 +25,7 @@ export function sizeOf(load: ValidLoad): LoadSize {
   return { size, least: canShrink ? Math.min(size, isOpen ? MIN_RATE : 1) : size, isOpen };
 }
 
-/** False if an executor of the user's own has no option that we know to be its duration. */
+/** Whether all loads can be stretched. False if a custom executor has neither a `duration` nor a `stages` option. */
 export function isStretchable({ valid, written }: HuntTarget): boolean {
   return Object.entries(valid.loads).every(
     ([name, load]) => isCounted(load) || 'stages' in load || 'duration' in (written.loads[name] ?? {}),
@@ -95,7 +95,7 @@ function stagesOf(load: ValidLoad, stretch: number, share: number): Options {
   return { stages };
 }
 
-/** While nobody answers, each arrival needs a user until its timeout. Dropping it spoils the try. */
+/** Raises `maxVUs` for outages, in which each arrival holds a user until its timeout. Dropped arrivals make a try invalid. */
 function enoughUsers(load: ValidLoad, share: number, operationTimeoutMs: number): Options {
   const { ratePerSecond } = executorOf(load).demand(load);
   const own = load['maxVUs'];
@@ -114,7 +114,7 @@ function rateAt(rate: number, share: number): number {
   return Number((rate * share).toPrecision(4));
 }
 
-/** Exact, unlike `formatDuration`: '4s', '4.5s', '250ms'. */
+/** Formats a duration without rounding it like `formatDuration`: '4s', '4.5s', '250ms'. */
 export function durationText(ms: number): string {
   return ms % 100 === 0 && (ms >= 1_000 || ms === 0) ? `${ms / 1_000}s` : `${Number(ms.toFixed(3))}ms`;
 }

@@ -1,4 +1,4 @@
-// Reads from the result of a run what a hunt needs to know.
+// Extracts a try's outcome from the result of its run.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { describeReason } from '../../report/text/reason-sentences.ts';
@@ -16,12 +16,12 @@ export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'faults' 
   readonly isBroken: boolean;
 }
 
-/** The only doubt of a try that was under way when the hunt was interrupted. Stored hunts have these words. */
+/** The reason why an interrupted try is invalid. Do not change the text: stored hunts contain it, and code matches it. */
 export const CUT_SHORT = 'the hunt was interrupted during this try';
 
 const FAILED_CHECK = 'a check of a flow fails';
 
-/** Violations come first among the findings. They stand whatever else went wrong with the run. */
+/** Returns a run's outcome. Violations come first among the findings, and count even if the run is otherwise invalid. */
 export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonly Member[]): Outcome {
   const [scenario] = run.scenarios;
   if (scenario === undefined) return brokenOutcome(run.exit.reasons.join('; '));
@@ -37,7 +37,7 @@ export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonl
   return {
     findings,
     doubts: findings.length > 0 ? [] : isBroken ? [scenario.statusReason ?? 'it did not start'] : doubts,
-    // A fault that Ctrl-C cut short had no chance to prove itself.
+    // Ignore the faults of an interrupted run: Ctrl-C may have ended one before it could be proven.
     faults:
       scenario.status === 'interrupted'
         ? []
@@ -56,7 +56,7 @@ function findingsFor(reason: Reason, scenario: ScenarioResult, members: readonly
     const check = scenario.checks[reason.check ?? -1];
     return check === undefined ? [] : violationsOf(check);
   }
-  // Ctrl-C may have reached the members too.
+  // Ignore other failures of an interrupted run: Ctrl-C may have killed the members too.
   if (scenario.status === 'interrupted') return [];
   if (reason.kind === 'casualty') {
     const casualty = scenario.casualties?.[reason.casualty];
@@ -66,7 +66,7 @@ function findingsFor(reason: Reason, scenario: ScenarioResult, members: readonly
   return kind === undefined ? [] : [{ kind, what: 'failure', reason: describeReason(reason, scenario) ?? kind }];
 }
 
-/** Names a failure that lasts, or that shows a wrong response. Operations may fail while a fault lasts. */
+/** Names a persistent failure or a failed check. Returns undefined for others, because operations may fail during a fault. */
 function failureKind(reason: Reason, scenario: ScenarioResult): string | undefined {
   switch (reason.kind) {
     case 'not-recovered':

@@ -1,25 +1,25 @@
-// What a hunt varies between its tries, and the bounds within which it does.
+// Types for the plan of a try, and for the search space from which plans are drawn.
 
 import type { UntimedFault } from '../../faults/fault-kind.ts';
 import type { Member } from '../../systems/running-system.ts';
 
 /** A fault without its times. */
 export interface Template {
-  /** With defaults, and with durations in milliseconds. */
+  /** The validated fault, with defaults applied and durations in milliseconds. */
   readonly fault: UntimedFault;
-  /** As a scenario file has it. */
+  /** The same fault as it is written in a scenario file. */
   readonly written: Readonly<Record<string, unknown>>;
 }
 
 export interface TimedFault extends Template {
-  /** Tells the faults of a plan apart, and stays while the plan is shrunk. */
+  /** Identifies the fault within its plan. Does not change when the plan is shrunk. */
   readonly id: number;
   readonly atMs: number;
   readonly durationMs: number;
   readonly optional: boolean;
 }
 
-/** One try. Its faults are in the order of their beginnings. */
+/** The plan of one try. Faults are sorted by start time. */
 export interface Plan {
   readonly seed: number;
   readonly durationMs: number;
@@ -38,11 +38,11 @@ export interface LoadSize {
 export interface Choice {
   readonly kind: string;
   readonly weight: number;
-  /** At least one. */
+  /** The possible faults of this kind, at least one. */
   readonly templates: readonly Template[];
 }
 
-/** All that drawing and shrinking know of a scenario. */
+/** The facts about a scenario that drawing and shrinking need. */
 export interface SearchSpace {
   readonly members: readonly Member[];
   readonly loads: Readonly<Record<string, LoadSize>>;
@@ -50,7 +50,7 @@ export interface SearchSpace {
   /** Duration of a try with drawn faults. */
   readonly durationMs: number;
   readonly shortestRunMs: number;
-  /** No fault begins earlier. */
+  /** Earliest start of a fault. */
   readonly firstFaultMs: number;
   /** Time in which the system may recover, between faults and after the last one. */
   readonly recoveryMs: number;
@@ -59,9 +59,9 @@ export interface SearchSpace {
   readonly lasts?: { readonly shortestMs: number; readonly longestMs: number } | undefined;
   /** Whether a member may be killed while another one is dead. */
   readonly majorities: boolean;
-  /** The faults and the duration that the scenario itself has for a seed, if it has any. */
+  /** Returns the scenario's own fault schedule and duration for a seed. Absent if the hunt does not run that schedule. */
   readonly asWritten?: ((seed: number) => Pick<Plan, 'faults' | 'durationMs'>) | undefined;
-  /** Says why a plan makes no valid scenario, if it does not. */
+  /** Returns why a plan gives an invalid scenario, or undefined if it is valid. */
   problem(plan: Plan): string | undefined;
 }
 

@@ -21,7 +21,7 @@ export interface PlayerOptions {
 }
 
 const TRY_FILE = 'try.scenario.ts';
-/** A try that takes this much longer than its load is taken to hang. The time allows for building images. */
+/** A try that takes this much longer than its load is considered hung. The limit leaves time to build images. */
 const MAX_OVERRUN_MS = 10 * 60_000;
 
 export async function play(plan: Plan, number: number, options: PlayerOptions): Promise<Outcome> {

@@ -1,4 +1,4 @@
-// Turns a scenario into the bounds of its hunt, and a plan back into a scenario.
+// Builds a hunt's search space from a scenario, and turns a plan back into a scenario.
 
 import { known } from '../../../runtime/assert.ts';
 import { ScenarioError } from '../../result/options/options.ts';
@@ -20,11 +20,11 @@ export interface SearchSpaceOptions {
   readonly asWrittenUpToMs: number;
 }
 
-/** Several faults need room, and many short tries find more than a few long ones. */
+/** Range of a try's default duration. Several faults must fit, but many short tries find more than a few long ones. */
 const TRY_MS = { least: 30_000, most: 60_000 };
-/** A hunt judges no times, so it waits for no warm-up of its own. */
+/** Limit on the warm-up. A hunt does not judge response times, so it needs no long one. */
 const LONGEST_WARMUP_MS = 2_000;
-/** Load before the first fault, which needs something to disturb. */
+/** Duration of the load between the warm-up and the first fault, so that the fault has traffic to affect. */
 const BASELINE_MS = 1_000;
 const RECOVERY_MS = { least: 1_000, most: 5_000 };
 /** A fault on an elected leader is proven by the election of a new leader, which takes time. */
@@ -65,7 +65,7 @@ function warmupOf({ valid }: HuntTarget): number {
 /** The scenario's faults, and those that its nemesis draws from the seed. */
 function ownFaults(target: HuntTarget, totalDurationMs: number, seed: number): TimedFault[] {
   const { faults, nemesis } = target.valid;
-  // A drawn fault has all fields of its template, and so tells where it comes from.
+  // Mark each template with its index. Drawn faults copy all fields, so the index identifies their template.
   const marked = nemesis && { ...nemesis, mix: nemesis.mix.map((template, place) => ({ ...template, place })) };
   return faultsOf({ ...target.valid, nemesis: marked, totalDurationMs }, seed)
     .map(({ fault, by }) => {
@@ -96,7 +96,7 @@ export function variantOf(target: HuntTarget, plan: Plan): Omit<Variant<string>,
     warmupLimit: '0s',
     loads: loadChanges(target, plan),
     faults: faults as unknown as NonNullable<Variant<string>['faults']>,
-    // Operations may fail, and may be slow. Only wrong results, dead members and failures that last count.
+    // Operations may fail or be slow. Only wrong results, crashed members and persistent failures count as findings.
     thresholds: { operations_failed: ['rate<1'] },
   };
 }

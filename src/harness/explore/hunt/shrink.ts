@@ -1,5 +1,5 @@
-// Makes a failing plan smaller while the same kind of failure remains. A real system does not fail
-// every time, so a smaller plan that passed gets further chances, once all others have had theirs.
+// Shrinks a failing plan while it still fails in the same way. A real system does not fail every time, so a smaller plan that
+// passed is retried after all other candidates have been tried.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { SearchSpace, Plan } from './plan.ts';
@@ -12,7 +12,7 @@ export type Sighting =
 
 /** Failures needed to accept a gradual step. With one, a step that only makes the failure rarer could pass by luck. */
 const FAILURES_OF_GRADUAL_STEP = 2;
-/** Accepted chance of giving up a step that fails as often as the plans before it. */
+/** Acceptable probability of wrongly dropping a step that fails as often as the plans before it. */
 const OVERLOOKED = 0.15;
 const PATIENCE = { least: 2, most: 8 };
 /** An invalid run counts as this share of a pass. It proves nothing, but shrinking must end. */
@@ -25,13 +25,13 @@ export class Shrinker {
   #failedAtMs: number | undefined;
   #steps: readonly Step[] = [];
   /**
-   * Weighted runs without the failure, by the step's label. The counts are kept when the plan shrinks,
-   * because the earlier plan is seldom the reason why a step passed.
+   * Weighted count of runs without the failure, by the step's label. Counts are kept when the plan shrinks, because a step that
+   * passed will probably pass on the smaller plan too.
    */
   readonly #wear = new Map<string, number>();
   /** Runs of the steps from the current plan, by the step's label. */
   readonly #runs = new Map<string, { failed: number; passed: number }>();
-  /** Runs of all accepted plans. One assumed pass keeps the estimated failure rate below 100 %. */
+  /** Run counts of all accepted plans. They start with one assumed pass, which keeps the estimated failure rate below 100 %. */
   readonly #taken = { failed: 1, passed: 1 };
 
   constructor(space: SearchSpace, failing: Plan, failedAtMs: number | undefined) {
@@ -52,7 +52,7 @@ export class Shrinker {
     return freshest !== undefined && wear(freshest) < this.#patience ? freshest : undefined;
   }
 
-  /** Takes the outcome of the step that `next` returned. Returns whether its plan is now the smallest. */
+  /** Records the outcome of the step that `next` returned. Returns whether its plan is now the smallest. */
   saw({ label, plan, isGradual, worth = 1 }: Step, sighting: Sighting): boolean {
     const runs = this.#runs.get(label) ?? { failed: 0, passed: 0 };
     this.#runs.set(label, runs);
@@ -73,7 +73,7 @@ export class Shrinker {
 
   /** Number of passes after which a step is dropped. The rarer the failure, the higher the number. */
   get #patience(): number {
-    // A step that has both failed and passed shows how rare the failure is, even if it is not taken.
+    // Include steps that have failed at least once, even if not accepted: they also show how rare the failure is.
     const all = [this.#taken, ...[...this.#runs.values()].filter((runs) => runs.failed > 0)];
     const failed = sum(all, (runs) => runs.failed);
     const passed = sum(all, (runs) => runs.passed);

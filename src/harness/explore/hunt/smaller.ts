@@ -3,10 +3,10 @@
 import { endOf, type SearchSpace, type Plan, tenths, type TimedFault } from './plan.ts';
 
 export interface Step {
-  /** Says what is tried. The same step on a later plan has the same label. */
+  /** Describes the step. The same step on a later plan has the same label. */
   readonly label: string;
   readonly plan: Plan;
-  /** Whether it may leave the cause in place, and only make the failure rarer. */
+  /** Whether the step may keep the failure's cause and only make the failure rarer. */
   readonly isGradual: boolean;
   /** Multiplier for the number of retries of this step. Default 1. */
   readonly worth?: number;
@@ -14,10 +14,13 @@ export interface Step {
 
 /** A step must save at least this much time to be worth its runs. */
 const MIN_SAVING_MS = 1_000;
-/** Nothing misleads the reader of a bug report more than a fault that has no part in it. */
+/** Steps that remove faults get more retries, because an irrelevant fault misleads the reader of a bug report most. */
 const WORTH_OF_FEWER_FAULTS = 2;
 
-/** @param failedAtMs when the failure showed, if that is known */
+/**
+ * Returns the steps to try on a plan.
+ * @param failedAtMs when the failure occurred, if known
+ */
 export function smallerPlans(plan: Plan, space: SearchSpace, failedAtMs: number | undefined): Step[] {
   const subsets = fewerFaults(plan, failedAtMs);
   const isEmpty = (step: Step): boolean => step.plan.faults.length === 0;
@@ -75,7 +78,7 @@ function shorterRuns(plan: Plan, space: SearchSpace): Step[] {
     .map(([label, each]) => ({ label, plan: each, isGradual: true }));
 }
 
-/** Moves the faults forward. Those that overlap, or meet a recovery, keep their distances. */
+/** Moves faults earlier to remove idle time. A fault that overlaps another fault or its recovery keeps its offset from it. */
 function withoutGaps(plan: Plan, { firstFaultMs, recoveryMs }: SearchSpace): Plan {
   let savedMs = 0;
   let freeFromMs = firstFaultMs;
@@ -92,7 +95,7 @@ function shorterFaults(plan: Plan, space: SearchSpace): Step[] {
     const durationMs = Math.max(space.shortestFaultMs, tenths(fault.durationMs / 2));
     const savedMs = fault.durationMs - durationMs;
     if (savedMs < MIN_SAVING_MS) return [];
-    // The time is cut out of the whole run, so that later faults keep their distance from its end.
+    // Remove the saved time from the whole run, so that later faults keep their distance from this fault's end.
     const moved = (ms: number): number => (ms <= fault.atMs ? ms : ms >= endOf(fault) ? ms - savedMs : squeezed(ms));
     const squeezed = (ms: number): number => fault.atMs + tenths(((ms - fault.atMs) * durationMs) / fault.durationMs);
     const faults = plan.faults.map((each) => ({

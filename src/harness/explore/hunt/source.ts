@@ -9,7 +9,8 @@ import { variantOf } from './search-space.ts';
 import type { Plan } from './plan.ts';
 
 /**
- * @param file the path that the file will have, from which it refers to the hunted scenario
+ * Returns the source of a scenario file for a plan.
+ * @param file path of the new file, from which the hunted scenario is imported
  * @param heading lines for a comment at the top
  */
 export function sourceOf(target: HuntTarget, plan: Plan, file: string, heading: readonly string[] = []): string {

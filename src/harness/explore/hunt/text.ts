@@ -47,7 +47,7 @@ export function tryNumbered({ tries }: Hunt, number: number): HuntTry {
   return known(tries[number - 1], `there is a try ${number}`);
 }
 
-/** The reason that the smallest case gave. */
+/** Returns the failure's reason as reported by the smallest case. */
 export function reasonOf(hunt: Hunt, failure: HuntFailure): string {
   return tryNumbered(hunt, failure.smallest).findings.find(({ kind }) => kind === failure.kind)?.reason ?? failure.kind;
 }
