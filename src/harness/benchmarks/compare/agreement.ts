@@ -1,9 +1,8 @@
-// Decides after any round that two sides agree, so that the gate can spend its time on others.
+// Sequential test that two sides agree. It can stop after any round, so that the gate spends its time on other benchmarks.
 //
-// Each round bets a part of a stake that HEAD is less than `closely` slower, and another that it is
-// less than `closely` faster. If the rounds are symmetric around such a limit, the bet is fair. A
-// fair bet ever multiplies its stake by 60 in at most one case of 60, however often one looks
-// (Ville's inequality).
+// This is a test by betting. Each round bets a part of one stake that HEAD is less than `closely` slower, and a part of another
+// that it is less than `closely` faster. If the rounds are symmetric around such a limit, the bet is fair. The probability that a
+// fair bet ever multiplies its stake by 60 is at most 1/60, however often it is checked (Ville's inequality).
 
 import { medianOf } from '../../../runtime/median.ts';
 
@@ -11,14 +10,14 @@ export const AGREEMENT = {
   /** Factor by which both stakes must have grown. That takes seven rounds or more. With 20, the
    * rule missed one more in a hundred slowdowns of 5 % among rounds that scatter by 5 %. */
   gain: 60,
-  /** Share of `closely` within which the median must lie. A slowdown near the limit seldom does. */
+  /** The median must also lie within this share of `closely`. The median of a slowdown near the limit seldom does. */
   centre: 0.25,
 } as const;
 
-/** One disturbed round loses no more than this share of a stake. */
+/** Largest share of a stake that one round can lose, which limits the effect of a disturbed round. */
 const MAX_BET = 0.95;
 
-/** Until rounds show their scatter, it is taken as this share of `closely`, as if seen twice. */
+/** Prior for the rounds' scatter, as a share of `closely`. It has the weight of `ASSUMED_ROUNDS` rounds. */
 const ASSUMED_SCATTER = 0.5;
 const ASSUMED_ROUNDS = 2;
 
@@ -32,7 +31,7 @@ export function roundsUntilAgreement(rounds: readonly number[], closely: number)
   let squares = ASSUMED_ROUNDS * ASSUMED_SCATTER ** 2;
   for (const [at, round] of rounds.entries()) {
     const change = round / closely;
-    // Only earlier rounds may size a bet. The more they scatter, the less a round says.
+    // A bet's size may depend only on earlier rounds. The more they scatter, the smaller the bet.
     const boldness = (ASSUMED_ROUNDS + at) / squares;
     notSlower *= 1 + MAX_BET * Math.tanh(boldness * (1 - change));
     notFaster *= 1 + MAX_BET * Math.tanh(boldness * (1 + change));

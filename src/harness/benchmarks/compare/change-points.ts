@@ -6,10 +6,10 @@
 import { assert } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
 
-/** Fewer points are outliers rather than a level. */
+/** Minimum number of points on each side of a change. Fewer are outliers rather than a new level. */
 const MIN_SEGMENT = 3;
 
-/** Fewer points have too few permutations to reach significance. */
+/** Minimum length of a series. A shorter one has too few permutations to reach significance. */
 export const MIN_POINTS = 10;
 
 const PERMUTATIONS = 999;
@@ -18,7 +18,7 @@ const PERMUTATIONS = 999;
 export const FALSE_RATE = 0.01;
 
 export interface ChangePoint {
-  /** First point of the new level. */
+  /** Index of the first point of the new level. */
   readonly at: number;
   readonly p: number;
 }

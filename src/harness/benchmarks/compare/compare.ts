@@ -26,10 +26,10 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 export const ON_TIMES =
   'Times are reported, never gated: the same code, recorded minutes apart, differs. Slower and faster is only what lies beyond a factor of 2.5, or of 3 without a yardstick.';
 
-/** Two recordings of the same code often differ by less, in one part or another. */
+/** Smallest ratio for which the parts that grew are listed. Recordings of the same code often differ by less. */
 const MIN_GROWTH = 1.5;
 
-/** Both runs must come from `readRun`, which refuses other schemas. */
+/** Compares two runs. Both must come from `readRun`, which refuses other schemas. */
 export function compareRuns(base: Run, head: Run): Comparison {
   const differences = environmentDifferences(base.environment, head.environment);
   const micro = pair(base.microbenchmarks, head.microbenchmarks, ({ id }) => id);
@@ -98,7 +98,7 @@ function compareCorrectness([base, head]: readonly [ScenarioResult, ScenarioResu
   return [{ scenario: head.name, base: before, head: after, ...(reasons.length > 0 && { reason: reasons.join('; ') }) }];
 }
 
-/** None if BASE is too old to have findings. */
+/** Returns the findings that only HEAD has. Empty if BASE was recorded by a version without findings. */
 function newFindingsOf([base, head]: readonly [ScenarioResult, ScenarioResult]): NonNullable<Comparison['newFindings']> {
   const known = base.diagnosis?.findings;
   return (head.diagnosis?.findings ?? [])

@@ -1,4 +1,4 @@
-// Whether two runs of a scenario had the same load, which its name does not guarantee.
+// Checks whether two runs of a scenario had the same load. The same name does not guarantee that.
 
 import type { ScenarioResult } from '../../result/schema.ts';
 import { withoutSecrets } from '../../result/secrets.ts';
@@ -9,10 +9,10 @@ const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks'
 /** Defaults that only some releases wrote into results. */
 const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };
 
-/** Options of faults that the first release wrote with their unit. */
+/** Matches fault options whose names ended in 'Ms' in the first release. */
 const OLD_DURATION = /^(delay|every|jitter|offset|retransmit)Ms$/;
 
-/** The part of a scenario's configuration that its times depend on. Older results have secrets. */
+/** Returns the part of a scenario's configuration that affects its times. Removes secrets, which older results contain. */
 export function loadOf({ configuration, target, nodes, seed }: ScenarioResult): Record<string, unknown> {
   const {
     system,
@@ -25,7 +25,7 @@ export function loadOf({ configuration, target, nodes, seed }: ScenarioResult): 
   return alike({ ...kept, ...howReached(cluster), target, nodes: nodes.length, ...drawn }) as Record<string, unknown>;
 }
 
-/** Spells and orders the keys of a configuration in one way, whichever release wrote it. */
+/** Normalises the names and order of a configuration's keys, so that results of different releases compare equal. */
 function alike(value: unknown, isFault = false): unknown {
   if (Array.isArray(value)) return value.map((each) => alike(each, isFault));
   if (!isObject(value)) return value;

@@ -1,4 +1,4 @@
-// Whether two results come from the same kind of machine, and how much a difference matters.
+// Checks whether two results come from the same kind of machine, and rates how much each difference matters.
 
 import type { Difference } from '../../result/comparison.ts';
 import type { Environment } from '../../result/schema.ts';
@@ -6,8 +6,8 @@ import type { Environment } from '../../result/schema.ts';
 const GIB = 2 ** 30;
 
 /**
- * Machine properties that affect times. Each container has a new host name, so that is left out.
- * Memory is rounded, because kernels of one build keep slightly different amounts for themselves.
+ * Returns the machine properties that affect times. The host name is omitted, because each container has a new one. Memory is
+ * rounded, because the kernel reserves a slightly different amount on otherwise identical machines.
  */
 export function fingerprintOf(environment: Environment): Readonly<Record<string, string>> {
   return {
@@ -23,7 +23,7 @@ export function fingerprintOf(environment: Environment): Readonly<Record<string,
   };
 }
 
-/** All that counted instructions depend on, as far as a result knows. */
+/** Returns the recorded properties that instruction counts depend on. */
 export function countingFingerprintOf({ architecture, nodeVersion }: Environment): Readonly<Record<string, string>> {
   return { architecture, Node: nodeVersion };
 }

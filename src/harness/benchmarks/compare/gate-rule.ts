@@ -2,7 +2,8 @@
 // only arithmetic, so that recorded rounds can be judged again.
 //
 // A round is one number, ln(median of HEAD / median of BASE), from a fresh process of each. The
-// rule looks at a benchmark after 10, 20 and 30 rounds, until it finds a verdict:
+// rule tests a benchmark after 10, 20 and 30 rounds, until it finds a verdict. As in sequential
+// analysis, each of these tests is called a look:
 //
 //   slower     The signed-rank test says so, one-sided at 0.5 % for all benchmarks and looks
 //              together, and the estimate is above 3 %.
@@ -12,8 +13,8 @@
 //              the last look, because among many benchmarks a slowdown needs more than ten rounds.
 //   undecided  None of these yet.
 //
-// Three looks must not triple the errors. So each spends a share of the level, and all shares
-// together make the level (Bonferroni's inequality with weights). The p of a benchmark is its least
+// Three looks must not triple the error rate. So each spends a share of the level, and the shares
+// add up to the level (Bonferroni's inequality with weights). The p of a benchmark is its least
 // p(look) / share(look) so far, adjusted over the benchmarks by Holm's method. Ten rounds cannot
 // use a smaller first share: if all are slower, p = 2^-10 = 0.098 %, and 0.5 % * 0.2 = 0.1 %.
 //
@@ -42,27 +43,24 @@ export const LOOKS: readonly Look[] = [
 ];
 
 /**
- * A change is huge if each of the first four rounds is beyond a factor of 1.5, in the same
- * direction. Of 4,420 recorded rounds of the same code (by `gate --validate`, some beside a busy
- * neighbour), 12 were beyond it, in either direction. Even with seven times as many, 2 % in one
- * direction, four in a row have a probability of 1.6e-7, far below the level for a thousand
- * benchmarks.
+ * A change is huge if each of the first four rounds is beyond a factor of 1.5, in the same direction. In 4,420 recorded rounds of
+ * the same code (by `gate --validate`, some on a busy machine), 12 were beyond it, in either direction. Even at seven times that
+ * rate, 2 % in one direction, four in a row have a probability of 1.6e-7, far below the level for a thousand benchmarks.
  */
 export const HUGE = { rounds: 4, change: Math.log(1.5), chance: 0.02 } as const satisfies Leap;
 
 /**
- * Memory changed if each of the first ten rounds is beyond 10 %, in the same direction. Even if a
- * quarter of all rounds of the same code were, far more than is seen, ten in a row would have a
- * probability of 1e-6.
+ * Memory has changed if each of the first ten rounds is beyond 10 %, in the same direction. Even if a quarter of all rounds of
+ * unchanged code were beyond it, far more than observed, ten in a row would have a probability of 1e-6.
  */
 export const GROWN = { rounds: 10, change: Math.log(1.1), chance: 0.25 } as const satisfies Leap;
 
-/** A change that is decided because every round is beyond it. */
+/** A shortcut rule: a change is decided if each of the first `rounds` rounds exceeds it. */
 export interface Leap {
   readonly rounds: number;
-  /** ln of the ratio that each round must be beyond. */
+  /** ln of the ratio that each round must exceed. */
   readonly change: number;
-  /** Probability that a round of the same code is beyond it, in one direction. */
+  /** Assumed probability that a round of unchanged code exceeds `change` in one direction. */
   readonly chance: number;
 }
 
@@ -82,18 +80,18 @@ export type GateWord = 'slower' | 'faster' | 'same' | 'undecided';
 
 export interface Judgement {
   readonly verdict: GateWord;
-  /** Number of rounds that decided, or of the latest look; 0 before the first look. */
+  /** Number of rounds on which the verdict, or else the latest look, is based. 0 before the first look. */
   readonly rounds: number;
   /** Number of all rounds, including those after the look. */
   readonly measured: number;
-  /** Estimated ln(HEAD / BASE) of those rounds, or of all before the first look. */
+  /** Estimate of ln(HEAD / BASE) from the judged rounds, or from all rounds before the first look. */
   readonly estimate: PairedEstimate | undefined;
   /** p-values, adjusted for all looks so far and all benchmarks; 1 before the first look. */
   readonly pSlower: number;
   readonly pFaster: number;
 }
 
-/** ln of the smallest ratio that counts as slower. Smaller differences count as the same. */
+/** Returns ln of the smallest ratio that counts as slower for a benchmark. Smaller differences count as the same. */
 export type LeastChanges = (id: string) => number;
 
 interface State {
@@ -123,7 +121,10 @@ export function judgeRerun(rounds: readonly number[], leastChange = MIN_CHANGE):
   return known(judgeLooks(new Map([['', rounds]]), () => leastChange).get(''), 'it is judged');
 }
 
-/** @param agreement after how many rounds a benchmark is the same without a look, if ever */
+/**
+ * Judges benchmarks at the scheduled `LOOKS`.
+ * @param agreement returns the number of rounds after which a benchmark counts as the same without a look, if any
+ */
 export function judgeLooks(
   benchmarks: ReadonlyMap<string, readonly number[]>,
   leastChange: LeastChanges = () => MIN_CHANGE,
@@ -239,8 +240,8 @@ function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: n
 }
 
 /**
- * Whether rounds differ by at most half of the smallest change. A benchmark that varies widely
- * leaps by chance. A rerun catches that when it seems slower, but none follows when it seems faster.
+ * Whether the rounds differ by at most half of the smallest change among them. A very noisy benchmark can exceed a `Leap` by
+ * chance. A rerun catches a false 'slower', but 'faster' gets no rerun and needs this check.
  */
 function agree(rounds: readonly number[]): boolean {
   const sizes = rounds.map(Math.abs);

@@ -43,7 +43,7 @@ export const RULE: Validation['rule'] = {
 const RAW_LEVEL = 0.01;
 const BENCHSTAT_LEVEL = 0.05;
 
-/** Draws with swapped sides, for each gate of the same code. */
+/** Number of simulated gates with randomly swapped sides, for each recorded gate of unchanged code. */
 const DRAWS = 200;
 
 interface Judged {
@@ -80,7 +80,7 @@ export function summariseValidation({ gates }: Pick<Validation, 'gates'>): Valid
   };
 }
 
-/** Rounds of benchmarks without an injection: either side may be called BASE. */
+/** Returns the rounds of benchmarks without an injection, whose two sides are interchangeable. */
 function roundsOfTheSame({ benchmarks }: ValidationGate): number[][] {
   const same = benchmarks.filter(({ injected, first }) => injected === undefined && first.length > 0);
   return same.map(({ first }) => first.map(logRatio));

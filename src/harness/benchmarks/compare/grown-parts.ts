@@ -7,7 +7,7 @@ const MAX_PARTS = 3;
 const MIN_OF_GROWTH = 0.1;
 
 /**
- * For each load and phase after the warm-up: p50, and the highest percentile that both have.
+ * Returns the growth of p50 and of the highest percentile that both runs have, for each load and phase after the warm-up.
  * @param leastRatio HEAD / BASE below which a percentile is left out
  */
 export function growthOf(base: ScenarioResult, head: ScenarioResult, leastRatio: number): Growth[] {
@@ -26,7 +26,7 @@ export function growthOf(base: ScenarioResult, head: ScenarioResult, leastRatio:
   });
 }
 
-/** The traces only lie near the percentile. The headline has the percentile itself. */
+/** Replaces a path's response time with the exact percentile from the headline, because traces only lie near it. */
 function timed({ headline = [], loads = [] }: ScenarioResult, path: CriticalPath): CriticalPath {
   const entry = headline.find(({ phase, load }) => phase === path.phase && load === (loads.length > 1 ? path.load : undefined));
   const exactMs = path.bucket === 'p50' || path.bucket === 'p99' ? entry?.[path.bucket] : undefined;

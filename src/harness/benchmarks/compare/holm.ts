@@ -13,7 +13,7 @@ export function holm(probabilities: readonly number[]): number[] {
   const adjusted = Array.from({ length: probabilities.length }, () => 1);
   let highest = 0;
   for (const [rank, { p, at }] of ascending.entries()) {
-    // At least the adjusted value of the next smaller p, so that the order of rejection stays.
+    // Adjusted values must not decrease as p increases, so that the order of rejection is preserved.
     highest = Math.max(highest, Math.min(1, (probabilities.length - rank) * p));
     adjusted[at] = highest;
   }

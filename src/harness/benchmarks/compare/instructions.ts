@@ -2,7 +2,7 @@
 // three seeds, and each seed gives one ratio.
 //
 //   same       The median ratio is within 0.5 %.
-//   more       Every ratio is above 0.5 %, and above three times what the ratios differ by.
+//   more       Every ratio is above 0.5 %, and above three times the range of the ratios.
 //   fewer      The same on the other side.
 //   undecided  None of these: the benchmark's work depends on the clock or on real chance.
 
@@ -12,24 +12,24 @@ import { medianOf } from '../../../runtime/median.ts';
 /** Seeds of the processes of each side. */
 export const COUNT_SEEDS: readonly number[] = [1, 2, 3];
 
-/** Half of the smallest change that counting is meant to find. */
+/** Smallest change that counts: half of the 1 % that instruction counting is meant to detect. */
 export const MIN_COUNTED_CHANGE = Math.log(1.005);
 
-/** Ratios that are pure noise, however large, lie so close together in about one case of 200. */
+/** A change must exceed the range of the ratios by this factor. Pure noise of any size passes in about one case of 200. */
 const TIMES_THE_SCATTER = 3;
 
 export interface CountJudgement {
   readonly verdict: 'more' | 'fewer' | 'same' | 'undecided';
   /** ln(HEAD / BASE) for each seed. */
   readonly ratios: readonly number[];
-  /** Their median. */
+  /** Median of `ratios`. */
   readonly change: number;
   readonly reason?: string;
 }
 
 /**
- * A change needs all seeds, while one suffices for 'same'.
- * @param base instructions per operation, by seed; at least one, as in `head`
+ * Judges instruction counts. A change needs all seeds, while one seed suffices for 'same'.
+ * @param base instructions per operation, by seed; `base` and `head` each need at least one
  */
 export function judgeInstructions(
   base: readonly number[],

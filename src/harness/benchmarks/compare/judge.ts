@@ -1,8 +1,7 @@
-// Turns two recordings of a quantity into a verdict. Recordings of the same code differ by far more
-// than their intervals suggest, because these ignore other load on the machine. Of 896 comparisons
-// of one commit (32 benchmarks, some beside a busy neighbour), four lay beyond a factor of 2 with
-// their whole interval, with the yardstick's correction and without; the largest was 2.3. Hence the
-// factor: a verdict that is often wrong is worth nothing.
+// Turns two recordings of a quantity into a verdict. Recordings of the same code differ by far more than their intervals suggest,
+// because the intervals ignore other load on the machine. In 896 comparisons of one commit (32 benchmarks, some on a busy
+// machine), four had their whole interval beyond a factor of 2, with and without the yardstick's correction; the largest was 2.3.
+// The factor for a verdict is set above that, to avoid false alarms.
 
 import { medianOf } from '../../../runtime/median.ts';
 import type { Measurement, Quantity, VerdictWord } from '../../result/comparison.ts';
@@ -10,18 +9,18 @@ import type { Measurement, Quantity, VerdictWord } from '../../result/comparison
 /** 'slower' and 'faster' need the whole interval beyond this factor. */
 const CLEARLY = 2.5;
 
-/** Factor for results without a yardstick, where two runs of one commit differed by 2.5. */
+/** Replaces `CLEARLY` for results without a yardstick. Two such runs of one commit differed by a factor of 2.5. */
 export const CLEARLY_WITHOUT_YARDSTICK = 3;
 
 /** 'same' needs the whole interval within this factor. */
 const CLOSELY = 1.25;
 
-/** With fewer ratios, a single one could move their median. */
+/** Minimum number of ratios to estimate drift. With fewer, a single ratio could move the median. */
 const MIN_FOR_DRIFT = 5;
 
 export type Compared = Omit<Measurement, 'ratio' | 'corrected' | 'ratioInterval' | 'verdict' | 'reason'>;
 
-/** Ratio and interval, not judged yet: 'incomparable' if there is a reason, else 'inconclusive'. */
+/** Computes ratio and interval without judging them. The verdict is 'incomparable' if `reason` is set, else 'inconclusive'. */
 export function relate(compared: Compared, reason: string | undefined): Measurement {
   const { base, head } = compared;
   const open = { ...compared, verdict: reason === undefined ? 'inconclusive' : 'incomparable' } as const;
@@ -53,7 +52,7 @@ export interface MachineSpeed {
   readonly by: 'yardstick' | 'benchmarks';
 }
 
-/** A change must show both with and without the correction for the machine. */
+/** Sets the verdict. A change must show both with and without the correction for the machine's speed. */
 export function judge(measurement: Measurement, machine: MachineSpeed | undefined, clearly = CLEARLY): Measurement {
   const { kind, ratio, ratioInterval, better, verdict } = measurement;
   // Where higher is better, a slow machine lowers the value.

@@ -1,5 +1,5 @@
-// H. Mann, D. Whitney, "On a test of whether one of two random variables is stochastically larger
-// than the other", 1947. benchstat uses it. Here it only shows how it behaves on dependent data.
+// The Mann-Whitney U test: H. Mann, D. Whitney, "On a test of whether one of two random variables is stochastically larger than
+// the other", 1947. benchstat uses this test. Only the gate's validation uses it here, to show how it behaves on dependent data.
 
 import { assert } from '../../../runtime/assert.ts';
 import { upperTail } from '../../load/statistics/normal-distribution.ts';

@@ -15,7 +15,7 @@ export function compareMicrobenchmark([base, head]: Pair): Measurement[] {
   const failure = failureOf(base, 'BASE') ?? failureOf(head, 'HEAD');
   const [baseP99, headP99] = [p99Of(base), p99Of(head)];
   const p99 = { ...common, metric: 'p99', ...sides(baseP99, headP99) };
-  // Most have too few samples for a p99.
+  // Most benchmarks have too few samples for a p99.
   return [relate(median, failure), ...(baseP99 !== undefined && headP99 !== undefined ? [relate(p99, failure)] : [])];
 }
 
@@ -31,22 +31,21 @@ function p99Of({ nanoseconds }: Microbenchmark): Quantity | undefined {
   return nanoseconds?.p99 === undefined ? undefined : { value: nanoseconds.p99 };
 }
 
-/** A benchmark that sleeps for a larger share of its time waits for a disk or for others. */
+/** A benchmark that sleeps for more than this share of its time is assumed to wait for a disk or another process. */
 const MAX_ASLEEP = 0.1;
 
-/** On a quiet machine, a thread waits for a smaller share of the time that it wants to run. */
+/** The machine counts as busy if the thread waits for a CPU for more than this share of its runnable time. */
 const MAX_CROWDED = 0.2;
 
-/** Code that got much slower has no sample below this many times the earlier median. */
+/** If the slower side's fastest sample is below this multiple of the faster side's median, its code may be just as fast. */
 const STILL_FAST = 1.5;
 
 /**
- * Whether a busy neighbour may have made the difference. Times exclude this thread's wait for a
- * processor, but include the waits of others: processes that the benchmark waits for, and V8's own
- * threads, without which code stays slow for longer.
+ * Whether other load on the machine may explain the difference. Times exclude this thread's wait for a CPU, but include the CPU
+ * waits of processes that the benchmark depends on, and of V8's compiler threads, which delay optimisation.
  *
- * In ten recordings of one commit beside some ten programs on two processors (65 benchmarks, 5,850
- * comparisons), 40 were called slower without this check, and none with it.
+ * In ten recordings of one commit beside about ten programs on two CPUs (65 benchmarks, 5,850 comparisons), 40 were called slower
+ * without this check, and none with it.
  */
 export function mayBeNeighbours([base, head]: Pair): boolean {
   const crowded = [base, head].flatMap(({ thread }) => (thread !== undefined && thread.crowded > MAX_CROWDED ? [thread] : []));
@@ -68,7 +67,7 @@ export function compareCounts([base, head]: readonly [Counted, Counted]): CountC
   return Object.entries(before.counted).flatMap(([count, counted]) => {
     const now = after.counted[count];
     if (now === undefined) return [];
-    // Multiplied instead of divided, so that nothing is rounded.
+    // Cross-multiply instead of dividing, so that nothing is rounded.
     const excess = now * before.operations - counted * after.operations;
     return [
       {
@@ -82,7 +81,7 @@ export function compareCounts([base, head]: readonly [Counted, Counted]): CountC
   });
 }
 
-/** Compares counted instructions, which mean the same only for one Node on one architecture. */
+/** Compares instruction counts. They are comparable only with the same Node version and architecture. */
 export function compareInstructions([base, head]: Pair, environments: readonly [Environment, Environment]): CountComparison[] {
   const [before, after] = [base.instructions, head.instructions];
   if (before === undefined || after === undefined) return [];

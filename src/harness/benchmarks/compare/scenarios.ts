@@ -13,7 +13,7 @@ import { sides } from './microbenchmarks.ts';
 /** A reason names at most this many differences. */
 const MAX_DIFFERENCES = 3;
 
-/** Many more failures are twice as many and this share of all operations more, or `MUCH_MORE`. */
+/** A rise in the failure rate is reported if the rate doubled and rose by `SOME_MORE`, or if it rose by `MUCH_MORE`. */
 const SOME_MORE = 0.01;
 const MUCH_MORE = 0.1;
 
@@ -31,7 +31,10 @@ export interface ScenarioComparison {
   readonly onlyInHead: readonly string[];
 }
 
-/** @param clearly see `judge` */
+/**
+ * Compares one scenario of two results.
+ * @param clearly the factor that a change must exceed; see `judge`
+ */
 export function compareScenario(
   base: ScenarioResult,
   head: ScenarioResult,
@@ -53,13 +56,13 @@ export function compareScenario(
   };
 }
 
-/** Whether a load begins operations at a rate that it was given, however fast the machine is. */
+/** Whether any load starts operations at a configured rate, which does not depend on the machine's speed. */
 function hasFixedRate({ configuration }: ScenarioResult): boolean {
   const loads = (configuration['loads'] ?? {}) as Record<string, { readonly executor?: string } | null>;
   return Object.values(loads).some((load) => String(load?.executor).endsWith('arrival-rate'));
 }
 
-/** The shares of operations that failed, if HEAD's is much larger. Thresholds do not matter. */
+/** Returns both failure rates if HEAD's is much higher, regardless of the scenario's thresholds. */
 export function moreFailuresOf(base: ScenarioResult, head: ScenarioResult): NonNullable<Comparison['moreFailures']> {
   const shareOf = ({ totals: { ok, fail, info } }: ScenarioResult): number => (fail + info) / (ok + fail + info || 1);
   const [before, after] = [shareOf(base), shareOf(head)];
@@ -78,12 +81,12 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
     const [casualty] = failingCasualties({ casualties });
     if (casualty !== undefined) return `a member did not survive in ${side}: ${casualty.reason}`;
     if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
-    // Only successes are timed, and a system that refuses much of its load does the rest quickly.
+    // Only successes are timed, so a system that rejects much of its load would look fast.
     const failures = thresholds.find((each) => !each.passed && isAboutFailures(each));
     if (failures !== undefined) return `too many failures in ${side}: ${failures.metric} ${failures.threshold} did not hold`;
     if (findFailedSubject(scenario) !== undefined) return `too many failures of one operation in ${side}`;
   }
-  // A system that loses answers or makes them up is quick, too.
+  // A system that returns wrong responses can look fast too.
   const [before, after] = [base, head].map(({ verdicts }) => verdicts.correct === 'violated');
   if (before !== after) return `answers were wrong in ${after ? 'HEAD' : 'BASE'}`;
   const differences = configurationDifferences(loadOf(base), loadOf(head));

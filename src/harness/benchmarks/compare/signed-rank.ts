@@ -15,7 +15,7 @@ export interface PairedEstimate {
   readonly confidence: number;
 }
 
-/** With more pairs, the normal approximation is nearly as good, and n^2 / 2 means take time. */
+/** Limit on pairs: the exact method needs n^2 / 2 means, and beyond this the normal approximation is nearly as good. */
 const MAX_PAIRS = 200;
 
 /**

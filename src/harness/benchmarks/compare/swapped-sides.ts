@@ -1,8 +1,7 @@
-// Estimates the gate's rate of false alarms, from far more gates than can be measured.
-// Which of two fresh processes is BASE is random, so swapping them gives an equally likely round.
-// The machine gives the sizes of the differences, a coin their signs. The signed-rank test rests on
-// this (R. A. Fisher, "The design of experiments", 1935). Here it covers the whole rule, with its
-// looks, its least change and its rerun.
+// Estimates the gate's false alarm rate by simulating far more gates than can be measured. Which of two fresh processes is BASE
+// is arbitrary, so swapping them gives an equally likely round. The simulation keeps the measured sizes of the differences and
+// randomises their signs. The signed-rank test rests on the same idea (R. A. Fisher, "The design of experiments", 1935). Here it
+// is applied to the whole rule, including its looks, its minimum change and its rerun.
 
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
@@ -13,8 +12,9 @@ import { conclude, judgeRerun, judgeRounds, LOOKS } from './gate-rule.ts';
 const MAX_ROUNDS = known(LOOKS.at(-1), 'there is a last look').rounds;
 
 /**
- * @param gates for each, the rounds of its unchanged benchmarks, ln(HEAD / BASE). If a benchmark
- * was decided before the last look, its missing rounds are drawn from its own.
+ * Simulates `draws` gates for each recorded one.
+ * @param gates for each gate, the rounds of its unchanged benchmarks as ln(HEAD / BASE). If a benchmark was decided early, its
+ * missing rounds are resampled from those it has.
  */
 export function alarmsWithSwappedSides(
   gates: readonly (readonly (readonly number[])[])[],

@@ -1,5 +1,5 @@
-// Turns results into series, one for each figure: how it moved, within which band, and where its
-// level seems to have changed. This is information, never a gate.
+// Turns results into one time series for each metric, with its usual range and its change points. The series are informational
+// and never fail a gate.
 
 import { medianOf } from '../../../runtime/median.ts';
 import { Random } from '../../../runtime/random.ts';
@@ -15,7 +15,7 @@ import { judgeInstructions } from './instructions.ts';
 import { speedRatio } from './machine-speed.ts';
 import { faultTimes } from './scenarios.ts';
 
-/** Fewer points give no useful deviation. */
+/** Minimum number of points for a band. Fewer give no useful deviation. */
 const MIN_FOR_BAND = 5;
 
 /** Standard deviation / median absolute deviation, for a normal distribution. */
@@ -25,7 +25,7 @@ const DEVIATIONS = 3;
 /** The seed is fixed, so that the same results always have the same changes. */
 const SEED = 1;
 
-/** Older points are left out: they say little, and the search takes quadratic time. */
+/** Only the latest points are kept: older ones say little, and the search for change points takes quadratic time. */
 const MAX_POINTS = 200;
 
 interface TrendReading {
@@ -33,9 +33,9 @@ interface TrendReading {
   readonly unit: TrendUnit;
   readonly better: Trend['better'];
   readonly value: number;
-  /** Configuration of the load under which it was measured. */
+  /** Configuration of the load under which the value was measured. */
   readonly condition?: string;
-  /** Instructions for each seed, if that is what `value` is. */
+  /** Instruction counts for each seed. Present only if `value` is an instruction count. */
   readonly counts?: readonly number[];
 }
 
@@ -107,7 +107,7 @@ function formerIdsOf(run: Recorded): [string, string][] {
   return benchmarks.flatMap(({ id, formerId }): [string, string][] => (formerId === undefined ? [] : [[id, formerId]]));
 }
 
-/** results/baseline is a copy of a result that may still be there. */
+/** Removes duplicates: results/baseline is a copy of a result that may still exist. */
 function distinct(runs: readonly Recorded[]): Recorded[] {
   return [...new Map(runs.map((run) => [`${run.id} ${run.startedAt}`, run])).values()];
 }
@@ -122,7 +122,7 @@ function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
   return run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, usual);
 }
 
-/** Times of HEAD. They are series of their own, because a gate measures in many fresh processes. */
+/** Returns HEAD's values in a gate. They form separate series, because a gate measures in many fresh processes. */
 function ofGate({ subjects, injected }: Gate): TrendReading[] {
   if (injected !== undefined) return [];
   return subjects.flatMap(({ id, unit, better, head }): TrendReading[] => {
@@ -133,7 +133,10 @@ function ofGate({ subjects, injected }: Gate): TrendReading[] {
   });
 }
 
-/** @param usual usual speed of the machine, to which medians are converted */
+/**
+ * Returns the values of a run.
+ * @param usual the machine's usual speed, to which medians are normalised
+ */
 function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
   const lower = { better: 'lower' } as const;
   const ofBenchmarks = run.microbenchmarks.flatMap(

@@ -4,7 +4,7 @@
 import type { Format, RunnerReading } from './format.ts';
 import { scaleOf } from './units.ts';
 
-/** The estimate between the ends of its interval. Lines about a change have percentages instead. */
+/** Matches a line such as 'name time: [low estimate high]'. Lines about a change have percentages, and do not match. */
 const ESTIMATE = /^(.*?)\btime: +\[([\d.]+) (\S+) ([\d.]+) (\S+) ([\d.]+) (\S+)\]$/;
 
 export const criterion: Format = {

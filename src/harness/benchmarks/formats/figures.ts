@@ -16,7 +16,7 @@ export const MAX_OUTPUT_BYTES = 256 * 2 ** 20;
 
 /** One measured quantity of one benchmark. */
 export interface Figure extends Pick<Scale, 'unit' | 'label' | 'isMemory'> {
-  /** The benchmark, followed by the label. */
+  /** The benchmark's name, followed by the label. */
   readonly id: string;
   readonly benchmark: string;
   readonly better: 'lower' | 'higher';

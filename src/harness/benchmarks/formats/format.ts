@@ -12,7 +12,7 @@ export interface RunnerReading {
   /** Default: what the unit implies. */
   readonly better?: 'lower' | 'higher' | undefined;
   readonly values: readonly number[];
-  /** The runner's own estimate of the typical value, where it keeps its samples to itself. */
+  /** The runner's own confidence interval, for runners that do not report their samples. */
   readonly interval95?: readonly [number, number];
 }
 

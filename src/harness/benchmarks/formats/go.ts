@@ -27,7 +27,7 @@ export const go: Format = {
     if (lines.length === 0) return undefined;
     const failure = FAILURE.exec(text)?.[0];
     if (failure !== undefined) throw new ResultError('invalid', `the benchmarks failed: ${failure.trim()}`);
-    // With -cpu 1,2 the suffix tells benchmarks apart. Otherwise it only describes the machine.
+    // With -cpu 1,2 the suffix tells benchmarks apart. Otherwise it only describes the machine, and is removed.
     const isOfMachine = new Set(lines.map(({ name }) => PROCESSORS.exec(name)?.[0])).size === 1;
     const readings = lines.flatMap(({ place, name, values }) =>
       values.map(([unit, value]): RunnerReading => ({
@@ -45,7 +45,7 @@ function linesOf(text: string) {
   const lines: Line[] = [];
   const settings = new Map<string, string>();
   const directions = new Map<string, 'lower' | 'higher'>();
-  // A benchmark's own output comes between its name and its numbers.
+  // Name of the benchmark whose numbers are still to come: the benchmark's own output may lie between the two.
   let begun: string | undefined;
   for (const line of text.split('\n').map((each) => each.trim())) {
     const [, key, setting = ''] = /^(pkg|cpu|commit|commit-time):\s+(.*)/.exec(line) ?? [];

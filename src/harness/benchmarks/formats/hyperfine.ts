@@ -10,7 +10,7 @@ const schema = z.object({
       command: z.string().min(1),
       median: z.number(),
       times: z.array(z.number()).min(1).optional(),
-      // A signal leaves null.
+      // The exit code is null if a signal killed the command.
       exit_codes: z.array(z.number().nullable()).default([]),
       parameters: z.record(z.string(), z.string()).default({}),
     }),
@@ -31,7 +31,7 @@ export const hyperfine: Format = {
       // A command that fails early would look fast.
       if (codes.some((code) => code !== 0))
         throw new ResultError('invalid', `'${command}' failed while it was timed; if that is intended, end it with '|| true'`);
-      // A parameter that only --prepare uses is not in the command.
+      // Add the parameters to the name if commands are equal, as when only --prepare uses a parameter.
       const isShared = results.filter((other) => other.command === command).length > 1;
       const settings = isShared ? Object.entries(parameters).map(([name, value]) => `${name}=${value}`) : [];
       const benchmark = [command, ...settings].join(' ');

@@ -1,4 +1,4 @@
-// For any other runner: [{ "name": "parse", "unit": "ms", "value": 1.5 }].
+// A generic JSON format for any other runner: [{ "name": "parse", "unit": "ms", "value": 1.5 }].
 
 import { z } from 'zod';
 import { ResultError } from '../../result/error.ts';

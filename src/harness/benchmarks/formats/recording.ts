@@ -1,4 +1,4 @@
-// A file of another benchmark runner as a result that `compare` and `history` can use.
+// Reads a file of another benchmark runner as a result that `compare` and `history` can use.
 
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -18,10 +18,13 @@ export interface Recording extends Pick<Figures, 'figures' | 'skipped'> {
   readonly commit: string | undefined;
 }
 
-/** Such as '20261122T160259Z-eb14d2c.txt' or 'go-2026-11-22.txt'. */
+/** Matches the date and commit in a file name such as '20261122T160259Z-eb14d2c.txt' or 'go-2026-11-22.txt'. */
 const DATED = /(?<!\d)(20\d\d)-?([01]\d)-?([0-3]\d)(?:T(\d\d):?(\d\d):?(\d\d)Z?)?(?!\w)(?:-([0-9a-f]{7,40})\b)?/;
 
-/** Reads a result of ours, or a file of another runner. @throws ResultError */
+/**
+ * Reads a Windtunnel result, or a file of another runner.
+ * @throws ResultError
+ */
 export async function readRecorded(path: string): Promise<Run | Recording> {
   const file = await stat(path).catch(() => undefined);
   if (file === undefined || file.isDirectory() || basename(path) === 'run.json') return readRun(path);
@@ -35,7 +38,7 @@ export async function readRecorded(path: string): Promise<Run | Recording> {
   if (read === undefined)
     throw new ResultError('not-a-result', `${path} is not a result of Windtunnel, nor of another runner: ${formatAdvice(text)}`);
   if (read.figures.length === 0) throw new ResultError('empty', `${path} has no benchmark`);
-  // A copy or a checkout changes the time of a file, so that comes last.
+  // The modification time is the last resort, because a copy or a checkout changes it.
   const [, year, month, day, hour = '00', minute = '00', second = '00', named] = DATED.exec(basename(path)) ?? [];
   const times = [read.time ?? '', `${year}-${month}-${day}T${hour}:${minute}:${second}Z`].map((time) => Date.parse(time));
   return {

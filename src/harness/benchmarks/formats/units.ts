@@ -1,12 +1,12 @@
-// Converts the units of other runners to ours, so that 900 µs can be compared with 1.1 ms.
+// Converts the units of other runners to common ones, so that 900 µs can be compared with 1.1 ms.
 
 export interface Scale {
   /** 'per operation' is a plain number. */
   readonly unit: 'ns' | 'bytes' | 'per second' | 'per operation';
   readonly factor: number;
-  /** Undefined if the unit does not imply it. */
+  /** Whether lower or higher values are better. Undefined if the unit does not imply it. */
   readonly better: 'lower' | 'higher' | undefined;
-  /** Follows the benchmark's name. Empty for its time, and the same for all multiples of a unit. */
+  /** Suffix for the benchmark's name, such as 'B/op'. Empty for its time, and the same for all multiples of a unit. */
   readonly label: string;
   readonly isMemory: boolean;
 }

@@ -1,14 +1,14 @@
-// Loops that run an operation many times, and how many times make a good sample.
+// Runs an operation in batches, and finds the batch size that makes a good sample.
 
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { highMedianOf, medianOf } from '../../../runtime/median.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
-/** Reading the clock costs about 50 ns, and a timer interrupt a few us. 2 ms outweigh both. */
+/** Target duration of a sample. It outweighs reading the clock (about 50 ns) and a timer interrupt (a few us). */
 const SAMPLE_MS = 2;
 
-/** No real operation needs more calls to last 2 ms. */
+/** Limit on the calls in a sample. No real operation needs more to last 2 ms. */
 export const MAX_CALLS = 10_000_000;
 
 /** Receives results, so that the compiler cannot drop the work. */
@@ -44,9 +44,9 @@ export function emptySink(): void {
 }
 
 /**
- * Shows the synchronous loop several operations before any is measured. V8 inlines an operation
- * that a loop has always called, and may then remove its work. It would do so for the first
- * benchmark only. Afterwards every operation is an opaque call, which adds 2-3 ns to every number.
+ * Runs several different operations through the synchronous loop before any is measured. If the loop had only ever called one, V8
+ * would inline it and might remove its work, for the first benchmark only. After priming, every operation is an opaque call,
+ * which adds 2-3 ns to every result.
  */
 export function primeLoops(): void {
   let count = 0;
@@ -54,17 +54,16 @@ export function primeLoops(): void {
   emptySink();
 }
 
-/** At least a tenth of a millisecond, so that reading the clock does not matter. */
+/** Calls in one comparison. They take at least 0.1 ms, so that reading the clock does not matter. */
 const COMPARED_CALLS = 20_000;
 const COMPARISONS = 21;
 
-/** Used in rotation, because a loop that always calls the same one is compiled to nothing. */
+/** Empty functions, used in rotation, because a loop that always calls the same one is optimised away. */
 const EMPTY_OPERATIONS: readonly (() => unknown)[] = [() => undefined, () => null, () => false, () => 0];
 
 /**
- * How many times as long as an empty call a synchronous call takes: the median of 21 comparisons,
- * each made back to back, because a shared machine's speed can halve at any moment. Without
- * `primeLoops`, an empty call would vanish.
+ * Returns the time of a synchronous call as a multiple of an empty call's. Takes the median of 21 back-to-back comparisons,
+ * because a shared machine's speed can halve at any moment. Requires `primeLoops`, or the empty call is optimised away.
  */
 export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): number {
   const msOf = (each: () => unknown) => {
@@ -80,9 +79,9 @@ export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): n
 }
 
 /**
- * Finds how many calls last about `sampleMs`, 1 to `MAX_CALLS`, and warms the operation up. Runs
- * batches for `budgetMs`, at least one, and uses the last ones, when the code is compiled.
- * @throws Error if so many calls take no time at all
+ * Finds how many calls last about `sampleMs`, 1 to `MAX_CALLS`, and warms the operation up. Runs batches for `budgetMs`, at least
+ * one, and uses the last ones, when the code is compiled.
+ * @throws Error if even `MAX_CALLS` calls take no measurable time
  */
 export async function calibrate(
   benchmark: ReadyBenchmark,
@@ -98,11 +97,11 @@ export async function calibrate(
     const startMs = clock.now();
     await batchOf(benchmark, calls)();
     const elapsedMs = clock.now() - startMs;
-    // tinybench would sample for ever, because its budget is the sum of its samples.
+    // Fail here, or tinybench would sample forever, because it stops only when its samples add up to its budget.
     if (elapsedMs === 0 && calls === MAX_CALLS) throw new Error(`${calls} calls took no time: optimised away?`);
     recent.push(callsPerSample(calls, elapsedMs, sampleMs));
     if (recent.length > 5) recent.shift();
-    // A batch of microseconds predicts one of milliseconds badly, so approach in steps.
+    // A batch of microseconds predicts one of milliseconds badly, so grow the batch at most tenfold at a time.
     calls = Math.min(calls * 10, callsPerSample(calls, elapsedMs, sampleMs));
   } while (clock.now() < endMs && !signal.aborted);
   return highMedianOf(recent);

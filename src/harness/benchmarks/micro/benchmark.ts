@@ -1,10 +1,10 @@
 // The types of a benchmark file, whose default export is a `Suite`.
 
-/** What a number of operations cost. */
+/** The cost of a number of operations, in deterministic counts. */
 export interface Counts {
-  /** At least 1. */
+  /** Number of operations that were counted, at least 1. */
   readonly operations: number;
-  /** Whole numbers, by what is counted: 'messages', 'bytes', 'fsyncs'. */
+  /** Totals by name, such as 'messages', 'bytes' or 'fsyncs'. Each is a whole number. */
   readonly counted: Readonly<Record<string, number>>;
 }
 
@@ -62,7 +62,7 @@ export interface PreparedSuite {
  * ```
  */
 export interface Suite {
-  /** Lower-case letters, digits and '-'. */
+  /** The suite's name: lower-case letters, digits and '-'. */
   readonly name: string;
   prepare(): Promise<PreparedSuite> | PreparedSuite;
 }

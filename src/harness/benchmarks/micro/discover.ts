@@ -1,4 +1,4 @@
-// Finds a project's files of benchmarks, and the files that look like one and are left out.
+// Finds a project's benchmark files, and files that look like benchmarks but are not run.
 
 import { glob, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
@@ -13,16 +13,16 @@ import { loadSuite, type NamedSuite, SuiteError } from './suite-file.ts';
 /** Files directly in `bench`, and those that vitest treats as benchmarks. */
 const DEFAULT_PATTERNS = ['bench/*', '**/*.{bench,benchmark}.*'];
 
-/** Where else people keep benchmarks. */
+/** Other common places for benchmarks. Files found there are reported, but not run. */
 const LIKELY_PATTERNS = ['**/{bench,benches,benchmark,benchmarks,perf}/**/*', '**/*bench*.*'];
 
 const MODULE = /\.([cm]?[jt]s|[jt]sx)$/;
 const NO_SUITE = /\.(test|spec|test-d|d)\.[cm]?[jt]sx?$/;
 
-/** Never searched. */
+/** Folders that are never searched. */
 const DEPENDENCIES = new Set(['node_modules', '.git']);
 
-/** Not searched by the default patterns. */
+/** Folders that the default patterns do not search. */
 const BUILT = new Set(['dist', 'build', 'coverage', 'results', ...DEPENDENCIES]);
 
 /**
@@ -58,7 +58,7 @@ export interface BenchmarkFiles {
   readonly skipped: readonly Skipped[];
 }
 
-/** Without `patterns`, vitest's configuration adds and removes files too. */
+/** Finds the benchmark files. Without `patterns`, vitest's configuration can also add and remove files. */
 export async function benchmarkFiles(
   project: string,
   patterns: readonly string[] | undefined,
@@ -91,7 +91,7 @@ export async function benchmarkFiles(
   return { files, skipped };
 }
 
-/** Undefined unless the project has vitest, and a configuration that speaks of benchmarks. */
+/** Asks vitest for its benchmark files. Undefined unless the project has vitest and configures its `benchmark` option. */
 async function filesOfVitest(project: string, forbidden: string | undefined): Promise<string[] | undefined> {
   const [vitest, root] = [findVitest(project), findRoot(project, project)];
   const text = attempt(() => readSavedTextSync(root.configuration ?? '')) ?? '';
@@ -101,7 +101,7 @@ async function filesOfVitest(project: string, forbidden: string | undefined): Pr
   return files.filter((file) => !file.startsWith('..') && !file.split(sep).some((part) => BUILT.has(part)));
 }
 
-/** Where benchmarks were looked for, and where there may be some. */
+/** Returns the message for "no benchmark found": the patterns that were searched, and a hint if other folders have some. */
 export async function whereBenchmarksAre(
   project: string,
   {

@@ -1,4 +1,4 @@
-// Why a benchmark has no result: it failed, it does no work, or its counts vary.
+// Explains why a benchmark has no result: it failed, it does no work, or its counts vary.
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -10,10 +10,10 @@ import type { ReadyBenchmark } from './ready-benchmark.ts';
 /** Real work takes at least this long. */
 const MIN_NANOSECONDS = 1;
 
-/** An empty call never takes this long, so slower operations are not compared with one. */
+/** Calls that take at least this long certainly do work, and are not compared with an empty call. */
 const SURELY_WORK_NANOSECONDS = 100;
 
-/** Work that adds less than a quarter to an empty call cannot be told from none. */
+/** A call that takes at most this multiple of an empty call's time counts as doing no work. */
 const LIKE_NOTHING = 1.25;
 
 /** Error names that add nothing to their messages. */
@@ -26,8 +26,8 @@ export function failed(id: string, error: unknown): Microbenchmark {
 }
 
 /**
- * Why the median, in ns per operation, is too low for real work. Asynchronous calls are not
- * compared with an empty one: if their answer is already there, they are as fast.
+ * Returns a reason if the median, in ns per operation, is too low for real work. Asynchronous calls are not compared with an
+ * empty call, because one whose result is already available is just as fast.
  */
 export function doubtOf(benchmark: ReadyBenchmark, median: number, clock: Clock): string | undefined {
   if (median < MIN_NANOSECONDS) return `${median.toPrecision(2)} ns per operation is less than any work takes: optimised away?`;
@@ -38,7 +38,7 @@ export function doubtOf(benchmark: ReadyBenchmark, median: number, clock: Clock)
   return `a call takes ${times.toFixed(2)} times as long as one that does nothing: optimised away?`;
 }
 
-/** Counts are compared exactly, so they must not vary. */
+/** Runs a benchmark's `count` twice and throws if the results differ, because counts are compared exactly. */
 export async function countTwice({ count }: Pick<ReadyBenchmark, 'count'>): Promise<Counts | undefined> {
   if (count === undefined) return undefined;
   const [first, second] = [await count(), await count()];

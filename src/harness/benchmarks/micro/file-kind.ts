@@ -1,5 +1,5 @@
-// Tells from the text of a file how it must be loaded. Loading it the wrong way could already do
-// harm: without vitest, a mocked module is the real one.
+// Detects from a file's source how it must be loaded. Trying the wrong way could do harm: without vitest, a module that should be
+// mocked would run for real.
 
 import { attempt } from '../../../runtime/attempt.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
@@ -8,7 +8,7 @@ export const NAMED_BENCHMARK = /\.(bench|benchmark)\.[cm]?[jt]sx?$/;
 
 const IMPORT = /^(?![ \t]*(?:\/\/|\/?\*|import type\b)).*?\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/gm;
 
-/** Runners whose benchmarks we cannot take over. */
+/** Benchmark runners that Windtunnel cannot drive. */
 const UNSUPPORTED = new Set([
   'benchmark',
   'benny',
@@ -21,7 +21,9 @@ const UNSUPPORTED = new Set([
 ]);
 
 export type FileKind =
-  /** `suite`: has a default export. `script`: for tinybench or mitata. `unknown`: a helper, or uses one. */
+  /**
+   * 'suite' has a default export. 'script' uses tinybench or mitata. 'unknown' is a helper, or imports its runner through one.
+   */
   | { readonly is: 'suite' | 'vitest' | 'script' | 'unknown'; readonly text: string }
   | { readonly is: 'unsupported'; readonly text: string; readonly reason: string };
 
@@ -41,7 +43,7 @@ export function kindOf(path: string): FileKind {
   return { is: hasDefault ? 'suite' : 'unknown', text };
 }
 
-/** Whether it calls `bench`, `describe` or the like without importing or declaring it. */
+/** Whether the file calls `bench`, `describe` or the like without importing or declaring it. */
 function usesGlobals(text: string): boolean {
   return ['bench', 'describe', 'suite', 'test', 'it'].some((name) => {
     const isCalled = new RegExp(`^\\s*${name}(\\(|\\.(each|for|only|skipIf|runIf)\\b)`, 'm').test(text);

@@ -1,6 +1,6 @@
-// Lists or measures the benchmarks of one file for another runner, which needs a process of its own.
+// Child process that lists or measures one file written for another runner. Each such file needs its own process.
 //
-// Started in the project's folder with an IPC channel. It takes one `FileJob`, and then ends.
+// Started in the project's folder with an IPC channel. Handles one `FileJob`, and then exits.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
@@ -29,7 +29,7 @@ export type FileNews =
   | { readonly is: 'failed'; readonly error: string }
   | { readonly is: 'ended' };
 
-// The file, or its runner, may replace both.
+// The benchmark file, or its runner, may replace `process.send` and `process.exit`.
 const send = process.send?.bind(process);
 const exit = process.exit.bind(process);
 const tell = (news: FileNews) => new Promise((resolve) => send?.(news, resolve));
@@ -48,7 +48,7 @@ async function carryOut(job: FileJob): Promise<unknown> {
       const { benchmark, stop } = await offer.start();
       return { benchmarks: [{ ...benchmark, name }], close: stop };
     };
-    // A hook that fails before or after the benchmark makes its last result.
+    // Take the last result: a hook that fails before or after the benchmark adds a failed one.
     const result = (await runSuites([{ name: job.suite, prepare }], options)).at(-1);
     if (result !== undefined)
       await tell({ is: 'measured', result: { ...result, id, ...(formerId !== undefined && { formerId }) } });

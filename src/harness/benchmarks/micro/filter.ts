@@ -1,4 +1,4 @@
-// Selects benchmarks by a text that their id contains, today or in version 0.1.
+// Selects benchmarks whose current id, or id of version 0.1, contains a filter text.
 
 import { type BenchmarkIds, formerSuiteNameFor } from './former-ids.ts';
 import { suiteNameFor } from './names.ts';
@@ -9,7 +9,10 @@ export interface SuiteNames {
   readonly formerName?: string | undefined;
 }
 
-/** @param own the name that the file's suite gives itself */
+/**
+ * Returns a suite's current name and its name in version 0.1.
+ * @param own the name that the suite gives itself
+ */
 export function nameSuite(file: string, own?: string): { readonly name: string; readonly formerName: string } {
   return { name: suiteNameFor(file, own), formerName: formerSuiteNameFor(file, own) };
 }

@@ -1,5 +1,5 @@
-// Version 0.1 gave some benchmarks other ids, which users have in their lists and results. Such a
-// former id has only ASCII letters and digits, and numbers names with the same words by their order.
+// Maps between current benchmark ids and those of version 0.1, which users still have in their lists and results. A former id has
+// only ASCII letters and digits, and names with the same words are numbered in the order of the file.
 
 import type { Gate } from '../../result/gate.ts';
 import type { Run } from '../../result/schema.ts';
@@ -7,11 +7,11 @@ import { suiteNameFor } from './names.ts';
 
 export interface BenchmarkIds {
   readonly id: string;
-  /** The id in version 0.1, if it was another one. */
+  /** The id in version 0.1, if it differs from `id`. */
   readonly formerId?: string | undefined;
 }
 
-/** A row of a table can put all its data into a former id. */
+/** Longer former ids are dropped. The former id of a table row can contain all of the row's data. */
 const MAX_FORMER_ID_LENGTH = 4_096;
 
 /** 'Größe prüfen' becomes 'gr-e-pr-fen'. */
@@ -45,7 +45,7 @@ export function splitMetricId(metric: string): [id: string, suffix: string] {
   return [id, metric.slice(id.length)];
 }
 
-/** Benchmarks of one family have the same words, so only their order tells their former ids apart. */
+/** Returns a benchmark's family: the former id without its number. Former ids in one family differ only by that number. */
 function familyOf({ id, formerId = id }: BenchmarkIds): string {
   return formerId.replace(/(-no-\d+)+$/, '');
 }
@@ -61,18 +61,18 @@ function benchmarksOf(result: Result): BenchmarkIds[] {
     result.schema === 'windtunnel-gate'
       ? result.subjects.filter(({ kind }) => kind === 'microbenchmark')
       : result.microbenchmarks;
-  // A failed entry may be named after its file, and has no figures to compare.
+  // Skip failed entries that are named after their file, which have no figures to compare.
   return all.filter(({ id }) => /^[^/ .]+\/[^/ .]+$/.test(id));
 }
 
-/** The end of an id that tells apart names with the same words. */
+/** Matches the hash suffix that distinguishes the ids of names with the same words. */
 const MARK = /-[\da-f]{6}(-no-\d+)?$/;
 
 /** Derives former ids for a result that does not state them. The rows of tables cannot be derived. */
 function deriveFormerIds(benchmarks: readonly BenchmarkIds[]): BenchmarkIds[] {
   const withoutMark = (id: string): string => id.replace(MARK, '');
   const stems = Map.groupBy(benchmarks, ({ id }) => withoutMark(id));
-  // Either all names with the same words have a mark, or the digits belong to the name, as in 'sort-100000'.
+  // A real hash suffix is on all names with the same words. Otherwise the digits belong to the name, as in 'sort-100000'.
   const isMarked = (id: string): boolean => {
     const same = stems.get(withoutMark(id)) ?? [];
     return same.length > 1 && same.every((each) => MARK.test(each.id));
@@ -83,7 +83,7 @@ function deriveFormerIds(benchmarks: readonly BenchmarkIds[]): BenchmarkIds[] {
   });
 }
 
-/** Families of a later result in which an id has changed. */
+/** Returns the families of a newer result in which at least one id differs from its former id. */
 function changedFamilies(result: Result): [string, BenchmarkIds[]][] {
   const stated = benchmarksOf(result);
   const all = stated.some(({ formerId }) => formerId !== undefined) ? stated : deriveFormerIds(stated);

@@ -23,15 +23,15 @@ export const NODE_FLAGS = ['--experimental-import-meta-resolve'];
 
 export interface BenchmarkFile {
   readonly project: string;
-  /** Relative to the project. */
+  /** Path of the benchmark file, relative to the project. */
   readonly file: string;
   /** Checkout whose modules are refused, because they belong to no commit. */
   readonly forbidden?: string | undefined;
 }
 
 /**
- * Calls `visit` for each benchmark while the file is ready for it.
- * @param wants whether a suite of this name is worth preparing, which may take long
+ * Runs a benchmark file, and calls `visit` for each benchmark while the file's set-up is in place.
+ * @param wants decides by name whether to prepare a suite, which may take long
  * @returns the suite, if the file exports one
  * @throws SuiteError, or what a suite's `prepare` or `close` throws
  */
@@ -60,7 +60,7 @@ export async function runFile(
   return suite;
 }
 
-/** Options of a configuration without which a benchmark may do something else. */
+/** Matches vitest options that can change what a benchmark does, so that it must not run without vitest. */
 const DECISIVE_OPTIONS = /\b(alias|define|plugins|setupFiles|globalSetup|environment|env)(?=\s*:)/;
 
 async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: FileKind): Promise<NamedSuite | undefined> {
@@ -116,19 +116,22 @@ export interface Listing {
   /** The suite's name in version 0.1. */
   readonly formerSuite: string;
   readonly benchmarks: readonly ListedBenchmark[];
-  /** Why the file, or a part of it, is not run, though nothing is broken. */
+  /** Reasons why the file, or a part of it, is skipped. These are not errors. */
   readonly notes: readonly string[];
   /** Whether this process can list another file. */
   readonly isReusable: boolean;
 }
 
-/** A suite without a possible match for `filter` is not prepared. @throws as `runFile` does */
+/**
+ * Lists a file's benchmarks. Does not prepare a suite that cannot match `filter`.
+ * @throws as `runFile` does
+ */
 export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listing> {
   const { project, file } = place;
   const kind = kindOf(join(project, file));
   const names = nameSuite(file);
   const empty = { suite: names.name, formerSuite: names.formerName, benchmarks: [], notes: [] };
-  // Only a suite can choose its own name.
+  // Other files are named after their path, so they can be filtered without loading. Only a suite chooses its own name.
   if (kind.is !== 'suite' && kind.is !== 'unknown' && !canContain(names, filter)) return { ...empty, isReusable: true };
   const found: Offer[] = [];
   const suite = await runFile(
@@ -172,8 +175,8 @@ export interface LoadedBenchmark {
 }
 
 /**
- * Sets the benchmark up and calls it once. Undefined if the file lacks it. Call it once in a process.
- * @param key the key that `listFile` gave it
+ * Sets the benchmark up and calls it once. Resolves with undefined if the file lacks it. Call at most once per process.
+ * @param key the benchmark's key from `listFile`
  * @param forbidden checkout whose modules are refused, because they belong to no commit
  */
 export async function loadBenchmark(
@@ -195,7 +198,7 @@ export async function loadBenchmark(
   await using cleanup = new AsyncDisposableStack();
   cleanup.defer(async () => {
     released.resolve();
-    // The listing has reported what the rest of the file throws.
+    // Ignore errors from the rest of the file, because `listFile` has already reported them.
     await ended.catch(() => {});
   });
   const started = await offer.start();

@@ -1,7 +1,6 @@
-// Measures one benchmark with tinybench. A sample is a batch of about 2 ms, because a single call
-// would be timed together with the clock. Time limits the number of samples, because tinybench
-// keeps them all. It reports throughput as the mean of reciprocals, so medians are made from the
-// samples here.
+// Measures one benchmark with tinybench. A sample is a batch of about 2 ms, because the time of a single call would include
+// reading the clock. The number of samples is limited by time, because tinybench keeps them all. tinybench reports throughput as
+// the mean of reciprocals, so this file computes medians from the raw samples instead.
 
 import { Bench, type Task } from 'tinybench';
 import { getHeapStatistics } from 'node:v8';
@@ -26,7 +25,7 @@ const ALLOCATION_STEP_BYTES = 256 * 1_024;
 export interface MeasureOptions {
   /** Time for warm-up and samples. A slower operation is still sampled 6 times. */
   readonly timeBudgetMs: number;
-  /** A benchmark that has not ended by then has failed. */
+  /** Timeout after which the benchmark fails. */
   readonly timeLimitMs: number;
   readonly clock: Clock;
   /** Clock for samples, in milliseconds. Default: `clock`. */
@@ -34,7 +33,7 @@ export interface MeasureOptions {
   readonly signal: AbortSignal;
 }
 
-/** A failure is a result with status 'failed'. Resolves with undefined if the signal is aborted. */
+/** Measures a benchmark. A failure gives a result with status 'failed'. Resolves with undefined if the signal is aborted. */
 export async function measure(id: string, benchmark: Benchmark, options: MeasureOptions): Promise<Microbenchmark | undefined> {
   const { clock, signal, timeLimitMs } = options;
   // This controller also stops tinybench's loop, which would otherwise go on beside the next benchmark.
@@ -89,7 +88,7 @@ async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number
   const bench = new Bench({
     time: budgetMs,
     iterations: MIN_SAMPLES,
-    // The operation is warm after the calibration. This is for tinybench's own loop.
+    // Calibration has already warmed the operation up. These iterations only warm up tinybench's own loop.
     warmupTime: 0,
     warmupIterations: 2,
     now,

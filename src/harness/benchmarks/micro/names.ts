@@ -1,4 +1,4 @@
-// Ids of suites and benchmarks, made from the names of files and from what users called them.
+// Builds the ids of suites and benchmarks from file names and from the names that users gave them.
 
 import { createHash } from 'node:crypto';
 
@@ -32,13 +32,13 @@ export interface RealName {
 }
 
 export interface ListedBenchmark {
-  /** The second part of its id. */
+  /** The part of the benchmark's id after the suite's name. */
   readonly name: string;
-  /** Its real name, such as 'sorting > Array.sort (50)', by which two commits pair it. */
+  /** The benchmark's full title, such as 'sorting > Array.sort (50)'. Benchmarks of two commits are paired by this key. */
   readonly key: string;
-  /** How many have this real name, if several do. Only their order tells them apart. */
+  /** Number of benchmarks with this title, if there are several. They differ only by their order. */
   readonly twins?: number;
-  /** The benchmark's whole id in version 0.1, if that was another one. */
+  /** The benchmark's whole id in version 0.1, if it differs from the current one. */
   readonly formerId?: string | undefined;
 }
 
@@ -57,7 +57,7 @@ export function makeKeys(): (name: RealName) => string {
   };
 }
 
-/** Real names with the same slug, such as 'a + b' and 'a - b', all get a mark of their own. */
+/** Gives each benchmark a unique name. Titles with the same slug, such as 'a + b' and 'a - b', each get a hash suffix. */
 export function nameBenchmarks(all: readonly RealName[]): ListedBenchmark[] {
   const ways = [
     ({ path }: RealName) => slugOf(path.join(' ')),

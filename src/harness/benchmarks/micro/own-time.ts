@@ -1,6 +1,5 @@
-// A clock that stops while this thread waits for a processor that others use. On a busy machine, a
-// thread may run only a third of the time, and an ordinary clock would measure its neighbours.
-// Waiting for a disk or a timer counts, because it belongs to the work.
+// A clock that stops while this thread waits for a CPU. On a busy machine, a thread may run only a third of the time, and an
+// ordinary clock would measure the other programs too. Waiting for a disk or a timer does count, because it is part of the work.
 
 import { closeSync, openSync, readSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
@@ -31,7 +30,7 @@ export class OwnTime {
     this.now();
   }
 
-  /** Milliseconds that never decrease. Takes about 5 us. Outside Linux, the clock's own time. */
+  /** Returns monotonic milliseconds without waits for a CPU. Takes about 5 us. Outside Linux, returns the plain clock's time. */
   readonly now = (): number => {
     const clockMs = this.#clock.now();
     if (this.#file === undefined) return clockMs;
@@ -39,8 +38,8 @@ export class OwnTime {
     const [passedMs, waitedSinceMs] = [clockMs - this.#clockMs, waitedMs - this.#lastWaitedMs];
     this.#clockMs = clockMs;
     this.#lastWaitedMs = waitedMs;
-    // After a move to another processor, the wait may seem longer than the time that passed,
-    // because their clocks differ. Then the wait is unknown.
+    // After a migration to another CPU, the wait may seem longer than the elapsed time, because the CPUs' clocks differ. The wait
+    // is then unknown, and nothing is subtracted.
     this.#ownMs += waitedSinceMs <= passedMs ? passedMs - waitedSinceMs : passedMs;
     return this.#ownMs;
   };

@@ -15,7 +15,7 @@ import { serveVitest } from './runners/vitest-servers.ts';
 
 const PROGRAM = fileURLToPath(entryPoint(new URL('./file-program.ts', import.meta.url), import.meta.url));
 
-/** Time that a file may take between two benchmarks, in addition to the time for measuring them. */
+/** Base of the timeout between two messages from a file's process. Time for measuring a benchmark is added to it. */
 const SILENCE_MS = 60_000;
 
 export interface ProjectOptions extends MicroOptions {

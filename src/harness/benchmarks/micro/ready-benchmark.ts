@@ -1,4 +1,4 @@
-// A benchmark that is ready to be measured.
+// Prepares a benchmark for measuring: validates it, runs its set-up and detects whether it is asynchronous.
 
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
@@ -47,7 +47,7 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
   const result = operation();
   const isPromise = typeof (result as PromiseLike<unknown> | undefined)?.then === 'function';
   if (benchmark.kind === 'sync' && isPromise) {
-    // Nobody else handles a rejection, which would end the process.
+    // Handle a rejection here, or it would be unhandled and end the process.
     await Promise.resolve(result).catch(() => undefined);
     throw new TypeError("declared 'sync', but it returned a promise: only starting the work would be measured");
   }
@@ -57,7 +57,7 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
 
 /** Runs the command once. @throws Error if it fails, or is itself a benchmark runner */
 async function refuseRunner(benchmark: ProcessBenchmark): Promise<void> {
-  // The gate starts a process for every round, and this module would double the time of a start.
+  // Import lazily: the gate starts a process for every round, and this module would double its start-up time.
   const { whyNotTimed } = await import('../formats/figures.ts');
   const command = benchmark.command.join(' ');
   let why = whyNotTimed(command);

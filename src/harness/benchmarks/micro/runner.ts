@@ -17,10 +17,10 @@ import type { NamedSuite } from './suite-file.ts';
 export interface MicroProgress {
   /** 'suite/name' of the benchmark that begins (without `result`) or has ended. */
   readonly id: string;
-  /** From 0. */
+  /** Index of the suite, from 0. */
   readonly suiteIndex: number;
   readonly suiteCount: number;
-  /** From 0, among the benchmarks of the suite that pass the filter. */
+  /** Index among the suite's benchmarks that pass the filter, from 0. */
   readonly benchmarkIndex: number;
   readonly benchmarkCount: number;
   readonly result?: Microbenchmark;
@@ -86,10 +86,10 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
   return results;
 }
 
-/** The live page accepts a request in one turn, reads it in the next, and answers in another. */
+/** Event loop turns between benchmarks. The live page needs one each to accept a request, read it and respond. */
 const TURNS = 5;
 
-/** Synchronous benchmarks block the event loop; an interrupt or the live page must get a chance. */
+/** Yields to the event loop, which synchronous benchmarks block, so that Ctrl-C and the live page are handled. */
 async function turnEventLoop(): Promise<void> {
   for (let turn = 0; turn < TURNS; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
@@ -123,7 +123,7 @@ async function withPrepared(suite: NamedSuite, results: Microbenchmark[], use: (
   }
 }
 
-/** Bad names become failed results, because benchmarks are looked up by name later. */
+/** Returns the benchmarks that pass the filter. Invalid or duplicate names become failed results, because names are ids. */
 function selected(
   suite: NamedSuite,
   { benchmarks }: PreparedSuite,
@@ -143,7 +143,7 @@ function selected(
       results.push(failed(id, new Error(`a name is lower case words joined with '-', not '${benchmark.name}'`)));
       return false;
     }
-    // search() ignores the position that test() keeps in a global expression.
+    // Use search(), because test() is stateful on a global regular expression.
     return filter === undefined || (typeof filter === 'string' ? matchesFilter(ids, filter) : id.search(filter) >= 0);
   });
 }

@@ -10,7 +10,10 @@ import type { Microbenchmark } from '../../result/schema.ts';
 /** Minimum number of samples above a percentile. With fewer, it is mostly noise. */
 const SAMPLES_ABOVE = 10;
 
-/** @param samples nanoseconds per operation, at least one, in any order */
+/**
+ * Computes a benchmark's statistics.
+ * @param samples nanoseconds per operation, at least one, in any order
+ */
 export function summarise(samples: readonly number[]): NonNullable<Microbenchmark['nanoseconds']> {
   assert(samples.length > 0, 'no samples to summarise');
   const sorted = samples.toSorted((a, b) => a - b);

@@ -10,7 +10,7 @@ import { hookModules } from './runners/module-hooks.ts';
 
 export class SuiteError extends ExpectedError {
   override readonly name = 'SuiteError';
-  /** Relative to the project. */
+  /** Path of the benchmark file, relative to the project. */
   readonly file: string;
 
   constructor(file: string, problem: string, options?: ErrorOptions) {
@@ -21,7 +21,10 @@ export class SuiteError extends ExpectedError {
 
 export type NamedSuite = Suite & SuiteNames;
 
-/** Undefined for a module without a suite, such as a helper. @throws SuiteError */
+/**
+ * Loads a file's suite. Resolves with undefined if the module has none, such as a helper.
+ * @throws SuiteError
+ */
 export async function loadSuite(project: string, path: string, forbidden?: string): Promise<NamedSuite | undefined> {
   hookModules({ root: project, forbidden });
   const module = await importUserModule(join(project, path)).catch((error: unknown) => {
@@ -30,7 +33,10 @@ export async function loadSuite(project: string, path: string, forbidden?: strin
   return suiteOf(path, module);
 }
 
-/** @throws SuiteError if the default export is meant as a suite, and is none */
+/**
+ * Returns a module's suite, if it has one.
+ * @throws SuiteError if the default export looks like a suite but is invalid
+ */
 export function suiteOf(path: string, module: { readonly default?: unknown }): NamedSuite | undefined {
   const exported = exportedBy(module);
   return isSuiteLike(exported) ? { ...checked(path, exported), ...nameSuite(path, exported.name) } : undefined;

@@ -1,6 +1,5 @@
-// Measures this machine's current speed with a few fixed pieces of work. They take longer on a
-// slower or busier machine, as benchmarks do, so results from different times and machines can be
-// compared.
+// The yardstick: measures this machine's current speed with a few fixed pieces of work (kernels). Like benchmarks, they take
+// longer on a slower or busier machine, so results from different times and machines can be corrected and compared.
 
 import { closeSync, fdatasyncSync, fstatSync, openSync, rmSync, writeSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -11,10 +10,10 @@ import { medianOf } from '../../../runtime/median.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import type { Speed, Yardstick } from '../../result/schema.ts';
 
-/** Raise it when any of the work below changes: only equal versions are compared. */
+/** Increase this when any kernel below changes: only results with equal versions are compared. */
 const YARDSTICK_VERSION = 1;
 
-/** Runs of each kernel, of which the median counts. */
+/** Number of runs of each kernel. The median is used. */
 const REPETITIONS = 5;
 
 /** Receives results, so that the compiler cannot drop the work. */
@@ -67,11 +66,11 @@ function timed(now: () => number, work: () => void): number {
 export class MachineSpeed {
   readonly #now: () => number;
   readonly #folder: string | undefined;
-  /** Undefined if the temporary folder has no room. */
+  /** Descriptor of a scratch file. Undefined if it could not be created in the temporary folder. */
   readonly #file: number | undefined;
   readonly #seen: Speed[] = [];
 
-  /** @param now milliseconds, without the time that others took from this thread */
+  /** @param now clock in milliseconds that excludes this thread's waits for a CPU */
   constructor(now: () => number) {
     this.#now = now;
     try {
@@ -81,11 +80,11 @@ export class MachineSpeed {
       // The run goes on without a yardstick.
     }
     fillChain();
-    // The kernels must be compiled before they count.
+    // Warm up the kernels, so that they are compiled before they are measured.
     for (let time = 0; time < 10; time++) this.#measure();
   }
 
-  /** Takes about 5 ms. */
+  /** Measures the machine's speed now. Takes about 5 ms. */
   now(): Speed {
     const speed = this.#measure();
     this.#seen.push(speed);
@@ -105,8 +104,8 @@ export class MachineSpeed {
   }
 
   /**
-   * Medians so far, with disk and network as they are now. Takes some tens of milliseconds.
-   * Undefined if the disk cannot be written.
+   * Returns the medians of all measurements so far, plus the current speed of disk and loopback. Takes some tens of milliseconds.
+   * Resolves with undefined if the disk cannot be written.
    */
   async summary(): Promise<Yardstick | undefined> {
     const fsync = this.#fsync();

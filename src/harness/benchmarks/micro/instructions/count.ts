@@ -54,10 +54,13 @@ export interface CountOptions {
   readonly signal: AbortSignal;
 }
 
-/** Programs run some fifty times slower under callgrind. */
+/** Time limit for one count. Programs run about fifty times slower under callgrind. */
 const COUNT_LIMIT_MS = 900_000;
 
-/** No process is left when the promise settles. @throws the signal's reason */
+/**
+ * Counts one benchmark. The process has exited when the promise settles.
+ * @throws the signal's reason
+ */
 export async function countInstructions(
   benchmark: CountedBenchmark,
   { seed, clock, signal }: CountOptions,
@@ -92,18 +95,18 @@ function valgrindArgs(job: CountJob, seed: number): string[] {
   return [
     '--tool=callgrind',
     '--quiet',
-    // Users' own defaults, in .valgrindrc or VALGRIND_OPTS, could change the content of a dump.
+    // Ignore .valgrindrc and VALGRIND_OPTS, which could change the content of a dump.
     '--command-line-only=yes',
     '--instr-atstart=no',
     `--vgdb-prefix=${join(job.folder, VGDB_PREFIX)}`,
-    // V8 writes the code that it runs.
+    // V8 generates code at run time, so valgrind must check for self-modifying code.
     '--smc-check=all-non-file',
     '--separate-threads=yes',
     `--dump-before=${MARKER}`,
     `--callgrind-out-file=${join(job.folder, DUMP_FILE).replaceAll('%', '%%')}`,
     process.execPath,
     ...NODE_FLAGS,
-    // Compiles and collects on the main thread, at moments that do not depend on the clock.
+    // Make V8 compile and collect garbage on the main thread, at points that do not depend on the clock.
     '--predictable',
     '--predictable-gc-schedule',
     `--hash-seed=${seed}`,

@@ -1,6 +1,6 @@
-// Counts the instructions of one benchmark. Started under callgrind as `node program.ts JOB`.
-// Loading and compiling are outside the counted stretches, so nothing needs to be subtracted. While the
-// benchmark loads, callgrind is switched off, which is several times faster.
+// Child process that counts the instructions of one benchmark. Started under callgrind as `node program.ts JOB`. Only batches of
+// calls (stretches) are counted, so nothing needs to be subtracted for loading and compiling. callgrind is switched off while the
+// benchmark loads, which is several times faster.
 
 import { closeSync, existsSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
@@ -69,7 +69,7 @@ async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
   await switchOnCallgrind();
   const { extraShare = 0 } = job;
   const { perCall, isSteady } = countUntilSteady((calls) => {
-    // Few calls cannot be divided finely, so the last one is credited in part.
+    // Only whole calls can be made, so round up and scale the count back to the wanted number.
     const wanted = calls * (1 + extraShare);
     const made = Math.ceil(wanted);
     return (instructionsOf(batchOf(benchmark, made)) * wanted) / made;

@@ -1,26 +1,26 @@
-// What a counting process (program.ts) is asked, and what it answers.
+// The job and the result of the process that counts instructions (program.ts).
 
 export interface CountedBenchmark {
   readonly project: string;
-  /** Relative to the project. */
+  /** Path of the benchmark file, relative to the project. */
   readonly file: string;
   /** Name by which the file knows the benchmark. */
   readonly name: string;
   /** Checkout whose modules are refused, because they belong to no commit. */
   readonly checkout?: string | undefined;
-  /** Share of calls that are made and not credited, to test the gate. 0.01 is 1 % more work. */
+  /** Share of extra calls that inflate the count per operation, to test the gate. 0.01 is 1 % more work. */
   readonly extraShare?: number | undefined;
 }
 
 export interface CountJob extends CountedBenchmark {
-  /** Receives callgrind's dumps, and the answer. */
+  /** Folder for callgrind's dumps and the result file. */
   readonly folder: string;
 }
 
 export interface InstructionCount {
   /** Instructions of the main thread for one operation. */
   readonly perOperation: number;
-  /** Whether stretches in a row agreed. If not, `perOperation` is the median of the last ones. */
+  /** Whether consecutive stretches agreed. If not, `perOperation` is the median of the later half. */
   readonly isSteady: boolean;
 }
 

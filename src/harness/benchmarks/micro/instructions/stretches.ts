@@ -1,27 +1,27 @@
-// Decides how often an operation is called while it is counted. Only counts decide, never times,
-// so the same code makes the same calls on any machine.
+// Chooses how often an operation is called while it is counted. A stretch is one counted batch of calls. The choice depends only
+// on counts, never on times, so the same code makes the same calls on any machine.
 
 import { known } from '../../../../runtime/assert.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 
-/** Least instructions of a stretch of calls. Beginning and ending one costs some thousands. */
+/** Minimum instructions in a stretch. Starting and ending one costs a few thousand. */
 const STRETCH = 10e6;
 
-/** Stretches of full length before the first one may count. V8 compiles during them. */
+/** Number of full-length stretches to discard at the start, while V8 compiles the code. */
 const WARM_UP_STRETCHES = 3;
 
-/** So many stretches in a row must agree within `AGREEMENT`. */
+/** Number of consecutive stretches that must agree within `AGREEMENT`. */
 const AGREEING = 3;
 const AGREEMENT = 0.002;
 
 const MAX_STRETCHES = 24;
 
-/** Slow operations get fewer stretches: callgrind needs some twenty seconds for this many. */
+/** Limit on the total instructions, so that slow operations get fewer stretches. callgrind needs about 20 s for this many. */
 const MAX_INSTRUCTIONS = 2e9;
 
 /**
- * Instructions for one call, once the code is compiled.
- * @param count makes so many calls, and returns their instructions
+ * Returns the instructions of one call, once the code is compiled.
+ * @param count makes the given number of calls, and returns their instructions
  */
 export function countUntilSteady(count: (calls: number) => number): { readonly perCall: number; readonly isSteady: boolean } {
   const stretches: number[] = [];
@@ -30,7 +30,7 @@ export function countUntilSteady(count: (calls: number) => number): { readonly p
   for (;;) {
     const instructions = count(calls);
     if (instructions < STRETCH) {
-      // Powers of two, so that a small change of the code seldom changes the calls.
+      // Grow in powers of two, so that a small code change seldom changes the number of calls.
       calls *= instructions < STRETCH / 8 ? 8 : 2;
       continue;
     }

@@ -1,5 +1,5 @@
-// Offers the benchmarks in a tree of `describe` blocks, as vitest up to version 4 declares them.
-// Those versions run only the file's own beforeAll and afterAll. We run the other hooks too.
+// Offers (see offers.ts) the benchmarks in a tree of `describe` blocks, as vitest up to version 4 declares them. Those versions
+// run only the file's own beforeAll and afterAll; this module runs the other hooks too.
 
 import { andThen, type Declared, offers, type Started } from './offers.ts';
 
@@ -8,7 +8,7 @@ export type Hooks = Readonly<Record<'beforeAll' | 'afterAll' | 'beforeEach' | 'a
 
 export interface Tree {
   hooksOf(suite: Declared): Hooks | undefined;
-  /** How a benchmark starts. Undefined for anything else. */
+  /** Returns the function that starts a benchmark, or undefined if the task is not a benchmark. */
   starterOf(task: Declared): (() => Promise<Started>) | undefined;
   /** Runs a test, which may declare benchmarks. @param tasks the file, the blocks around the test, and the test */
   runTest?(task: Declared, tasks: readonly Declared[]): Promise<void>;
@@ -19,7 +19,7 @@ export function pathOf(tasks: readonly Declared[]): string[] {
   return tasks.slice(1).map(({ name }) => name);
 }
 
-/** The caller runs the file's beforeAll and afterAll. Other hooks run only for what is started. */
+/** Offers each benchmark below `suite`. The caller runs the file's beforeAll and afterAll; other hooks run only as needed. */
 export async function offerTree(tree: Tree, suite: Declared, outer: readonly Declared[] = [], open = new Map<Declared, Hook>()) {
   const around = [...outer, suite];
   const enter = async (task: Declared) => {

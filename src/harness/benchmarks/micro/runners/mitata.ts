@@ -1,4 +1,4 @@
-// The project's mitata, whose `run` offers the benchmarks instead of measuring them.
+// Wraps the project's mitata, so that `run` offers the benchmarks to Windtunnel (see offers.ts) instead of measuring them.
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
@@ -75,7 +75,7 @@ export function takeMitataOffers(filter?: RegExp): Offer[] {
   });
 }
 
-/** Arguments that the name does not mention follow it, so that names stay distinct. */
+/** Fills '$key' in a name. Arguments that the name does not mention are appended, so that names stay distinct. */
 function nameWith(name: string, values: Arguments): string {
   return Object.entries(values).reduce(
     (text, [key, value]) =>
@@ -119,7 +119,7 @@ async function timeLoop(work: Work, get: (key: string) => unknown, calls: number
   return tookMs;
 }
 
-/** Computes fresh parameters for all calls first. A manual benchmark returns its nanoseconds. */
+/** Times calls whose parameters are computed beforehand, untimed. A `manual` benchmark returns its own time in ns. */
 async function timeWithParameters(operation: Work, yielded: Yielded, calls: number): Promise<number> {
   const rows: unknown[][] = [];
   for (let call = 0; call < calls; call++) {

@@ -1,4 +1,5 @@
-// Gives a file the runners that offer their benchmarks, and refuses modules that belong to no commit.
+// Module hooks that replace imports of vitest, tinybench and mitata with wrappers (see offers.ts), and refuse modules from
+// outside the commit.
 
 import { type LoadFnOutput, registerHooks, type ResolveFnOutput } from 'node:module';
 import { sep } from 'node:path';
@@ -24,7 +25,7 @@ export const Bench = offering(real.Bench, tasksOfCurrentTest);`,
 export const { bench, baseline, group, run, measure } = offeringMitata(real);`,
 };
 
-/** Code for the end of the module in which vitest makes the titles of a table's rows. vitest has no hook for them. */
+/** Code appended to the vitest module that formats the titles of table rows, to record the rows. vitest has no hook for this. */
 const ROW_RECORDER = `
 import { recordRow as windtunnelRecordRow } from ${TABLE_ROWS};
 formatTitle = ((real) => (template, values, ...rest) => windtunnelRecordRow(real(template, values, ...rest), template, values))(formatTitle);`;
@@ -37,13 +38,13 @@ export interface ProjectPlace {
   readonly forbidden?: string | undefined;
   /** Folder of a vitest that runs in this process and measures with a `Bench` of its tinybench. */
   readonly vitest?: string | undefined;
-  /** Conditions of exports, beside Node's own. */
+  /** Export conditions to use in addition to Node's own. */
   readonly conditions?: readonly string[] | undefined;
 }
 
 let place: ProjectPlace | undefined;
 
-/** Affects the whole process. Later calls only change the place. */
+/** Installs the hooks for the whole process. Later calls only replace the `ProjectPlace`. */
 export function hookModules(next: ProjectPlace): void {
   const isFirst = place === undefined;
   place = next;
@@ -70,7 +71,7 @@ export function hookModules(next: ProjectPlace): void {
       }
       if (isRunner && offers.visit !== undefined) return wrapped(specifier === 'mitata' ? 'mitata' : 'tinybench', found);
       if (!isRunner) refuseForbidden(specifier, found.url);
-      // Bundlers import JSON without the attribute.
+      // Add the import attribute for JSON, which code written for a bundler omits.
       const isJson = found.url.endsWith('.json') && context.conditions.includes('import');
       return isJson ? { ...found, importAttributes: { type: 'json' } } : found;
     },

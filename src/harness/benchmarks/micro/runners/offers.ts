@@ -1,14 +1,14 @@
-// A file for another runner runs as it always does, until its runner would measure a benchmark.
-// There it offers the benchmark to us, and waits. So all that the file set up is still there.
+// Lets Windtunnel measure benchmarks that were written for another runner. The file runs normally until its runner would measure
+// a benchmark. The wrapped runner then hands the benchmark over as an `Offer` and waits, so the file's set-up is still in place.
 
 import type { Benchmark } from '../benchmark.ts';
 import type { SelfTimed } from '../ready-benchmark.ts';
 
-/** A file, a `describe`, a benchmark or a test. */
+/** A task in vitest's sense: a file, a `describe` block, a benchmark or a test. */
 export interface Declared {
   readonly name: string;
   readonly mode: string;
-  /** Whether it is a row of a table. */
+  /** Whether the task is a row of `describe.each` or `test.each`. */
   readonly each?: boolean;
   readonly tasks?: Declared[];
   readonly context?: unknown;
@@ -19,7 +19,7 @@ export interface Offer {
   readonly path: readonly string[];
   /** Name of a tinybench `Bench`. It is part of an id only where the path is not enough. */
   readonly group?: string | undefined;
-  /** The file of vitest, and then the blocks and tests that have the names in `path`. */
+  /** The vitest tasks around the benchmark: its file, then the blocks and tests that `path` names. */
   readonly tasks?: readonly Declared[] | undefined;
   /** Number of tinybench's tasks that the file added before this one. */
   readonly position?: number;
@@ -37,9 +37,9 @@ export type Visit = (offer: Offer) => Promise<void>;
 
 /** The offers of one file. A process runs one such file, because runners keep global state. */
 class Offers {
-  /** What the file asks for and does not get, though its benchmarks are measured. */
+  /** Notes on features that the file uses but that are not applied. Its benchmarks are still measured. */
   readonly notes = new Set<string>();
-  /** Benchmarks that were declared, and that no runner has come to yet. */
+  /** Benchmarks that were declared but not yet offered. */
   readonly declared = new Set<Offer>();
   /** The runners that the file has imported. */
   readonly runners = new Set<'vitest' | 'tinybench' | 'mitata'>();
@@ -48,7 +48,7 @@ class Offers {
   /** Settles when all offers so far have been visited. */
   queue: Promise<void> = Promise.resolve();
 
-  /** Offers wait for each other, also if the file starts several runs at once. */
+  /** Queues an offer. Offers are visited one at a time, even if the file starts several runs at once. */
   make(offer: Offer): Promise<void> {
     this.declared.delete(offer);
     this.count++;

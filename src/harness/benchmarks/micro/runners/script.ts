@@ -1,4 +1,4 @@
-// Runs a file that is a program: it may end the process, or go on after its last line.
+// Runs a benchmark file that is a script. It may call `process.exit`, or continue asynchronously after its last line.
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
@@ -6,7 +6,7 @@ import { importUserModule } from '../../../../runtime/user-modules.ts';
 import { takeMitataOffers } from './mitata.ts';
 import { offers } from './offers.ts';
 
-/** How long a file that keeps the process busy may offer nothing before it counts as ended. */
+/** A file that keeps the event loop alive counts as finished after this long without offering a benchmark. */
 const SILENCE_MS = 10_000;
 
 class Exit extends Error {}
@@ -33,7 +33,7 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
       offers.notes.add(`mitata's run() returns no results here, and the file then stopped: ${errorMessage(error)}`);
       return {};
     });
-    // These never ran, or ran in `runSync`, which cannot wait for us.
+    // Offer the remaining benchmarks. They never ran, or ran in `runSync`, which cannot await an offer.
     for (const offer of [...offers.declared, ...takeMitataOffers()]) await offers.make(offer);
     await offers.queue;
     return module;

@@ -1,5 +1,5 @@
-// Remembers the rows of `describe.each` and `test.each`. The former ids of their benchmarks have
-// the template and the values of a row, while vitest keeps only the title that it made of them.
+// Records the rows of `describe.each` and `test.each`. Ids of version 0.1 contain a row's template and values, while vitest keeps
+// only the formatted title.
 
 import { attempt } from '../../../../runtime/attempt.ts';
 import type { Declared } from './offers.ts';
@@ -12,7 +12,7 @@ interface TableRow {
 
 const rows: TableRow[] = [];
 
-/** Returns the title. */
+/** Records a row, and returns `title` unchanged. */
 export function recordRow(title: string, template: string, values: readonly unknown[]): string {
   rows.push({ title, template, values });
   return title;

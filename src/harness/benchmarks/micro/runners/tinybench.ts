@@ -1,5 +1,5 @@
-// The project's tinybench, of any version, with a `Bench` that offers its tasks before it runs
-// them. It then runs each only once, so that code that prints results still works.
+// Wraps the project's tinybench, of any version, with a `Bench` that offers its tasks (see offers.ts). The real `Bench` then runs
+// each task only once, so that code that prints results still works.
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
@@ -11,7 +11,7 @@ type Hook = (this: Task, mode: Mode) => unknown;
 type Hooks = Readonly<Partial<Record<'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll', Hook>>>;
 
 export interface Task {
-  /** Up to tinybench 2. Under vitest, `setup` can put hooks here, and has no other way to. */
+  /** The task's hooks, up to tinybench 2. Under vitest, this field is the only way for `setup` to add hooks. */
   readonly opts?: Hooks;
 }
 
@@ -35,7 +35,10 @@ const ONCE = { time: 0, iterations: 1, warmup: false, warmupTime: 0, warmupItera
 
 let addedTasks = 0;
 
-/** @param tasksNow the file of vitest, and its blocks and test around a task that is added now */
+/**
+ * Returns a subclass of `Real` that offers its tasks.
+ * @param tasksNow under vitest, returns the file, blocks and test around the task that is being added
+ */
 export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[]): BenchClass {
   return class Bench extends Real {
     readonly #offers = new Map<string, Offer>();
@@ -52,7 +55,7 @@ export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[])
         path: [...pathOf(tasks ?? []), name],
         tasks,
         position: addedTasks++,
-        // vitest numbers its benches by position.
+        // Ignore the name of a `Bench` that vitest created, because it is only a position number.
         group: tasks === undefined ? this.name : undefined,
         start: () => startTask(this, task, operation, hooks),
       };
@@ -74,7 +77,7 @@ export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[])
   };
 }
 
-/** Asks before it reads, because some results, such as those of `expect`, throw on unknown names. */
+/** Reads `overriddenDuration`. Tests with `in` first, because some results, such as those of `expect`, throw on unknown keys. */
 function durationIn(result: unknown): unknown {
   return typeof result === 'object' && result !== null && 'overriddenDuration' in result ? result.overriddenDuration : undefined;
 }

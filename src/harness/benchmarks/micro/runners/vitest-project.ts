@@ -19,11 +19,11 @@ export interface VitestRoot {
   /** Folder in which a user would start vitest. */
   readonly root: string;
   readonly configuration: string | undefined;
-  /** Whether a script names the configuration, so that vitest would not find it alone. */
+  /** Whether a package.json script passes the configuration with --config, so that vitest would not find it by itself. */
   readonly isNamed: boolean;
 }
 
-/** Looks upwards, as Node does. NODE_PATH does not count: package managers point it anywhere. */
+/** Searches node_modules upwards, as Node does. Ignores NODE_PATH, which package managers may point anywhere. */
 export function findVitest(from: string): Vitest | undefined {
   const folder = join(from, 'node_modules', 'vitest');
   const { version } = manifestIn(folder);

@@ -1,18 +1,18 @@
-// Messages between a process that measures and a server of vitest (vitest-server.ts).
+// Messages between a measuring process and a vitest server (vitest-server.ts).
 
 import type { Socket } from 'node:net';
 import { deserialize, serialize } from 'node:v8';
 import type { Vitest, VitestRoot } from './vitest-project.ts';
 
-/** Asks vitest-servers.ts for a server. */
+/** A request to vitest-servers.ts for a server. */
 export interface Wanted extends VitestRoot {
   readonly vitest: Vitest;
-  /** The project, and the checkout whose modules do not belong to it. */
+  /** `project` is the project's folder. `forbidden` is the checkout whose modules must not be loaded. */
   readonly project: string;
   readonly forbidden: string | undefined;
 }
 
-/** The answer to `Wanted`: where that server waits for this client. */
+/** The reply to `Wanted`: the socket path of the server that is reserved for this client. */
 export interface Granted {
   readonly path: string;
 }
@@ -38,7 +38,7 @@ export interface Failure {
   readonly isAssertion: boolean;
 }
 
-/** Key in `globalThis` of the function that makes our runner for vitest up to version 4. */
+/** Symbol key in `globalThis` of the function that creates Windtunnel's runner for vitest up to version 4. */
 export const RUNNER = 'windtunnel.vitest-runner';
 
 const HEADER_BYTES = 4;

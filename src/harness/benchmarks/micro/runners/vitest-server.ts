@@ -1,6 +1,6 @@
-// Runs the project's vitest, with its configuration, plugins and global set-up. When vitest forks
-// a worker for a file, the client becomes that worker instead. So the benchmark runs in the process
-// that we pin, time and count, and Vite's work stays outside it.
+// Runs the project's vitest, with its configuration, plugins and global set-up. When vitest forks a worker for a file, the client
+// becomes that worker instead. The benchmark thus runs in the process that Windtunnel pins, times and counts, and Vite's work
+// stays outside it.
 //
 // Started by vitest-servers.ts, in vitest's root, with `Wanted` and the path of its socket as arguments.
 
@@ -123,20 +123,20 @@ async function start(): Promise<Instance> {
     ...(isNamed && { config: configuration }),
     watch: false,
     run: true,
-    // The cache lies in node_modules, whose files a tree may share with the checkout.
+    // Disable the cache: it is in node_modules, whose files may be hard-linked to the checkout.
     cache: false,
     coverage: { enabled: false },
     ...(vitest.major >= 5 ? { benchmarkOnly: true, reporters: [{}] } : { benchmark: { reporters: [{}] } }),
   };
   const overrides = { plugins: [{ name: 'windtunnel', enforce: 'pre', load: refuseForbidden }] };
   const instance = await createVitest(...(vitest.major >= 5 ? [] : ['benchmark']), options, overrides);
-  // Reporters could overwrite the project's own results with those of our single calls.
+  // Disable reporters: they could overwrite the project's saved results with meaningless ones from single calls.
   Object.assign(instance, { reporters: [] });
   for (const { config } of [instance, ...instance.projects]) {
     const flags = config.poolOptions?.[config.pool ?? ''];
     // Up to vitest 3, a pool with a minimum forks the next worker before it has a client.
     const forks = { execArgv: flags?.execArgv ?? [], minForks: 0, maxForks: 1, isolate: true };
-    // A file waits for as long as we measure.
+    // Disable the test timeout, because a file is paused for as long as its benchmark is measured.
     Object.assign(config, {
       pool: 'forks',
       poolMatchGlobs: [],
@@ -157,7 +157,7 @@ function refuseForbidden(id: string): void {
     throw new Error(`${id} belongs to the working tree and not to the commit`);
 }
 
-/** A module whose default export is the runner that the client has ready. Vite leaves it alone. */
+/** Writes a module that exports the runner which the client has prepared. Vite does not transform files in node_modules. */
 function writeRunner(): string {
   mkdirSync(join(folder, 'node_modules'));
   const path = join(folder, 'node_modules', 'runner.mjs');
@@ -167,7 +167,7 @@ function writeRunner(): string {
 
 const runner = writeRunner();
 const started = start();
-// Each client receives the error.
+// Ignore a start-up error here. `carryOut` reports it to each client.
 started.catch(() => {});
 let specifications: Specification[] | undefined;
 
@@ -218,7 +218,7 @@ function failureOf({ name, message = 'no reason given', cause }: Thrown): Failur
 
 function serve(client: Socket): void {
   client.on('error', () => {});
-  // vitest cannot recover from every state in which it may lose a worker.
+  // Exit if a client disconnects during a run, because vitest cannot always recover from losing a worker.
   client.on('close', () => (running === undefined ? process.send?.('idle', () => {}) : end()));
   receive(client, (request: ToServer) => {
     if (request.do === 'relay') running?.worker?.emit('message', request.message);

@@ -1,9 +1,8 @@
-// Keeps servers of vitest running between the processes that use them. Starting one takes about a
-// second, and a gate starts hundreds of processes. A server has one client at a time.
+// Keeps vitest servers running, so that successive processes can reuse them. Starting one takes about a second, and a gate starts
+// hundreds of processes. A server has one client at a time.
 //
-// A client is told the path of its server, and connects to it. The client's socket cannot be
-// handed to the server instead: Node goes on reading a socket that it has sent to a child until the
-// child confirms, and discards the data.
+// A client gets the socket path of its server, and connects to it. The client's socket cannot be passed to the server instead:
+// Node keeps reading a socket that it has sent to a child until the child confirms, and discards the data.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -27,9 +26,9 @@ interface Server {
   isIdle: boolean;
 }
 
-/** Servers start when they are first asked for. They end on disposal, or with this process. */
+/** Starts the pool of servers. Each starts on first request, and all stop on disposal or when this process exits. */
 export function serveVitest(): AsyncDisposable {
-  // The path of a socket has at most some 100 bytes, which `makeTemporaryFolder` may exceed.
+  // A socket's path is limited to about 100 bytes, which `makeTemporaryFolder` may exceed.
   const folder = mkdtempSync(join(tmpdir(), 'wt-vitest-'));
   const servers = new Set<Server>();
   let started = 0;
@@ -70,7 +69,7 @@ function grant(client: Socket, server: Server): void {
 }
 
 function startServer(key: string, path: string, { root }: Wanted, first: Socket, servers: Set<Server>): void {
-  // Detached, so that Ctrl-C does not end it before the project's global teardown has run.
+  // Detach the server, so that Ctrl-C does not kill it before the project's global teardown has run.
   const program = startProgram([process.execPath, PROGRAM, key, path], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
@@ -111,7 +110,7 @@ export async function askVitest(
   });
 }
 
-/** Connects, sends `first`, and passes on the answers until `onMessage` settles the result. */
+/** Connects, sends `first`, and passes replies to `onMessage` until it settles the result. */
 async function converse<Result>(
   path: string,
   first: Wanted | ToServer,

@@ -14,10 +14,13 @@ import { entryOf, type Vitest } from './vitest-project.ts';
 import { type FromServer, RUNNER, send, type Wanted } from './vitest-protocol.ts';
 import { askVitest } from './vitest-servers.ts';
 
-/** Ids of the tests that have come to a benchmark. */
+/** Ids of the tests that have reached a benchmark. */
 const measuring = new Set<string | undefined>();
 
-/** Resolves when all its benchmarks were offered. @throws Error with what vitest reports */
+/**
+ * Runs a file, and resolves when all its benchmarks have been offered.
+ * @throws Error with vitest's message
+ */
 export async function runWithVitest(wanted: Wanted, file: string): Promise<void> {
   Object.assign(globalThis, { [Symbol.for(RUNNER)]: () => makeRunner(wanted.vitest) });
   const inbox = new EventEmitter();
@@ -29,7 +32,7 @@ export async function runWithVitest(wanted: Wanted, file: string): Promise<void>
   if (answer.is !== 'ended') return;
   for (const note of answer.notes) offers.notes.add(note);
   for (const { test, message, isAssertion } of answer.failures) {
-    // A test gets the result of a single call from us, so its assertions on times mean nothing.
+    // Tests only get the result of a single call here, so their assertions on times are meaningless.
     if (isAssertion && measuring.has(test))
       offers.notes.add(
         `a test stopped at an assertion after its benchmark, whose result is of one call here: ${message.split('\n')[0]}`,
@@ -38,7 +41,7 @@ export async function runWithVitest(wanted: Wanted, file: string): Promise<void>
   }
 }
 
-/** Loads the worker, with a channel to vitest in the place of this process's own channel. */
+/** Loads vitest's worker in this process, and redirects the IPC channel to the vitest server. */
 async function becomeWorker(wanted: Wanted, fork: Extract<FromServer, { is: 'fork' }>, inbox: EventEmitter, socket: Socket) {
   const { vitest, project, forbidden, root } = wanted;
   process.chdir(root);
@@ -56,7 +59,7 @@ async function becomeWorker(wanted: Wanted, fork: Extract<FromServer, { is: 'for
   await import(pathToFileURL(fork.entry).href);
 }
 
-/** Flags that change nothing of what a benchmark does. */
+/** Node flags that do not affect what a benchmark does. */
 const HARMLESS = /^--(experimental-(import-meta-resolve|vm-modules)|no-warnings|disable-warning=.*|enable-source-maps)$/;
 
 /** Applies the flags that vitest would start Node with. Returns the conditions among them. */
@@ -111,10 +114,10 @@ interface SuiteModule {
   getCurrentSuite(): { on: (name: string, ...hooks: unknown[]) => void };
 }
 
-/** vitest's own runner of benchmarks, up to version 4, which offers them instead of measuring. */
+/** Subclasses the benchmark runner of vitest up to version 4, so that it offers benchmarks instead of measuring them. */
 async function makeRunner(vitest: Vitest): Promise<unknown> {
   const { warn } = console;
-  // vitest 4.1 calls both entries deprecated, but has no other way to `getBenchFn`.
+  // Silence a warning: vitest 4.1 deprecates both entry points, but offers no other way to get `getBenchFn`.
   Object.assign(console, { warn() {} });
   const { NodeBenchmarkRunner } = (await import(entryOf(vitest, './runners'))) as {
     NodeBenchmarkRunner: new () => RunnerOfBenchmarks;

@@ -1,5 +1,5 @@
-// Answers the import of 'vitest' where no vitest can run the file. It only declares benchmarks,
-// groups and hooks. Everything else needs the real vitest, and is refused by name.
+// A stand-in for the 'vitest' module, used when no installed vitest can run the file. It supports only benchmarks, groups and
+// hooks. Any other feature throws an error that names it.
 
 import { format, inspect } from 'node:util';
 import { Bench } from 'tinybench';
@@ -39,7 +39,7 @@ function refused(name: string): unknown {
   });
 }
 
-/** A function such as `describe`, with vitest's modifiers. */
+/** Creates a function such as `describe`, with vitest's modifiers (`skip`, `only`, `each`, ...). */
 function declarer(kind: Kind, mode = 'run'): Work {
   const declare = (name: unknown, ...args: unknown[]) => {
     const work = args.find((arg) => typeof arg === 'function') as Work | undefined;
@@ -91,7 +91,7 @@ function titleOf(template: string, values: readonly unknown[], at: number): stri
   });
 }
 
-/** Runs the bodies of `describe`, one after another. Returns whether one has `only` within. */
+/** Runs the bodies of `describe` blocks in order. Returns whether anything inside `suite` is marked `only`. */
 async function collect(suite: Node): Promise<boolean> {
   current = suite;
   if (suite.mode !== 'skip') await suite.work();
@@ -141,13 +141,16 @@ export const inject = refused('inject');
 export const vi = refused('vi');
 export const vitest = refused('vitest');
 
-/** Provides vitest's globals. @param how how the user gets a vitest that can run the file */
+/**
+ * Installs vitest's globals.
+ * @param how advice for error messages on how to get a vitest that can run the file
+ */
 export function standIn(how: string): void {
   advice = how;
   Object.assign(globalThis, { describe, suite, bench, test, it, beforeAll, afterAll, beforeEach, afterEach, expect, assert, vi });
 }
 
-/** Offers what the file has declared. */
+/** Offers the benchmarks that the file has declared. */
 export async function offerDeclared(): Promise<void> {
   await collect(file);
   const end = await runHooks(file.hooks, 'All');
