@@ -25,9 +25,9 @@ export type { FullPolicy, MailboxOptions } from './mailbox.ts';
 export type { Directive, Failure, FailurePhase, SupervisionOptions } from './supervision.ts';
 
 export interface ActorSystemOptions {
-  /** Used in messages. Default 'actors'. */
+  /** Name of the system in error messages. Default 'actors'. */
   readonly name?: string;
-  /** Times deadlines and backoffs. Default: the system clock. */
+  /** Clock for deadlines and backoffs. Default: the system clock. */
   readonly clock?: Clock;
   readonly onEvent?: ActorEventListener;
   /** Receives each message's time in its mailbox. Costs two clock readings a message. */
@@ -35,7 +35,7 @@ export interface ActorSystemOptions {
   /** Messages handled across all actors before yielding to I/O. An integer >= 1, default 256. */
   readonly messagesPerTurn?: number;
   readonly defaults?: {
-    /** Default: 10,000 messages, `reject`. Only spawn takes `wait`, which changes `tell`. */
+    /** Default mailbox. Default: 10,000 messages, `reject`. The policy `wait` changes `tell`, so only `spawn` accepts it. */
     readonly mailbox?: MailboxOptions<Exclude<FullPolicy, 'wait'>>;
     readonly supervision?: SupervisionOptions;
   };
@@ -160,7 +160,7 @@ export class ActorSystem {
     const outcome = await withTimeout(this.clock, timeoutMs, drained, () => 'timed-out' as const);
     if (outcome === 'drained') return { outcome };
     const unfinished = this.actors();
-    // Stops children too, because a parent that is stuck in a handler would not.
+    // Stop children directly too, because a parent that is stuck in a handler would not stop them.
     for (const cell of this.#cells.values()) void cell.stop('now');
     return { outcome, unfinished };
   }

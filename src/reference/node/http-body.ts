@@ -5,7 +5,7 @@ import { RpcError } from '../rpc/errors.ts';
 
 export const LARGEST_BODY_BYTES = 1 << 20;
 
-/** Limit on the total body size of all unanswered requests. */
+/** Limit on the total body size of all requests in progress. */
 export const MAX_BODY_BYTES = 64 << 20;
 
 export class BodyReader {

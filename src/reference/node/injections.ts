@@ -1,4 +1,4 @@
-// Faults of a running node: in its clock, and in the disk under its log. They end with the process.
+// Injects faults into a running node's clock and into the disk under its log. They end with the process.
 
 import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { unreachable } from '../../runtime/assert.ts';
@@ -50,7 +50,7 @@ export class Injections {
     this.#inForce.clear();
   }
 
-  /** The fault is in force when this returns. Throws InjectionError. */
+  /** Applies a fault, which is active when this returns. Throws InjectionError. */
   inject(injection: Injection): InjectionReport {
     const before = this.#measure();
     this.#apply(injection);
@@ -106,8 +106,7 @@ type Answer<E extends NodeEvent = NodeEvent> = E extends { readonly event: 'inje
   : never;
 
 /**
- * Carries out a line of the control channel. In the answer, `request` is 0 if the line has no
- * number.
+ * Executes a line of the control channel. In the reply, `request` is 0 if the line has no request number.
  * @param injections undefined if the node was started without fault control
  */
 export function obey(line: string, injections: Injections | undefined): Answer {

@@ -29,7 +29,7 @@ import type { RaftTracing } from './raft-tracing.ts';
 import { RequestTrace } from './request-trace.ts';
 import { WriteAdmission, type WriteAdmissionOptions } from './write-admission.ts';
 
-/** Further requests are refused, so that memory stays bounded. */
+/** Limit on concurrent requests. Further ones are refused, so that memory stays bounded. */
 export const MAX_REQUESTS = 10_000;
 
 /** Size limit for writes awaiting admission. The Raft core limits those in the log. */
@@ -77,7 +77,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
 
   execute(query: Query, call: CallContext): Promise<QueryAnswer> {
     const caller = this.#callerOf(call);
-    // Callers that send no trace want none.
+    // Do not trace a request whose caller sent no trace context.
     if (caller === undefined) return this.#measured(query, call, undefined);
     const { tracing } = this.#options;
     const trace = tracing && new RequestTrace(tracing, caller, call.scheme);
@@ -262,7 +262,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
     { signal, room }: CallContext,
     trace: RequestTrace | undefined,
   ): Promise<StatementOutcome> {
-    /** Set while the caller waits. */
+    /** The pending read. Set only while the caller still waits. */
     let read: LocalRead | undefined;
     try {
       checkParameters(params);

@@ -1,4 +1,4 @@
-// One node of the cluster: joins disk, consensus, state machine, network and timers.
+// Assembles one node of the cluster from disk, consensus, state machine, network and timers.
 
 import { every, type Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
@@ -45,10 +45,7 @@ export interface NodeOptions {
   readonly peers: ReadonlyMap<NodeId, string>;
   /** Voters at the founding of the cluster, the same for every node. Default: all nodes. */
   readonly founders?: readonly NodeId[] | undefined;
-  /**
-   * Proves that a node belongs to the cluster. Without it, everybody who reaches the port can pose
-   * as a node.
-   */
+  /** Shared secret that authenticates the cluster's nodes. Without it, any client that reaches the port can pose as a node. */
   readonly secret?: string | undefined;
   /**
    * PEM certificate and key of this node, and the authority that signed those of its peers.
@@ -59,10 +56,7 @@ export interface NodeOptions {
   readonly token?: string | undefined;
   /** See NodeAddresses. */
   readonly advertised?: ReadonlyMap<NodeId, readonly string[]>;
-  /**
-   * Bytes of the log that stay for slow followers, >= 0. Those further behind get a copy of the
-   * database. Default 8 MiB.
-   */
+  /** Bytes of log to keep for slow followers, >= 0. Followers further behind get a copy of the database. Default 8 MiB. */
   readonly keptLogBytes?: number | undefined;
   /** Turns on lease reads; see RaftOptions. Default: a quorum confirms every read. */
   readonly leaseClockRatio?: number | undefined;
@@ -93,7 +87,7 @@ export interface NodeOptions {
 export interface RunningNode {
   readonly grpcPort: number;
   readonly httpPort: number;
-  /** Lets another node lead before this one stops. Resolves when one does or none can. */
+  /** Transfers leadership before this node stops. Resolves when another node leads, or none can. */
   handOver(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -103,7 +97,7 @@ const PROGRESS_INTERVAL_MS = 50;
 
 const STOP_GRACE_MS = 1_000;
 
-/** After this time, a node reports which others it waits for to found the cluster. */
+/** After this time, a node reports which peers it is still waiting for to found the cluster. */
 const SLOW_FOUNDING_MS = 3_000;
 
 /**

@@ -1,6 +1,5 @@
-// One stream to one peer, reopened with backoff as long as the node runs. Frames that cannot be
-// sent now are dropped, because Raft repeats what matters and a queue would only deliver stale
-// messages.
+// The stream to one peer, reopened with backoff as long as the node runs. Frames that cannot be sent now are dropped, because
+// Raft retransmits and a queue would only deliver stale messages.
 
 import { type Client, type ClientDuplexStream, Metadata } from '@grpc/grpc-js';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
@@ -52,7 +51,7 @@ export class PeerLink {
   readonly #options: PeerLinkOptions;
   #client: Client | undefined;
   #stream: ClientDuplexStream<PeerFrame, PeerFrame> | undefined;
-  /** Frames of earlier connections are lost. */
+  /** Data queued on the current connection. Frames of earlier connections are lost, and do not count. */
   #unsent = { frames: 0, bytes: 0 };
   #backoffMs = FIRST_BACKOFF_MS;
   #cancelRetry: Cancel | undefined;
@@ -105,8 +104,8 @@ export class PeerLink {
   }
 
   /**
-   * Nobody repeats these, so the latest ones wait while the link is down. They are still lost if
-   * the stream has broken and this side does not know it yet.
+   * Sends span requests. They are never retransmitted, so the latest ones are queued while the link is down. They are still lost
+   * if the stream has broken and this side does not know it yet.
    */
   requestSpans(requests: readonly SpanRequest[]): void {
     this.#spanRequests = [...this.#spanRequests, ...requests].slice(-MAX_SPAN_REQUESTS);

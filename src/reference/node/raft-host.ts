@@ -16,14 +16,14 @@ import type { AppendTrace, RaftTracing } from './raft-tracing.ts';
 import type { RequestTimes } from './request-trace.ts';
 import type { Sync } from './log.ts';
 
-/** The place in the log for which a write was tried out; see write-admission.ts. */
+/** The log position for which a write was test-run before its admission; see write-admission.ts. */
 export interface LogPlace {
   readonly term: number;
-  /** Index of the entry before it. */
+  /** Index of the entry that must precede the write. */
   readonly after: number;
 }
 
-/** Another entry has taken the place. The write was not proposed. */
+/** Another entry has taken the write's log position. The write was not proposed. */
 export class PlaceTakenError extends Error {
   override readonly name = 'PlaceTakenError';
 }
@@ -67,15 +67,15 @@ export interface HostPorts {
    * `awaited` if a client waits for its outcome.
    */
   readonly store: { apply(entries: readonly (Entry & { readonly awaited: boolean })[]): Promise<StatementOutcome[]> };
-  /** Snapshots of other nodes. `need` may do nothing, because it is repeated. */
+  /** Fetches and installs snapshots from other nodes. `need` may ignore a call, because calls are repeated. */
   readonly snapshots: {
     need(from: NodeId, index: number): void;
     install(): Promise<void>;
     discard(): Promise<void>;
   };
-  /** May lose the messages. */
+  /** Sends messages to a peer. Delivery is not guaranteed. */
   readonly send: (to: NodeId, messages: readonly Message[]) => void;
-  /** Absent without tracing. */
+  /** Requests spans from a peer. Absent if tracing is off. */
   readonly requestSpans?: ((to: NodeId, requests: readonly SpanRequest[]) => void) | undefined;
   /** Puts a message into the host's own mailbox. */
   readonly tell: (message: HostMessage) => void;
@@ -89,7 +89,7 @@ export interface HostPorts {
   readonly tracing?: RaftTracing | undefined;
   /** A peer sent a message that no correct node sends. It was ignored. */
   readonly onRefused: (from: NodeId, reason: string) => void;
-  /** Disk or state machine failed. This node can promise nothing any more and must stop. */
+  /** Called when the disk or the state machine has failed. The node can no longer guarantee anything, and must stop. */
   readonly onFatal: (error: Error) => void;
   readonly clock: Clock;
 }
@@ -124,7 +124,7 @@ export class RaftHost {
   readonly #ports: HostPorts;
   #nextId = 1;
   readonly #proposed = new InFlight<number, WriteRequest>();
-  /** By log index. */
+  /** Writes that wait to be applied, by log index. */
   readonly #waiting = new InFlight<number, WaitingWrite>();
   readonly #reads = new InFlight<number, readonly ReadRequest[]>();
   #persists: { readonly effect: Persist; readonly trace: AppendTrace | undefined }[] = [];
@@ -261,7 +261,7 @@ export class RaftHost {
         break;
       }
       case 'apply':
-        // Not push(...): a restart replays a log that may be longer than an argument list can be.
+        // Avoid push(...entries): a restart replays a log that may exceed the limit on function arguments.
         for (const entry of effect.entries) this.#toApply.push(entry);
         break;
       case 'proposed': {
@@ -372,7 +372,7 @@ export class RaftHost {
       tracing?.sending(to, messages);
       this.#ports.send(to, messages);
     }
-    // After `clear`, the old table would keep its messages alive; see InFlight.
+    // Replace the map instead of calling `clear`, after which its old table would keep the messages alive; see InFlight.
     if (this.#outbox.size > 0) this.#outbox = new Map();
     if (tracing?.hasRequests) for (const [to, requests] of tracing.takeRequests()) this.#ports.requestSpans?.(to, requests);
     if (this.#persists.length > 0 && !this.#persisting) void this.#persist();
@@ -381,7 +381,7 @@ export class RaftHost {
     if (this.#operators.areWaiting) this.#operators.settle(this.#core.ownStatus);
   }
 
-  /** A transaction costs far more than an entry. If nobody waits, entries gather for a while. */
+  /** Whether to apply entries now. A transaction costs far more than an entry, so followers batch them unless a read waits. */
   get #isApplyDue(): boolean {
     if (this.#ticksUntilApply <= 0 || this.#toApply.length >= MAX_ENTRIES_PER_APPLY) return true;
     return this.#reads.size > 0 || this.#core.ownStatus.role === 'leader';
@@ -410,7 +410,7 @@ export class RaftHost {
       }
       this.#persisting = false;
     } catch (error) {
-      // Stays `persisting`, because after a failed write nothing may be reported as durable.
+      // Leave `#persisting` set, because after a failed write nothing may be reported as durable.
       this.#ports.onFatal(error instanceof Error ? error : new Error(String(error)));
     }
   }
@@ -428,7 +428,7 @@ export class RaftHost {
     }
   }
 
-  /** Stays `applying` if it fails. */
+  /** Applies all queued entries. On a failure `#applying` stays set, so that nothing more is applied. */
   async #apply(): Promise<void> {
     this.#applying = true;
     this.#ticksUntilApply = TICKS_PER_APPLY;
@@ -451,7 +451,7 @@ export class RaftHost {
         index,
         term,
         kind,
-        // The state machine has no use for the members.
+        // The state machine does not need the data of configuration entries.
         data: kind === 'configuration' ? NO_DATA : data,
         awaited: this.#waiting.get(index) !== undefined,
       })),

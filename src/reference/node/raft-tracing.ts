@@ -1,7 +1,6 @@
-// Shows why a write waited for its commit. For some seconds, a node remembers when its log became
-// durable, and a leader also when it sent entries and got acknowledgements. When somebody wants the
-// trace of a write, its spans are made from that. The trace shows all that the write waited for,
-// even if one batch carried many writes.
+// Builds spans that show what a write waited for before its commit. For some seconds, a node remembers when its log became
+// durable, and a leader also when it sent entries and got acknowledgements. When the trace of a write is requested, its spans are
+// built from these records. The trace shows everything that the write waited for, even if one batch carried many writes.
 
 import type { TraceParent } from '../../telemetry/trace-context.ts';
 import { Drawing, type Tracer } from '../../telemetry/tracer.ts';
@@ -58,7 +57,7 @@ interface PeerHistory {
 
 /** History length: more than ten seconds on a busy node. Traces are requested sooner. */
 const REMEMBERED = 32_768;
-/** Limit for one peer, until the next turn of the Raft actor. */
+/** Limit on the span requests queued for one peer until the next turn of the Raft actor. */
 const MAX_REQUESTS = 4_096;
 
 export class RaftTracing {
@@ -131,9 +130,8 @@ export class RaftTracing {
   }
 
   /**
-   * Draws what the commit of a write waited for, below its span `raft.quorum`: the disks on which
-   * the entry was durable by then. Returns their nodes, and asks the peers among them for their
-   * part.
+   * Creates spans below `raft.quorum` for the disks on which a write's entry was durable at its commit. Returns the nodes of
+   * those disks, and requests the spans of the peers among them.
    */
   drawQuorum(drawing: Drawing, context: TraceParent, parentSpanId: string, write: CommittedWrite): NodeId[] {
     const nodes: NodeId[] = [];
@@ -169,14 +167,14 @@ export class RaftTracing {
     return this.#requests.size > 0;
   }
 
-  /** Requests since the last call. */
+  /** Returns and clears the span requests that were queued since the last call. */
   takeRequests(): ReadonlyMap<NodeId, readonly SpanRequest[]> {
     const taken = this.#requests;
     this.#requests = new Map();
     return taken;
   }
 
-  /** Draws appends of this node for the traces of a leader. */
+  /** Handles a leader's span requests: creates spans for this node's appends in those traces. */
   requested(requests: readonly SpanRequest[]): void {
     for (const { context, index } of requests) {
       const append = this.#appendOf(index);
@@ -184,7 +182,7 @@ export class RaftTracing {
       this.tracer.ended({
         traceId: context.traceId,
         sampled: context.sampled,
-        // When the trace is taken, the leader draws its spans anew and asks again.
+        // When a sampled trace is fetched, the leader creates its spans again and repeats this request.
         isRepeated: context.sampled,
         draw: () => {
           const drawing = new Drawing(context);

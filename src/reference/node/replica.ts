@@ -28,7 +28,7 @@ export type Said = DistributiveOmit<NodeEvent, 'time' | 'node'>;
 /** Links to the peers. Any message may be lost. */
 export interface PeerLinks {
   readonly send: (to: NodeId, messages: readonly Message[]) => void;
-  /** Needed with tracing. */
+  /** Requests spans from a peer. Required if tracing is on. */
   readonly requestSpans?: (to: NodeId, requests: readonly SpanRequest[]) => void;
   readonly introduce: (to: NodeId, introduction: Introduction) => void;
   readonly sendDigest: (to: NodeId, digest: ReplicaDigest) => void;
@@ -72,16 +72,16 @@ export interface ReplicaOptions {
   readonly snapshotChunkBytes?: number;
   /** See CompactionOptions. Default 256 MiB. */
   readonly mostLogBytes?: number;
-  /** See ActorSystemOptions. The simulation has no event loop that needs a turn. */
+  /** See ActorSystemOptions. Set by the simulation, which has no event loop to yield to. */
   readonly messagesPerTurn?: number;
-  /** For the simulation, which watches each step of the core. */
+  /** Creates the Raft core. The simulation uses this to observe each step. */
   readonly newCore?: (options: RaftOptions) => RaftCore;
 }
 
 /** This node's database differs from the cluster's. The next start rebuilds it. */
 export class DamagedStoreError extends Error {
   override readonly name = 'DamagedStoreError';
-  /** Index at which a majority had another database. Undefined for a damaged file. */
+  /** Index at which a majority had a different database. Undefined if the file itself is damaged. */
   readonly contradictedAt: number | undefined;
 
   constructor(message: string, options?: ErrorOptions & { readonly contradictedAt?: number }) {
@@ -94,12 +94,11 @@ const TICK_MS = 10;
 const STOP_GRACE_MS = 1_000;
 
 /**
- * Room for tens of thousands of small writes. A starting node reads two or three times as much, in
- * some tenths of a second.
+ * Default log to keep: tens of thousands of small writes. A starting node reads two or three times as much, in under a second.
  */
 const KEPT_LOG_BYTES = 8 << 20;
 const SNAPSHOT_CHUNK_BYTES = 128 << 10;
-/** Half a minute or more at full speed, in which a follower can fetch some gigabytes. */
+/** Default log limit: half a minute or more of writes at full speed, in which a follower can fetch some gigabytes. */
 const MAX_LOG_BYTES = 256 << 20;
 
 /** Every node reports what it has applied at multiples of this index, for comparison. */
@@ -112,7 +111,7 @@ const COMPARE_AFTER_START_MS = 10_000;
 
 export class Replica {
   readonly host: RaftHost;
-  /** For the requests of clients. */
+  /** Mailbox of the Raft actor, for the requests of clients. */
   readonly mailbox: ActorRef<HostMessage>;
   readonly #options: ReplicaOptions;
   readonly #actors: ActorSystem;
@@ -143,7 +142,7 @@ export class Replica {
     });
     this.#foundEntries = log.entries.length;
     this.host = this.#makeHost();
-    // Frees memory. Consensus has its own list.
+    // Free the memory of these entries. The Raft core has its own list.
     log.entries.length = 0;
     const { onActorEvent: onEvent, onMailboxWait } = meter;
     const { messagesPerTurn } = options;
@@ -175,15 +174,12 @@ export class Replica {
     this.#founding.start();
   }
 
-  /** Nodes that have not said yet whether the cluster is new. Empty once this node takes part. */
+  /** Peers that have not yet reported whether the cluster is new. Empty once this node has joined consensus. */
   get waitsFor(): readonly NodeId[] {
     return this.#founding.waitsFor;
   }
 
-  /**
-   * Drops messages when the node is far behind. Raft repeats them, and the node's own work must go
-   * on.
-   */
+  /** Delivers peer messages. Drops them if the mailbox is too full: Raft retransmits, and the node's own work must go on. */
   receive(messages: readonly Message[]): void {
     if (!this.#takesPart || this.#left || this.mailbox.statistics().mailboxDepth > this.#options.mostWaiting) return;
     for (const message of messages) this.mailbox.tell({ type: 'input', input: { type: 'message', message } });
@@ -212,13 +208,16 @@ export class Replica {
     this.#compareAtMs = Math.min(this.#compareAtMs, this.#options.clock.now() + COMPARE_AFTER_START_MS);
   }
 
-  /** Has an effect only if this node leads. */
+  /** Starts a comparison of all replicas' databases. Has an effect only if this node leads. */
   compareReplicas(): void {
     const ignore = () => {};
     this.mailbox.tell({ type: 'write', command: COMPARISON_MARK, deadlineMs: Infinity, resolve: ignore, reject: ignore });
   }
 
-  /** @param digest of the database, if known */
+  /**
+   * Emits an 'applied' event.
+   * @param digest hash of the database, if known
+   */
   sayApplied(digest?: string): void {
     this.#options.say({ event: 'applied', ...this.#options.store.applied, ...(digest !== undefined && { digest }) });
   }
@@ -232,7 +231,7 @@ export class Replica {
     this.host.close(error);
   }
 
-  /** Handles what is left in the mailbox. */
+  /** Handles the messages left in the mailbox, and then stops. */
   async close(): Promise<void> {
     await this.#actors.shutdown({ timeoutMs: STOP_GRACE_MS });
     await this.#source.close();
@@ -317,7 +316,7 @@ export class Replica {
   async #takePart(lostDisk: boolean): Promise<void> {
     const { clock, log, record, say, settings, store } = this.#options;
     if (lostDisk) {
-      // The old incarnation was lost with the disk, but it was an earlier timestamp.
+      // The previous incarnation number was lost with the disk. It was an earlier timestamp, so the current time exceeds it.
       const incarnation = Math.floor(clock.wallTime());
       await record.beginRecovery(incarnation);
       this.mailbox.tell({ type: 'input', input: { type: 'disk-lost', incarnation } });

@@ -10,13 +10,13 @@ const MAX_CONNECTIONS = 4_096;
 /** Descriptors for everything but incoming connections. A node of three needs about 50. */
 const RESERVED_FILES = 128;
 
-/** gRPC and HTTP have equal shares, so that clients of HTTP cannot lock out the peers. */
+/** gRPC and HTTP get equal shares of the descriptors, so that HTTP clients cannot lock out the peers. */
 const SERVERS = 2;
 
 /** Enough for the peers of the largest cluster, and some clients. */
 const MIN_CONNECTIONS = 16;
 
-/** Makes `server` close further connections at once. Follows the limit of the running process. */
+/** Makes `server` close connections beyond its limit at once. The limit follows the process's current limit on open files. */
 export function limitConnections(server: Server, most = MAX_CONNECTIONS, openFiles = openFilesLimit): void {
   const adjust = () => {
     const files = openFiles();

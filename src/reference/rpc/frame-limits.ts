@@ -1,17 +1,17 @@
 // Limits the cost of decoding a client's message. A field needs only two bytes but becomes an
 // object, so fields are counted before decoding, without copying.
 
-/** Takes about 50 ms to decode. Each of the MAX_PARAMS parameters has one or two fields. */
+/** Limit on the fields of a message, which take about 50 ms to decode. Each of MAX_PARAMS parameters has one or two fields. */
 export const MAX_FIELDS = 100_000;
 
-/** The message exceeds what our clients send. */
+/** The message has more fields than Windtunnel's clients ever send. */
 export class FrameLimitError extends Error {
   override readonly name = 'FrameLimitError';
 }
 
 /** Nested fields in query.proto: RequestFrame.requests, SessionRequest.request. */
 const FRAME = [1, 2];
-/** QueryRequest.traceparent */
+/** Field number of QueryRequest.traceparent. */
 const TRACEPARENT = 8;
 
 /** @throws FrameLimitError for a RequestFrame with more than MAX_FIELDS fields */
@@ -31,8 +31,8 @@ function check(bytes: Buffer, path: readonly number[]): void {
 }
 
 /**
- * Stops above the limit, and at malformed bytes, which the decoder reports.
- * @param path numbers of the fields that contain the next levels
+ * Counts a message's fields. Stops above the limit, and at malformed bytes, which the decoder reports.
+ * @param path field numbers of the nested messages to descend into
  */
 function countFields(bytes: Buffer, start: number, end: number, path: readonly number[]): number {
   let fields = 0;

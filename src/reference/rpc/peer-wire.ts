@@ -15,14 +15,14 @@ export class PeerFrameError extends Error {
 /** A node's progress in founding its cluster; see node/founding.ts. */
 export type Stage = 'new' | 'ready' | 'member';
 
-/** Asks for the receiver's stage (`stage` is undefined), or answers. */
+/** A request for the receiver's stage (`stage` is undefined), or the response to one. */
 export interface Introduction {
-  /** Chosen by the asking node at each start. The answer repeats it. */
+  /** Chosen by the requesting node at each start. The response repeats it. */
   readonly token: number;
   readonly stage: Stage | undefined;
 }
 
-/** In the order of their numbers in peer.proto. */
+/** The stages, in the order of their numbers in peer.proto. */
 const STAGES: readonly (Stage | undefined)[] = [undefined, 'new', 'ready', 'member'];
 
 /** Hash of all rows of a node's database after the entry at `index`. */
@@ -144,8 +144,8 @@ function writeEntry(entry: Entry): WireEntry {
 }
 
 /**
- * Highest accepted term. Reaching it at 1,000 elections a second takes 8,000 years. If a peer could
- * use up the terms, nobody could be elected any more.
+ * Highest accepted term. Reaching it at 1,000 elections a second takes 8,000 years. Without a limit, a peer could exhaust the
+ * terms and prevent all further elections.
  */
 const HIGHEST_TERM = 2 ** 48;
 

@@ -1,5 +1,5 @@
-// The server's side of a session. Requests of a frame run concurrently. Answers that are ready in
-// the same turn of the event loop share a frame.
+// The server's side of a session. Requests of a frame run concurrently. Responses that are ready in the same turn of the event
+// loop share a frame.
 
 import { type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { reusableController } from '../../runtime/abort.ts';
@@ -8,13 +8,13 @@ import { RpcError, toRpcError } from './errors.ts';
 import type { QueryBackend } from './backend.ts';
 import { readQuery, writeAnswer, writeError } from './wire.ts';
 
-/** Refuses more requests on a session, to bound memory. */
+/** Limit on the requests in progress on one session, to bound memory. */
 const MAX_IN_FLIGHT = 8_192;
 const MAX_SPARE = 256;
 
-/** A client's reads wait while this many bytes of answers have not reached it. */
+/** A client's reads wait while this many bytes of responses have not reached it. */
 const UNREAD_BYTES = 4 << 20;
-/** Writes cannot wait once they are in the log. Instead, a client this far behind is cut off. */
+/** A client with this many bytes of unread responses is disconnected, because writes that are in the log cannot wait. */
 const MAX_UNREAD_BYTES = 64 << 20;
 
 /** Larger frames are divided, because clients limit the size of a message. */
@@ -35,7 +35,7 @@ class Session {
   readonly #backend: QueryBackend;
   readonly #called: string;
   readonly #inFlight = new Map<WireInteger, AbortController>();
-  /** Controllers of answered requests. They are costly to make, and few are ever aborted. */
+  /** Controllers of finished requests, for reuse. They are costly to create, and few are ever aborted. */
   readonly #spare: AbortController[] = [];
   #ready: Response[] = [];
   #unreadBytes = 0;
@@ -120,7 +120,7 @@ class Session {
     } else if (!accepted) this.#pause();
   }
 
-  /** Takes no more requests until the client has read its answers. */
+  /** Takes no more requests until the client has read its responses. */
   #pause(): void {
     if (this.#paused) return;
     this.#paused = true;

@@ -24,7 +24,7 @@ const CHANNEL_OPTIONS = {
   // A restarted node is back within a second. The default backoff could ignore it for two minutes.
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1_000,
-  // Both cost time for each message. Our callers retry by themselves, and nobody reads channelz.
+  // Both features cost time for each message. Callers do their own retries, and channelz is unused.
   'grpc.enable_retries': 0,
   'grpc.enable_channelz': 0,
 };
@@ -42,7 +42,7 @@ interface Pending {
   sent: boolean;
 }
 
-/** Use `openSession`. */
+/** A session to one node. Create it with `openSession`. */
 export class Session {
   readonly endpoint: string;
   readonly #client: Client;
@@ -129,7 +129,7 @@ export class Session {
   #receive(frame: ResponseFrame): void {
     for (const { id, response, error } of frame.responses ?? []) {
       const pending = this.#pending.take(Number(id));
-      // Answers to requests that timed out or were cancelled have unknown ids.
+      // Responses to requests that timed out or were cancelled have unknown ids.
       if (pending === undefined) continue;
       pending.stopWaiting();
       pending.trace?.answered();
@@ -169,7 +169,7 @@ export class Session {
   }
 }
 
-/** Keeps each frame below a node's limits for fields and bytes. */
+/** Splits requests into frames that stay below a node's limits for fields and bytes. */
 function frames<T extends { readonly request: WireQueryRequest }>(requests: readonly T[]): (readonly T[])[] {
   const divided: T[][] = [];
   let fields = Number.POSITIVE_INFINITY;

@@ -4,7 +4,7 @@
 //   column could hide any amount of work. The schema, which SQLite parses first, is small.
 // - Running. The compiled program has no loop and calls no function, so it visits at most one row.
 //   The table has a rowid. Otherwise a search would load every row that it compares, however large.
-// - The answer. SQLite refuses large values before it copies them.
+// - The result. SQLite refuses large values before it copies them.
 // - Waiting. The connection never waits for a lock.
 // The proof depends on the schema, so each transaction first checks that the schema is the same.
 
@@ -15,12 +15,12 @@ import type { StatementOutcome } from './outcome.ts';
 import { schemaSize } from './schema-size.ts';
 import { parseScript } from './sql-text.ts';
 
-/** Runs a read. Returns undefined if a reader must run it, which also explains any failure. */
+/** Runs a read. Returns undefined if a reader process must run it instead; that process also reports any error. */
 export type LookUp = (sql: string, params: readonly SqlValue[]) => StatementOutcome | undefined;
 
 const LONGEST_SQL = 512;
 const LARGEST_VALUE_BYTES = 64 << 10;
-/** SQLite reads each definition as a value. */
+/** Limit on the schema's size. It equals the limit on values, because SQLite reads each definition as a value. */
 const LARGEST_SCHEMA_BYTES = LARGEST_VALUE_BYTES;
 const MAX_COLUMNS = 32;
 const REMEMBERED = 256;
@@ -45,7 +45,7 @@ interface Lookup {
 
 export class Lookups {
   readonly #connection: SqlConnection;
-  /** By SQL. Undefined for reads that have the right form but are not bounded. */
+  /** Compiled lookups by their SQL. Undefined for reads that have the right form but are not bounded. */
   readonly #known = new Map<string, Lookup | undefined>();
   #schemaVersion: bigint | undefined;
 
@@ -56,7 +56,7 @@ export class Lookups {
     this.#connection.database.limits.length = LARGEST_VALUE_BYTES;
   }
 
-  /** The lookups of `work` share a transaction. It sees all that was applied before this call. */
+  /** Runs the lookups of `work` in one transaction, which sees everything that was applied before this call. */
   together(work: (lookUp: LookUp) => void): void {
     try {
       work(this.#lookUp);
@@ -65,7 +65,7 @@ export class Lookups {
     }
   }
 
-  /** Later reads are left to the readers. */
+  /** Closes the connection. Later reads go to the reader processes. */
   close(): void {
     this.#connection.close();
   }
@@ -124,7 +124,7 @@ export class Lookups {
     }
   }
 
-  /** Also makes SQLite load a changed schema, which compiling alone does not. */
+  /** Whether `name` is a rowid table without hidden columns. Also makes SQLite reload a changed schema, unlike compiling. */
   #isPlainTable(name: string): boolean {
     const finds = (sql: string) => this.#connection.internal(sql).get(name) !== undefined;
     return (

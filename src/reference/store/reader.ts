@@ -1,4 +1,4 @@
-// The main process's side of a reader process.
+// Starts and controls a reader process, which runs SQL reads.
 
 import type { Duplex } from 'node:stream';
 import { fileURLToPath } from 'node:url';
@@ -25,16 +25,15 @@ export class ReadTimeoutError extends Error {
 export interface QueryOptions {
   /** Milliseconds from now, > 0. After this time the reader's process is killed. */
   readonly timeoutMs: number;
-  /** Aborting it also kills the reader's process. */
+  /** Aborting also kills the reader's process. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Runs one read at a time. Unusable after a timeout, an abort or a failure. */
 export interface Reader {
   /**
-   * Sees everything that `apply` had answered when the read begins. Invalid SQL is an outcome.
-   * Rejects with ReadTimeoutError, the signal's reason, CommandError for a parameter that SQL
-   * cannot hold, or StoreFailedError.
+   * Runs a read, which sees every `apply` that had resolved when it began. Invalid SQL gives an outcome, not a rejection. Rejects
+   * with ReadTimeoutError, the signal's reason, CommandError for a parameter that SQL cannot hold, or StoreFailedError.
    */
   query(sql: string, params: readonly SqlValue[], options: QueryOptions): Promise<StatementOutcome>;
   /**
@@ -108,12 +107,12 @@ export class ProcessReader implements Reader {
     }
   }
 
-  /** Whether it is idle and has not failed. */
+  /** Whether the reader is idle and has not failed. */
   get usable(): boolean {
     return this.#failure === undefined && this.#pending === undefined;
   }
 
-  /** Whether it may see a database that has been replaced. */
+  /** Whether the reader may still see a database that has been replaced. */
   get isRetired(): boolean {
     return this.#isRetired;
   }
@@ -184,7 +183,7 @@ export class ProcessReader implements Reader {
     this.#channel.write(request.finish());
   }
 
-  /** Resolves after the last answer. */
+  /** Passes each response to `onAnswer`, and resolves after the last one. */
   #answers(onAnswer: Pending['onAnswer']): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#failure === undefined) this.#pending = { onAnswer, resolve, reject };
@@ -196,7 +195,7 @@ export class ProcessReader implements Reader {
     this.#received.push(chunk);
     this.#receivedBytes += chunk.byteLength;
     if (this.#receivedBytes < 4) return;
-    // Large answers come in many chunks, so join them only when the answer is complete.
+    // Large responses come in many chunks, so join them only when the response is complete.
     const first = this.#received[0] as Buffer;
     const header = first.byteLength >= 4 ? first : Buffer.concat(this.#received);
     if (this.#receivedBytes < 4 + header.readUInt32LE(0)) return;
