@@ -1,5 +1,5 @@
-// Sends spans in Jaeger's Thrift format, with OpenTelemetry's exporter for it. This file adds what
-// that exporter lacks: several resources, a time limit, and an error when nobody listens.
+// Sends spans in Jaeger's Thrift format, with OpenTelemetry's exporter for it. This file adds what that exporter lacks: several
+// resources, a time limit, and an error if the port has no listener.
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -17,7 +17,7 @@ const EMPTY_BATCH = '\x0c\0\x01\x0b\0\x01\0\0\0\x0awindtunnel\0\x0f\0\x02\x0c\0\
 /** The one-way call `emitBatch(EMPTY_BATCH)`. */
 const EMPTY_CALL = Buffer.from(`\x80\x01\0\x04\0\0\0\x09emitBatch\0\0\0\0\x0c\0\x01${EMPTY_BATCH}\0`, 'latin1');
 
-/** An export of no spans tests whether the collector accepts a batch. */
+/** Creates the HTTP exporter. Exporting an empty list tests whether the collector accepts a batch. */
 export function jaegerOverHttp(endpoint: string, timeoutMs: number): SpanExporter {
   const senders = new Senders({ endpoint }, timeoutMs);
   return exporterOf(
@@ -26,13 +26,13 @@ export function jaegerOverHttp(endpoint: string, timeoutMs: number): SpanExporte
   );
 }
 
-/** Nobody acknowledges datagrams. An export fails if one can't be sent, or if nobody listens. */
+/** Creates the UDP exporter. UDP has no acknowledgements: an export fails only if sending fails or the port has no listener. */
 export async function jaegerOverUdp(host: string, port: number, timeoutMs: number): Promise<SpanExporter> {
   // The exporter prefers this variable to any host and port.
   if (process.env['OTEL_EXPORTER_JAEGER_ENDPOINT']) throw new Error('unset OTEL_EXPORTER_JAEGER_ENDPOINT to send over UDP');
   const agent = { host, port, socketType: isIPv6(host) ? 'udp6' : 'udp4' } as const;
   const senders = new Senders(agent, timeoutMs);
-  // Only a connected socket learns that nobody listens. The exporter does not connect its sockets.
+  // Only a connected socket learns that the port has no listener, and the exporter does not connect its sockets.
   const probe = createSocket(agent.socketType).unref();
   const refusals: Error[] = [];
   probe.on('error', (error) => refusals.push(error));
@@ -47,8 +47,7 @@ export async function jaegerOverUdp(host: string, port: number, timeoutMs: numbe
         await sleep(systemClock, 2);
       }
       probe.send(EMPTY_CALL);
-      // Within two turns the event loop reads this machine's refusal. That of another machine
-      // arrives later, and fails the next export.
+      // A local port's refusal reaches the event loop within two turns. A remote one arrives later, and fails the next export.
       await nextTurn();
       await nextTurn();
       const [refusal] = refusals.splice(0);

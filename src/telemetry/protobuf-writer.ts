@@ -5,7 +5,7 @@ const WORD = 2 ** 32;
 /** Room for a tag and a number. */
 const FIELD_BYTES = 16;
 
-/** Most texts are names of attributes and spans, or one of a few values. */
+/** Cache of encoded strings. Most strings repeat: names of attributes and spans, and a few values. */
 const encodedTexts = new Map<string, Uint8Array>();
 const MAX_TEXTS = 1_024;
 const LONGEST_TEXT = 256;

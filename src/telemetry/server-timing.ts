@@ -1,4 +1,4 @@
-// Reads the Server-Timing header (W3C), in which a server says what its time went to.
+// Parses the Server-Timing header (W3C), in which a server reports how it spent its time.
 
 export interface Timing {
   readonly name: string;

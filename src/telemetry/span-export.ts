@@ -72,7 +72,7 @@ export class SpanExport {
 
   readonly add = (spans: readonly Span[]): void => this.addOutgoing(spans.map((span) => outgoingSpan(span, this.#resource)));
 
-  /** Adds spans that may come from elsewhere. */
+  /** Queues spans that have their own resource, such as those of other processes. */
   addOutgoing(spans: readonly OutgoingSpan[]): void {
     const room = Math.max(0, this.#mostWaiting - this.#waiting.length);
     for (const span of spans.slice(0, room)) this.#waiting.push(span);

@@ -20,7 +20,7 @@ const RANDOM = 2;
 const NO_TRACE = '0'.repeat(32);
 const NO_SPAN = '0'.repeat(16);
 const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(?:-|$)/;
-/** Needs no further checks. For '0' to '3', the character code ends in the bits of the flags. */
+/** Fast path for the usual header, which needs no further checks. For '0' to '3', the character code ends in the flag bits. */
 const USUAL_TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-0[0-3]$/;
 
 /**
@@ -28,7 +28,7 @@ const USUAL_TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-0[0-3
  * further fields (section 3.2.4). Refuses version ff, all-zero ids, upper case and other lengths.
  */
 export function parseTraceparent(text: string): Parsed<TraceParent> {
-  // Our HTTP and gRPC loads send this with every request.
+  // Windtunnel's HTTP and gRPC loads send this form with every request.
   if (USUAL_TRACEPARENT.test(text)) return { ok: true, value: fieldsOf(text, text.charCodeAt(54)) };
   const refuse = (why: string): Parsed<TraceParent> => ({ ok: false, problem: `traceparent ${quote(text)}: ${why}` });
   const header = trimOptionalSpace(text);

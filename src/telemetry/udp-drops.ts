@@ -1,9 +1,8 @@
-// Counts datagrams that this machine dropped because the listener was too slow. Only the kernel
-// knows.
+// Reads from the kernel how many datagrams this machine dropped because the listener was too slow.
 
 import { readFile } from 'node:fs/promises';
 
-/** Limits how many spans are lost with one datagram. */
+/** Maximum spans in one datagram, which limits the loss if one is dropped. */
 export const SPANS_IN_DATAGRAM = 8;
 import { sum } from '../runtime/sum.ts';
 
