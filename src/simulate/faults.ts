@@ -1,4 +1,4 @@
-// Carries out the faults that a seed has drawn.
+// Injects the faults that a seed has drawn into the simulated cluster.
 
 import { assert, unreachable } from '../runtime/assert.ts';
 import type { Clock } from '../runtime/clock.ts';
@@ -16,7 +16,7 @@ export interface FaultOptions {
   readonly network: SimulatedNetwork;
   readonly machines: readonly SimulatedMachine[];
   readonly transcript: Transcript;
-  /** Returns each set of nodes whose majority some node needs, as far as that node knows. */
+  /** Returns each set of voters from which some node needs a majority, according to that node's own configuration. */
   readonly electorates: () => readonly (readonly string[])[];
 }
 
@@ -161,7 +161,7 @@ export class Faults {
     assert(!this.#isOver, 'no fault strikes after the end');
   }
 
-  /** Only a minority may recover at a time. More could have held all copies of an entry. */
+  /** Whether this node may lose its disk. Only a minority may recover at a time: more could have held all copies of an entry. */
   #mayLose(victim: SimulatedMachine): boolean {
     const { machines, electorates } = this.#options;
     const lost = new Set(machines.filter((other) => other === victim || other.recovers).map(({ id }) => id));

@@ -1,5 +1,5 @@
-// Checks how a node decides to vote, to stand, to lead, to answer reads and to end a recovery.
-// Deciding on too little evidence rarely does harm, so the outcome alone would not show it.
+// Checks a node's decisions to vote, stand for election, lead, serve reads and end a recovery. A decision on too little evidence
+// rarely causes harm, so checking only outcomes would miss it.
 
 import type { Clock } from '../runtime/clock.ts';
 import { sum } from '../runtime/sum.ts';
@@ -33,15 +33,15 @@ interface WatchedRead {
 interface Memory {
   tick: number;
   leaderHeardTick: number;
-  /** Nodes that granted its latest request for votes or pre-votes. */
+  /** Nodes that granted this node's latest request for votes or pre-votes. */
   readonly granted: Set<NodeId>;
   /** For each request for a vote, the reason to refuse it. Undefined: it could be granted. */
   readonly refusals: Map<string, (() => never) | undefined>;
   /** Terms whose leader asked this node to stand for election in the next term. */
   readonly toldInTerms: Set<number>;
-  /** Last tick at which it was asked to hand over its leadership, or had a reason of its own. */
+  /** Last tick at which the node was asked to transfer its leadership, or had its own reason to. */
   transferTick: number;
-  /** Ticks for which it has led without being a voter. */
+  /** Number of ticks for which the node has led without being a voter. */
   oustedTicks: number;
   /** Reads by the number that the host gave them. */
   readonly reads: Map<number, WatchedRead>;
@@ -73,7 +73,7 @@ const ROUNDING_MS = 1e-6;
 export class RaftConduct {
   readonly counts = { 'lease-reads': 0, overloaded: 0 };
   readonly #clock: Clock;
-  /** True time for which the voter with the fastest clock stays loyal. Undefined without leases. */
+  /** Real time for which the voter with the fastest clock honours a lease. Undefined without leases. */
   readonly #promisedMs: number | undefined;
   readonly #maxUnappliedBytes: number;
   readonly #properties: RaftProperties;
@@ -163,7 +163,7 @@ export class RaftConduct {
     }
   }
 
-  /** Returns `index` if its write was answered. A leader answers only writes of its own term. */
+  /** Returns `index` if its write was acknowledged to the client, else 0. A leader acknowledges only writes of its own term. */
   #answered(view: View, index: number): number {
     return view.log[index - 1]?.term === view.hardState.term ? index : 0;
   }
@@ -180,13 +180,13 @@ export class RaftConduct {
     };
   }
 
-  /** Returns the last broadcast whose answers no longer support a lease at this true time. */
+  /** Returns the last broadcast whose responses no longer support a lease at this true time. */
   #expiredRound({ broadcastsMs, hasAskedHeir }: Memory, atMs: number): number {
     const oldestMs = this.#promisedMs === undefined || hasAskedHeir ? Infinity : atMs - this.#promisedMs;
     return broadcastsMs.findLastIndex((sentMs) => sentMs < oldestMs) + 1;
   }
 
-  /** Checks a lease up to its end, because few reads come just then. Takes true milliseconds. */
+  /** Checks that a lease is safe until its end, because few reads arrive just then. `remainingMs` is in true time. */
   checkLease(view: View, remainingMs: number): void {
     const memory = this.#memory(view.id);
     const expiredRound = this.#expiredRound(memory, this.#clock.now() + remainingMs);
@@ -246,13 +246,13 @@ export class RaftConduct {
   /** Remembers why this vote must not be granted, in case the node grants it later. */
   #judge(view: View, memory: Memory, message: VoteRequest): void {
     const key = keyOf(message, message.from);
-    // The network may repeat a request while the answer to the first copy still waits for the disk.
+    // The network may repeat a request while the response to the first copy still waits for the disk.
     if (memory.refusals.has(key) && memory.refusals.get(key) === undefined) return;
     memory.refusals.set(key, undefined);
     const last = view.log.at(-1)?.term ?? 0;
     const isComplete = message.lastLogTerm > last || (message.lastLogTerm === last && message.lastLogIndex >= view.log.length);
     const hearsLeader = view.role === 'leader' || memory.tick - memory.leaderHeardTick < this.#electionMinTicks;
-    // Without leases, a node is free as soon as it knows of the candidate's term.
+    // Without leases, a node may vote as soon as it knows the candidate's term, even if it has heard a leader recently.
     const isBound = message.term > view.hardState.term || this.#promisedMs !== undefined;
     if (!isComplete)
       memory.refusals.set(key, () =>
@@ -321,12 +321,12 @@ export class RaftConduct {
     const last = view.log.at(-1);
     if (last === undefined) return;
     const { disk, lost } = this.#properties.view(to);
-    // The leader may not know yet that its heir has lost the disk.
+    // The leader may not know yet that the target of the transfer has lost its disk.
     if (!disk.holds(last.index, last.term) && !lost.some((entries) => entries[last.index - 1]?.term === last.term))
       fail('hands over', `${view.id} has ${to} stand for election, which lacks ${last.index}:${last.term}`);
   }
 
-  /** Checks that request numbers are unique. A late answer could pass for another one. */
+  /** Checks that request numbers are unique. Otherwise a late response could be mistaken for another. */
   #asks({ id, recovers }: View, requestId: number): void {
     if (recovers) fail('recovers from a lost disk', `${id} vouches for its leader by asking for a read index while it recovers`);
     const key = `${id}/${requestId}`;
@@ -334,7 +334,7 @@ export class RaftConduct {
     this.#requests.set(key, this.#visibleIndex);
   }
 
-  /** Call this when no client waits for an answer. */
+  /** Checks that no read is still pending. Call this when no client waits for a response. */
   checkAtRest(): void {
     for (const [id, { reads }] of this.#memories)
       if (reads.size > 0) fail('available again', `${id} has never answered ${reads.size} of the reads that it was asked for`);
@@ -353,7 +353,7 @@ export class RaftConduct {
     this.#visibleIndex = Math.max(this.#visibleIndex, appliedIndex);
   }
 
-  /** Checks that a majority answered a broadcast after the read began, or within a lease before. */
+  /** Checks that a majority responded to a broadcast after the read began, or within a lease before. */
   #checkConfirmed(view: View, memory: Memory, read: WatchedRead): void {
     // A confirmed read may wait for the state machine until after the leadership has ended.
     if (view.role !== 'leader' || view.hardState.term !== read.term) return;
