@@ -59,7 +59,7 @@ export class Clients {
     this.#end.abort();
   }
 
-  /** Reads every key from any node that answers. Returns the keys for which none did. */
+  /** Reads every key from any node that responds. Returns the keys for which none did. */
   async readAll(): Promise<string[]> {
     const { clock, nodes } = this.#options;
     const untilMs = clock.now() + LAST_READS_MS;
@@ -114,7 +114,7 @@ function questionOf(f: string, key: number, value: unknown): Body {
   return { type: f, key, from, to };
 }
 
-/** A read changes nothing, so one without an answer has failed. */
+/** Classifies a response. A read has no effect, so a read without a response counts as failed rather than unknown. */
 function outcomeOf(f: string, value: unknown, answer: Body | undefined): Outcome {
   const unsure = f === 'read' ? 'fail' : 'info';
   if (answer === undefined) return { type: unsure, value, error: 'timeout' };

@@ -1,4 +1,4 @@
-// A program that is one node of a test. Messages are lines. Its standard error goes to a file.
+// Runs a program as one node of a test. Each message is one line. The program's standard error goes to a file.
 
 import type { Clock } from '../runtime/clock.ts';
 import { findProgram } from '../harness/systems/members/find-program.ts';
@@ -22,9 +22,9 @@ export interface NodeProcessOptions {
   readonly onFailure: (error: MaelstromError) => void;
 }
 
-/** Characters. */
+/** Maximum length of a message, in characters. */
 const LONGEST_MESSAGE = 16 << 20;
-/** Size of the messages that may wait for a node that does not read them. */
+/** Limit on the total size of the messages that wait for a node that does not read them. */
 const MAX_UNREAD = 64 << 20;
 
 export class NodeProcess implements TestedNode {

@@ -55,7 +55,7 @@ export class MaelstromError extends ExpectedError {
 }
 
 const INIT_TIMEOUT_MS = 10_000;
-/** The rule of Maelstrom: ten times the latency, but at least a second. */
+/** Maelstrom's rule for request timeouts: ten times the latency, but at least a second. */
 const timeoutFor = (latencyMs: number) => Math.max(1_000, 10 * latencyMs);
 
 /** Rejects with MaelstromError, HistoryWriteError, or the reason of the signal. */
