@@ -26,7 +26,7 @@ export async function bringBack(node: string, { restart, print, clock, signal }:
       return;
     } catch (error) {
       const reason = errorMessage(error);
-      if (reason !== lastReason) print(`${node} does not start: ${reason}\n${node} is tried again every few seconds`);
+      if (reason !== lastReason) print(`${node} does not start: ${reason}\nretrying ${node} every few seconds`);
       lastReason = reason;
     }
     await sleep(clock, pauseMs, signal).catch(() => {});

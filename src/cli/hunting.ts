@@ -72,7 +72,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const { signal } = interruption;
   const kinds = [...new Set(space.choices.map(({ kind }) => kind))].join(', ');
   say(`hunting ${target.valid.name} for ${formatDuration(order.budgetMs)}, seed ${order.seed}, in ${shortPath(folder)}`);
-  say(kinds === '' ? 'this system can have no fault that a hunt draws, so only the seeds vary' : `faults: ${kinds}`);
+  say(kinds === '' ? 'this system supports none of the faults that a hunt injects, so only the seeds vary' : `faults: ${kinds}`);
 
   const startMs = clock.now();
   const player = {

@@ -70,7 +70,7 @@ function overview(): string {
   );
   const width = Math.max(...rows.map(([left]) => left.length));
   return [
-    'Windtunnel puts a distributed system under load and faults, checks every answer, and says whether it got slower.',
+    'Windtunnel puts a distributed system under load and faults, checks every response, and says whether it got slower.',
     '',
     'Usage: windtunnel COMMAND [options]',
     '',

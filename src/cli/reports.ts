@@ -36,7 +36,8 @@ export function reportsOf(invocation: Invocation): Report[] {
     if (reporter === undefined)
       throw new UsageError(`--reporter takes one of ${names.join(', ')}, not '${name}'${didYouMean(name, names)}`);
     if (file === '') throw new UsageError(`--reporter ${word} names no file`);
-    if (basename(file ?? '') === 'run.json') throw new UsageError(`--reporter ${word}: run.json is the name of results`);
+    if (basename(file ?? '') === 'run.json')
+      throw new UsageError(`--reporter ${word}: the name run.json is reserved for results; choose another`);
     const place = isPrinted({ reporter, file }) ? 'standard output' : file === undefined ? `the file of ${name}` : resolve(file);
     if (places.has(place)) throw new UsageError(`two reports would go to ${place}: write --reporter ${name}=OTHER-FILE`);
     places.add(place);

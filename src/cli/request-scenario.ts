@@ -25,13 +25,13 @@ export const LOAD_OPTIONS: OptionSpecs = {
   ...grouped('Load', {
     rate: {
       placeholder: 'N[/s|/min]',
-      description: "start N requests a second, however long answers take: '200', '1k', '100/min'",
+      description: "start N requests a second, however long responses take: '200', '1k', '100/min'",
       defaultText: `${DEFAULT_RATE}, without --vus and --iterations`,
     },
     vus: {
       short: 'c',
       placeholder: 'N',
-      description: 'N users, who send the next request after the last answer; with --rate, the limit on concurrent requests',
+      description: 'N users, who send the next request after the last response; with --rate, the limit on concurrent requests',
     },
     duration: {
       placeholder: 'D',
@@ -50,7 +50,7 @@ export const LOAD_OPTIONS: OptionSpecs = {
     },
     timeout: {
       placeholder: 'D',
-      description: 'a request without an answer after D has failed',
+      description: 'a request without a response after D has failed',
       defaultText: DEFAULT_TIMEOUT,
     },
     warmup: {
@@ -188,13 +188,13 @@ const IDEAS = {
   http: [
     'Makes each request; what it leaves out is as above.',
     'request: ({ random }) => ({ path: `/items/${random.integer(1, 100)}` }),',
-    'Judges each answer; return a string to say what is wrong with it.',
-    "check: (answer) => answer.json().id !== undefined || 'it has no id',",
+    'Checks each response; return a string to say what is wrong with it.',
+    "check: (response) => response.json().id !== undefined || 'it has no id',",
   ],
   grpc: [
     'Makes each request.',
     'request: ({ random }) => ({ id: random.integer(1, 100) }),',
-    'Judges each reply; return a string to say what is wrong with it.',
+    'Checks each response; return a string to say what is wrong with it.',
     "check: (reply) => reply.id !== undefined || 'it has no id',",
   ],
 };
@@ -214,17 +214,17 @@ export function requestSource(scenario: PlainScenario, file: string): string {
     comments: {
       name: ['Later runs of this name are compared with it: npx --no-install windtunnel history'],
       system: ['A service that is already running. The run only sends it requests.'],
-      operationTimeout: [`A request without an answer after ${formatDuration(parseDuration(operationTimeout))} has failed.`],
+      operationTimeout: [`A request without a response after ${formatDuration(parseDuration(operationTimeout))} has failed.`],
       warmup: ["The first part of the load, measured separately. '0s' measures a cold start."],
       loads: ['Any number of loads, named as you like. They run side by side.'],
       'loads.requests.executor': [
         'How requests are started: constant-arrival-rate, ramping-arrival-rate, constant-vus,',
         'ramping-vus and shared-iterations, as in k6.',
       ],
-      'loads.requests.rate': ['Requests start on schedule, however long answers take.'],
-      'loads.requests.vus': ['Users. Each sends its next request after the last answer.'],
+      'loads.requests.rate': ['Requests start on schedule, however long responses take.'],
+      'loads.requests.vus': ['Users. Each sends its next request after the last response.'],
       'loads.requests.preAllocatedVUs': ['Most requests at a time. One that finds no free user is counted and not sent.'],
-      'loads.requests.gracefulStop': ['How long the last answers may take after the load has ended.'],
+      'loads.requests.gracefulStop': ['How long the last responses may take after the load has ended.'],
       'loads.requests.workload.': IDEAS[workload.kind],
       thresholds: ['What must hold, or the exit code is 99. Times are milliseconds, shares go from 0 to 1.'],
       ...(endsEarly && { 'thresholds.operations_failed[1]': ['Ends a run in which nothing succeeds.'] }),

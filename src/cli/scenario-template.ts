@@ -41,7 +41,7 @@ export function serviceTemplate(options: TemplateOptions): string {
 export default defineScenario({
   // Names the folder of its histories and logs: lower case letters, digits and '-'.
   name: '${options.name}',
-  description: 'The database is cut off from the server, then killed: is any answer wrong?',
+  description: 'The database is cut off from the server, then killed: is any response wrong?',
 
   // The system under test, which the run starts and stops. Put your own programs here. Each one
   // finds PORT in its environment.
@@ -59,7 +59,7 @@ ${others(systemKinds, 2, 'processes')}
   // Any number of loads, named as you like. They run side by side.
   loads: {
     orders: {
-      // Operations begin on schedule, whether or not earlier ones have been answered.
+      // Operations begin on schedule, whether or not earlier ones have finished.
 ${others(executors, 6, 'constant-arrival-rate')}
       executor: 'constant-arrival-rate',
       rate: 100, // operations per second
@@ -122,7 +122,7 @@ ${others(systemKinds, 2, 'reference')}
   // Any number of loads, named as you like; they run side by side.
   loads: {
     registers: {
-      // Open loop: operations begin on schedule, whether or not earlier ones have been answered.
+      // Open loop: operations begin on schedule, whether or not earlier ones have finished.
 ${others(executors, 6, 'constant-arrival-rate', 'constant-vus')}
       executor: 'constant-arrival-rate',
       rate: 50, // operations per second
@@ -135,7 +135,7 @@ ${others(workloadKinds, 6, 'registers', 'set')}
       workload: { kind: 'registers', keys: 20, mix: { read: 5, write: 4, cas: 1 } },
     },
     elements: {
-      // Closed loop: each of the users begins its next operation when its last one was answered.
+      // Closed loop: each of the users begins its next operation when its last one has finished.
       executor: 'constant-vus',
       vus: 2,
       duration: '15s',

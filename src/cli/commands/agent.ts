@@ -40,7 +40,7 @@ Examples:
     const listen = text(invocation, 'listen') ?? LISTEN;
     if (!/^.+:\d+$/.test(listen)) throw new UsageError(`--listen takes an address such as ${LISTEN}, not '${listen}'`);
     const [cert, key] = [text(invocation, 'tls-cert'), text(invocation, 'tls-key')];
-    if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key go together');
+    if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key must be given together');
     const isLocal = /^(localhost|127\.[\d.]+|\[::1\]):/.test(listen);
     if (!isLocal && cert === undefined && !flag(invocation, 'insecure'))
       throw new UsageError(`an agent at ${listen} needs --tls-cert and --tls-key, or --insecure in a closed network`);

@@ -61,7 +61,7 @@ export const bench: CommandDefinition = {
     }
     const rounds = wholeNumber(invocation, 'rounds', 3, 50);
     if (flag(invocation, 'observer-cost')) return carryOut(observerPlan(invocation, rounds ?? OBSERVER_ROUNDS));
-    if (rounds !== undefined) throw new UsageError('--rounds goes with --observer-cost');
+    if (rounds !== undefined) throw new UsageError('--rounds requires --observer-cost');
     const preset = choice(invocation, 'preset', ['quick', 'full'], 'quick');
     const { timeBudgetMs, durationMs } = PRESETS[preset];
     const overrides = { durationMs, generators: generatorsOf(invocation), system: systemOf(invocation) };
@@ -99,9 +99,7 @@ function observerPlan(invocation: Invocation, observerRounds: number): Plan {
     ...Object.keys(SYSTEM_OPTIONS),
   ].find((name) => invocation.options[name] !== undefined);
   if (stray !== undefined)
-    throw new UsageError(
-      `--${stray} does not go with --observer-cost, which compares ways of tracing on processes of this machine`,
-    );
+    throw new UsageError(`--${stray} cannot be used with --observer-cost, which runs its own load on local processes`);
   return {
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
     scenarios: [],

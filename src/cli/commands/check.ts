@@ -34,7 +34,7 @@ export const check: CommandDefinition = {
     model: {
       short: 'm',
       placeholder: 'MODEL',
-      description: 'what the operations worked on, see below',
+      description: 'the data type that the operations use; see the models below',
       defaultText: 'what the file says, or the shape of its values',
     },
     'consistency-model': {
@@ -49,7 +49,7 @@ export const check: CommandDefinition = {
     },
     nil: {
       placeholder: 'absent|unknown',
-      description: 'whether a read that answered nil found no value, or says nothing',
+      description: 'whether a read that returned nil found no value, or has an unknown result',
       defaultText: "absent in Windtunnel's format and in transactions, else unknown",
     },
     'time-limit': {

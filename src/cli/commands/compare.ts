@@ -32,7 +32,7 @@ export const compare: CommandDefinition = {
     html: {
       placeholder: 'PATH',
       valueIfMatches: /\.html?$/i,
-      description: 'write a page that lays the results over each other',
+      description: 'write an HTML page that overlays the results',
       defaultText: 'comparison.html beside the results',
     },
     results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
@@ -42,13 +42,13 @@ in the formats of gate --command.
 
 Times of two recordings are reported, never gated. Every run times a yardstick, a few fixed pieces of work, beside what it measures: "corrected" is
 the ratio after allowing for the speed of the machine. For a scenario that may only weaken a change, and a fixed rate is not corrected. The verdicts:
-  slower, faster  the whole interval of the ratio lies beyond a factor of 2.5, with and without correction; the factor is 3 without a yardstick or on another processor
+  slower, faster  the whole interval of the ratio lies beyond a factor of 2.5, with and without correction; the factor is 3 without a yardstick or on another CPU
   same            the corrected interval lies within a factor of 1.25
   inconclusive    neither
   incomparable    the loads differ, or a run failed; the report names the reason
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly, and so are the verdicts on correctness.
 
-The schema of the JSON is results/comparison.schema.json. Exit codes: 0, 95 when answers became wrong, 94 when a deterministic count rose.
+The schema of the JSON is results/comparison.schema.json. Exit codes: 0, 95 when HEAD violates correctness, 94 when a deterministic count rose.
 
 Examples:
   windtunnel compare baseline latest

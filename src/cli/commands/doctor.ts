@@ -74,7 +74,7 @@ async function clean(): Promise<number> {
     remove: () => rm(name, { recursive: true, force: true }),
   }));
   const { leftovers, images } = await findInEngine().catch((error: unknown) => {
-    process.stderr.write(`could not look for containers: ${errorMessage(error)}\n`);
+    process.stderr.write(`could not list containers: ${errorMessage(error)}\n`);
     return { leftovers: [], images: [] };
   });
   const all = [...folders, ...leftovers, ...images];
@@ -152,7 +152,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'memory free',
       value: `${Math.round(freemem() / 2 ** 20)} MiB`,
-      ...(freemem() < 2 ** 30 && { warning: 'the reference system wants 1 GiB' }),
+      ...(freemem() < 2 ** 30 && { warning: 'the reference cluster needs 1 GiB' }),
     },
     {
       what: 'load average',
@@ -162,7 +162,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'noise',
       value: `equal work took ${noise.toFixed(2)} times as long at worst (p99 / median)`,
-      ...(noise > 1.5 && { warning: 'neighbours share the processor; expect wide intervals' }),
+      ...(noise > 1.5 && { warning: 'other programs share the CPU; expect wide confidence intervals' }),
     },
     {
       what: 'fdatasync',

@@ -125,7 +125,7 @@ export const gate: CommandDefinition = {
   },
   notes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
 side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
-  slower     the signed-rank test says so at 0.5% over all benchmarks and looks, by more than 3%, and a fresh rerun confirms it
+  slower     the signed-rank test says so at 0.5% over all benchmarks and stages, by more than 3%, and a fresh rerun confirms it
   faster     the same rule, in the other direction and without a rerun
   same       the interval lies within 5%; rounds that agree closely end a benchmark from the seventh on
   undecided  none of the above
@@ -168,19 +168,19 @@ Examples:
       throw new UsageError(`gate takes no arguments, not '${invocation.positionals.join(' ')}'`);
     if (flag(invocation, 'validate')) return runValidation(invocation);
     for (const name of ['gates', 'from'])
-      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} goes with --validate`);
+      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} requires --validate`);
     const base = text(invocation, 'base');
     if (base === undefined || base === '') throw new UsageError('gate needs --base REF, what to compare with: --base main');
     const format = choice(invocation, 'format', FORMATS, 'text');
     const budget = text(invocation, 'budget');
     const budgetMs = budget === undefined ? undefined : parseDuration(budget);
-    if (budgetMs === 0) throw new UsageError('--budget takes a time in which something can be measured, not 0');
+    if (budgetMs === 0) throw new UsageError('--budget must be above 0');
     const injection = injectionOf(invocation);
     const instructions = flag(invocation, 'instructions');
     if (instructions && injection !== undefined && injection.kind !== 'work')
       throw new UsageError(`--instructions can only --inject work, not ${injection.kind}`);
     if (instructions && flag(invocation, 'cpu-profile'))
-      throw new UsageError('--cpu-profile compares times, so it does not go with --instructions');
+      throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
     const shard = shardOf(invocation);
     const { patterns, scenarios, commands } = await subjectsOf(invocation);
     const results = text(invocation, 'results') ?? resultsFolder();
@@ -245,7 +245,7 @@ async function subjectsOf(invocation: Invocation) {
     throw new UsageError('--inject cannot slow down the benchmarks of a --command');
   if (isOff && commands.length === 0) {
     for (const name of ['filter', 'inject'])
-      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} goes with benchmarks, which are off`);
+      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} cannot be used with --benchmarks off`);
   }
   const scenarios = await scenariosOf(invocation);
   if (isOff && scenarios.length + commands.length === 0)
@@ -258,7 +258,7 @@ async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {
   const names = text(invocation, 'scenarios');
   const window = text(invocation, 'window');
   if (names === undefined) {
-    if (window !== undefined) throw new UsageError('--window goes with --scenarios');
+    if (window !== undefined) throw new UsageError('--window requires --scenarios');
     return [];
   }
   const durationMs = window === undefined ? undefined : parseDuration(window);

@@ -37,7 +37,11 @@ export const grpc: CommandDefinition = {
         placeholder: "'NAME: VALUE'",
         description: 'metadata; may be repeated',
       },
-      'max-answer-bytes': { placeholder: 'SIZE', description: "limit for one reply: '64MiB', or bytes", defaultText: '4MiB' },
+      'max-answer-bytes': {
+        placeholder: 'SIZE',
+        description: "size limit for one response: '64MiB', or bytes",
+        defaultText: '4MiB',
+      },
     }),
     tls: { group: 'Connection', description: 'use TLS; --insecure, --cacert and --cert imply it' },
     ...CONNECTION_OPTIONS,

@@ -18,7 +18,7 @@ export const http: CommandDefinition = {
     'expect-status': {
       group: 'Request',
       placeholder: 'LIST',
-      description: "which answers are successes: '2xx,404'",
+      description: "response statuses that count as successes: '2xx,404'",
       defaultText: '2xx',
     },
     ...ROUTE_OPTIONS,
@@ -33,7 +33,7 @@ export const http: CommandDefinition = {
     '--max-time': '--timeout',
     '--proxy-user': '--proxy http://NAME:PASSWORD@HOST:PORT',
     '-T': '-X PUT --data-binary @FILE',
-    '-i': '--iterations for the number of requests; headers of answers are not printed',
+    '-i': '--iterations for the number of requests; response headers are not printed',
     '-a': '--iterations for the number of requests, --user to log in',
     '-D': '--data-binary @FILE',
   },

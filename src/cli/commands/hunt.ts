@@ -36,7 +36,7 @@ export const hunt: CommandDefinition = {
         description: 'how long the load of a try lasts, at least 10s',
         defaultText: "the scenario's, but from 30s to 1m",
       },
-      seed: { placeholder: 'N', description: 'draws the tries of the hunt that printed it', defaultText: 'a fresh one' },
+      seed: { placeholder: 'N', description: 'repeat the tries of the hunt that printed this seed', defaultText: 'a fresh one' },
     }),
     ...grouped('After a failure', {
       shrink: { placeholder: 'D', description: "how long to shrink it; '0s' leaves it as it is", defaultText: 'as --budget' },

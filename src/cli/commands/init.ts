@@ -51,7 +51,7 @@ Examples:
   async run(invocation) {
     if (invocation.options['compose'] !== undefined)
       return (await import('../compose/init-compose.ts')).initFromCompose(invocation);
-    if (invocation.options['compose-profile'] !== undefined) throw new UsageError('--compose-profile goes with --compose');
+    if (invocation.options['compose-profile'] !== undefined) throw new UsageError('--compose-profile requires --compose');
     const har = text(invocation, 'har');
     if (har !== undefined) return (await import('../har/init-har.ts')).initFromHar(har, invocation);
     const request = await requestOf(invocation);
@@ -59,7 +59,7 @@ Examples:
     const [file = `${request?.name ?? 'my'}.scenario.ts`, ...more] = files;
     if (more.length > 0) throw new UsageError(`init takes one file, not also '${more.join("', '")}'`);
     if (request !== undefined && flag(invocation, 'reference'))
-      throw new UsageError('--reference goes with neither --http nor --grpc');
+      throw new UsageError('--reference cannot be used with --http or --grpc');
     const template = flag(invocation, 'reference') ? referenceTemplate : serviceTemplate;
     const source =
       request === undefined
@@ -83,7 +83,7 @@ async function requestOf(invocation: Invocation): Promise<Requested | undefined>
   const url = text(invocation, 'http');
   const address = text(invocation, 'grpc');
   if (url !== undefined && address !== undefined) throw new UsageError('init takes --http or --grpc, not both');
-  if (address === undefined && text(invocation, 'proto') !== undefined) throw new UsageError('--proto goes with --grpc');
+  if (address === undefined && text(invocation, 'proto') !== undefined) throw new UsageError('--proto requires --grpc');
   const of = (request: Request) => ({
     name: request.name,
     scenario: (file: string) => requestScenario(request, { options: {}, positionals: [] }, file),

@@ -56,7 +56,7 @@ export const maelstrom: CommandDefinition = {
     '--bin': '-- PROGRAM',
   },
   notes: `PROGRAM is one node of a key-value store, in any language: the workload lin-kv of github.com/jepsen-io/maelstrom. Its messages
-are lines of JSON on standard input and output. Every answer is checked for linearizability. Without PROGRAM, Windtunnel's own Raft is
+are lines of JSON on standard input and output. Every response is checked for linearizability. Without PROGRAM, Windtunnel's own Raft is
 tested. Maelstrom itself can test that, too: --bin PATH/TO/bin/windtunnel.js -- maelstrom-node
 
 Examples:
@@ -137,7 +137,7 @@ function describe({ messages: { sent, arrived }, partitions, unread }: TestOutco
     ...(partitions.length === 0 ? [] : [`${partitions.length} partitions: ${partitions.join('; ')}`]),
     ...(unread.length === 0
       ? []
-      : [`no node could say, 10 s after the last partition, what these keys hold: ${unread.join(', ')}`]),
+      : [`these keys could not be read from any node within 10 s after the last partition: ${unread.join(', ')}`]),
     '',
   ].join('\n');
 }

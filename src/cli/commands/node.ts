@@ -169,7 +169,7 @@ async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secr
         );
   }
   if ((cert ?? key ?? ca) !== undefined && (cert === undefined || key === undefined || ca === undefined))
-    throw new UsageError('--tls-cert, --tls-key and --tls-ca go together');
+    throw new UsageError('--tls-cert, --tls-key and --tls-ca must be given together');
   return {
     secret: secretFile ? await readSecret(secretFile) : isInsecure ? undefined : await userSecret(process.env),
     token: tokenFile === undefined ? undefined : await readSecret(tokenFile),

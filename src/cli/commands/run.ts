@@ -26,7 +26,7 @@ export const run: CommandDefinition = {
       short: 'l',
       description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
     },
-    once: { description: 'run one iteration of each load, and print each request and answer' },
+    once: { description: 'run one iteration of each load, and print each request and response' },
     ...SYSTEM_OPTIONS,
     ...grouped('System', {
       nodes: {

@@ -80,7 +80,7 @@ test('another Prometheus on its port is not the stack', async () => {
   const server = createServer((_, response) => response.end('{"status":"success","data":{"yaml":"global: {}"}}'));
   onTestFinished(() => closeNow(server));
   await stack('write', '--port', String((await listen(server)) - 1));
-  expect(await stack('status')).toMatchObject({ code: 1, err: expect.stringContaining('the stack does not answer') });
+  expect(await stack('status')).toMatchObject({ code: 1, err: expect.stringContaining('the stack does not respond') });
 });
 
 test('mistakes are named', async () => {

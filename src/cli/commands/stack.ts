@@ -38,7 +38,7 @@ export const stack: CommandDefinition = {
   },
   notes: `  up      writes the files, and starts them with Docker Compose
   write   only writes the files
-  status  prints the addresses; exit code 1 unless all answer
+  status  prints the addresses; exit code 1 unless all respond
   down    stops the stack; Prometheus keeps its data
 
 While the stack runs, every run of this user sends its metrics and traces there, and prints links. WINDTUNNEL_STACK=off prevents that. DIR is new, empty, or that of a stack. Without DIR the files go where they were before, or below ~/.local/state/windtunnel.
@@ -104,11 +104,11 @@ async function whenReady(chosen: Stack): Promise<Answering> {
 
 function printStatus(chosen: Stack, answers: Answering): number {
   if (!answers.prometheus)
-    throw new StackError(`the stack does not answer at ${addressOf(chosen, 'prometheus')}: ${UP} starts it`);
+    throw new StackError(`the stack does not respond at ${addressOf(chosen, 'prometheus')}: ${UP} starts it`);
   const names = { grafana: 'Grafana', prometheus: 'Prometheus', jaeger: 'Jaeger' } as const;
   for (const program of ['grafana', 'prometheus', 'jaeger'] as const)
     process.stdout.write(
-      `${names[program].padEnd(12)}${addressOf(chosen, program)}${answers[program] ? '' : '  does not answer'}\n`,
+      `${names[program].padEnd(12)}${addressOf(chosen, program)}${answers[program] ? '' : '  does not respond'}\n`,
     );
   process.stdout.write('runs send their metrics and traces there, and print links\n');
   return Object.values(answers).every(Boolean) ? EXIT.passed : EXIT.error;

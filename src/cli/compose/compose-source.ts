@@ -52,7 +52,7 @@ export default defineScenario({
 
   loads: {
     requests: {
-      // Operations begin on schedule, whether or not earlier ones have been answered.
+      // Operations begin on schedule, whether or not earlier ones have finished.
       executor: 'constant-arrival-rate',
       rate: 20, // operations per second
       duration: '20s',
@@ -99,7 +99,7 @@ function requests(front: ServiceOutline, model: ComposeModel): WrittenWorkload {
   const path = healthPath(front, model);
   const workload =
     path === undefined
-      ? `// Put a real request here. Until then, any answer counts but an error of the server.
+      ? `// Put a real request here. Until then, any response except 5xx is a success.
       workload: { kind: 'http', url: '/', expectStatus: ['2xx', '3xx', '4xx'] },`
       : `// This is what its health check asks for. Put a real request here.
       workload: { kind: 'http', url: ${quote(path)}, expectStatus: ['2xx', '3xx'] },`;

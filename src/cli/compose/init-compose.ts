@@ -46,7 +46,7 @@ export async function initFromCompose({ options, positionals }: Invocation): Pro
     [
       `wrote ${file}, for ${running.flatMap(({ members }) => members).join(', ')}`,
       ...(override === undefined ? [] : [`${override} is left out, as with \`docker compose -f\`: a second --compose adds it`]),
-      `its load is only a beginning: ${load}`,
+      `its load is only a starting point: ${load}`,
       `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,
     ].join('\n'),
   );

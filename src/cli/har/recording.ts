@@ -62,10 +62,10 @@ const STATIC_PATH = /\.([cm]?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|[
 /** @throws UsageError */
 export function readRecording(content: string, file: string): Recording {
   const json = attempt((): unknown => JSON.parse(content));
-  if (json === undefined) throw new UsageError(`${file} is not JSON, so it is no HAR file, or not a whole one`);
+  if (json === undefined) throw new UsageError(`${file} is not JSON: it is not a HAR file, or it is truncated`);
   const parsed = z.object({ log: z.object({ entries: z.array(entry) }) }).safeParse(json);
   if (!parsed.success)
-    throw new UsageError(`${file} is no HAR file: ${parsed.error.issues[0]?.path.join('.') || 'log'} is missing or wrong`);
+    throw new UsageError(`${file} is not a HAR file: ${parsed.error.issues[0]?.path.join('.') || 'log'} is missing or wrong`);
   const all = parsed.data.log.entries.toSorted((a, b) => startOf(a) - startOf(b));
   const wanted = chainsOf(all.filter(({ request }) => /^https?:/i.test(request.url) && URL.canParse(request.url))).filter(
     isWanted,

@@ -38,13 +38,13 @@ export async function agentsOf(invocation: Invocation, loadMs: number): Promise<
     if (stray !== undefined) throw new UsageError(`--${stray} ${reason}`);
   };
   if (isGiven('on')) {
-    refuse(['agent-token-file', 'agent-ca'], 'does not go with --on, which gives its agents a token');
+    refuse(['agent-token-file', 'agent-ca'], 'cannot be used with --on, which gives its agents a token');
     return podsOf(invocation, loadMs);
   }
-  refuse(Object.keys(KUBERNETES_OPTIONS), 'goes with --on kubernetes');
+  refuse(Object.keys(KUBERNETES_OPTIONS), 'requires --on kubernetes');
   const list = text(invocation, 'agents');
   if (list === undefined) {
-    refuse(['agent-token-file', 'agent-ca'], 'goes with --agents');
+    refuse(['agent-token-file', 'agent-ca'], 'requires --agents');
     return undefined;
   }
   const endpoints = list.split(',').map((each) => each.trim());

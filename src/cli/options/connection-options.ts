@@ -14,8 +14,8 @@ export const CONNECTION_OPTIONS = grouped('Connection', {
     placeholder: 'FILE',
     description: 'trust the authorities in this PEM file instead of the usual ones',
   },
-  cert: { placeholder: 'FILE', description: "the client's certificate, PEM; goes with --key" },
-  key: { placeholder: 'FILE', description: 'its private key, PEM' },
+  cert: { placeholder: 'FILE', description: "the client's certificate, PEM; requires --key" },
+  key: { placeholder: 'FILE', description: 'private key of --cert, PEM' },
 });
 
 /** @throws UsageError */

@@ -242,12 +242,12 @@ test('a tunnel carries HTTP/2 without TLS; one that is refused, or leads to a wr
 });
 
 test.each([
-  [['-F', 'a=1', '-d', 'b=2'], /--form does not go with --data/],
+  [['-F', 'a=1', '-d', 'b=2'], /--form cannot be used with --data/],
   [['-F', 'a'], /--form takes NAME=VALUE/],
   [['-F', 'a=b;c'], /write --form-string/],
   [['-F', 'a=@/nonexistent'], /--form @\/nonexistent: ENOENT/],
   [['-b', '{"a":"="}'], /for a body as in autocannon, write --data/],
-  [['-b', saved('no-cookies', 'a b\n')], /line 1 is none/],
+  [['-b', saved('no-cookies', 'a b\n')], /line 1 is not a cookie/],
   [['--resolve', 'a:80:b'], /--resolve takes a host, a port and one IP address/],
   [['-x', 'socks5://127.0.0.1:1'], /--proxy takes an HTTP proxy/],
   [['-X', 'CONNECT'], /other than CONNECT/],

@@ -46,7 +46,7 @@ export async function contentOf(invocation: Invocation, { url, user, http2 }: Ta
   const bytes = await bodyOf(invocation, type);
   const fields = fieldsOf(invocation);
   if (fields.length > 0) {
-    if (bytes !== undefined) throw new UsageError('--form does not go with --data or --json: a request has one body');
+    if (bytes !== undefined) throw new UsageError('--form cannot be used with --data or --json: a request has one body');
     const { body, boundary } = await formOf(fields, (path) => read('form', `@${path}`));
     const multipart = `${type?.replace(/;\s*boundary=[^;]*/i, '') ?? 'multipart/form-data'}; boundary=${boundary}`;
     return { headers: withHeaders(headers, { 'content-type': multipart }), body: readable(body) };

@@ -29,7 +29,8 @@ function cookiesIn(file: string, { hostname, pathname, protocol }: URL): string[
   return lines.flatMap((line, at) => {
     if (line.trim() === '' || line.startsWith('#')) return [];
     const [dotted = '', withSubdomains, path = '', isSecure, expires, name, value = ''] = line.split('\t');
-    if (name === undefined) throw new UsageError(`-b takes a file of cookies as curl -c writes it; line ${at + 1} is none`);
+    if (name === undefined)
+      throw new UsageError(`-b takes a file of cookies as curl -c writes it; line ${at + 1} is not a cookie`);
     const domain = dotted.replace(/^\./, '').toLowerCase();
     const isForHost = hostname === domain || (withSubdomains === 'TRUE' && hostname.endsWith(`.${domain}`));
     const isForPath = `${pathname}/`.startsWith(path.replace(/\/?$/, '/'));

@@ -33,7 +33,7 @@ test.each([
   ['--on kubernetes', '--on needs --agents, which says how many'],
   ['--on kubernetes --agents 2', '--on needs --agent-image'],
   ['--on kubernetes --agents 10.0.0.1:7480', "--agents takes a whole number from 1 to 1000, not '10.0.0.1:7480'"],
-  ['--agent-toleration spot', '--agent-toleration goes with --on kubernetes'],
+  ['--agent-toleration spot', '--agent-toleration requires --on kubernetes'],
   [`${ON} --agent-toleration spot:Never`, "with one of NoSchedule, PreferNoSchedule, NoExecute, not 'spot:Never'"],
   [`${ON} --agent-annotation inject`, "--agent-annotation takes KEY=VALUE, not 'inject'"],
   [`${ON} --agent-pull-secret a,b`, "--agent-pull-secret takes a name of lower-case letters, digits, '-' and '.', not 'a,b'"],

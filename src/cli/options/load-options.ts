@@ -29,7 +29,7 @@ export function loadOf(workload: HttpWorkload | GrpcWorkload, invocation: Invoca
   if (invocation.options['stage'] !== undefined) return rampOf(invocation, vus, rest);
   if (iterations !== undefined) {
     if (invocation.options['rate'] !== undefined)
-      throw new UsageError('--iterations sends as fast as answers come; with --rate, use --duration to end the load');
+      throw new UsageError('--iterations sends as fast as responses arrive; with --rate, use --duration to end the load');
     const users = Math.min(vus ?? DEFAULT_VUS, iterations);
     return {
       load: {
@@ -39,14 +39,14 @@ export function loadOf(workload: HttpWorkload | GrpcWorkload, invocation: Invoca
         ...(duration !== undefined && { maxDuration: duration }),
         ...rest,
       },
-      how: `${iterations} requests by ${plural(users, 'user')}, each sending the next one after the last answer`,
+      how: `${iterations} requests by ${plural(users, 'user')}, each sending the next one after the last response`,
     };
   }
   const lasting = duration ?? DEFAULT_DURATION;
   if (vus !== undefined && invocation.options['rate'] === undefined)
     return {
       load: { executor: 'constant-vus', vus, duration: lasting, ...rest },
-      how: `${plural(vus, 'user')} for ${lasting}, each sending the next request after the last answer`,
+      how: `${plural(vus, 'user')} for ${lasting}, each sending the next request after the last response`,
     };
   const rate = rateOf(text(invocation, 'rate') ?? String(DEFAULT_RATE));
   const { amount, per = '1s' } = rate;
@@ -72,7 +72,7 @@ function rampOf(
   rest: Pick<Load, 'workload'> & { gracefulStop: string },
 ): DescribedLoad {
   const other = ['duration', 'iterations'].find((name) => invocation.options[name] !== undefined);
-  if (other !== undefined) throw new UsageError(`--${other} does not go with --stage: the stages say how long the load lasts`);
+  if (other !== undefined) throw new UsageError(`--${other} cannot be used with --stage: the stages say how long the load lasts`);
   const given = (invocation.options['stage'] as readonly string[]).flatMap((word) => word.split(',')).map(stageOf);
   const start = text(invocation, 'rate');
   const isRate = start !== undefined || given.some(({ target }) => target.per !== undefined);

@@ -41,7 +41,7 @@ const UI_OPTION: OptionSpec = {
   group: 'Result',
   placeholder: 'PORT',
   valueIfMatches: /^\d+$/,
-  description: 'show the page of the run while it is under way, on this machine only',
+  description: 'serve a live page of the run, on this machine only',
   defaultText: 'not shown; without PORT, a free port',
 };
 

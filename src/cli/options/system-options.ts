@@ -70,7 +70,8 @@ export function systemOf(invocation: Invocation): System | undefined {
     throw new UsageError(`--target takes one of ${KINDS.join(', ')}, not '${kind}'`);
   for (const [owner, names] of Object.entries(BELONGS)) {
     const stray = owner === kind ? undefined : names.find((name) => invocation.options[name] !== undefined);
-    if (stray !== undefined) throw new UsageError(`--${stray} goes with --target ${owner}, not ${kind ?? 'without it'}`);
+    if (stray !== undefined)
+      throw new UsageError(`--${stray} requires --target ${owner}${kind === undefined ? '' : `, not ${kind}`}`);
   }
   if (detail !== undefined && kind !== 'etcd' && kind !== 'compose')
     throw new UsageError(`--target ${kind} takes no '=${detail}'; only etcd has a program, and compose a project`);

@@ -76,9 +76,9 @@ describe('what becomes of traces', () => {
   test.each([
     [{ traces: OTLP, sample: '0' }, "--sample takes a number above 0 and at most 1, not '0'"],
     [{ traces: OTLP, sample: '' }, "--sample takes a number above 0 and at most 1, not ''"],
-    [{ sample: '0.5' }, '--sample goes with --traces'],
-    [{ traces: 'off', sample: '0.5' }, '--sample goes with --traces'],
-    [{ 'trace-page': 'http://a/{traceId}' }, '--trace-page goes with --traces'],
+    [{ sample: '0.5' }, '--sample requires --traces'],
+    [{ traces: 'off', sample: '0.5' }, '--sample requires --traces'],
+    [{ 'trace-page': 'http://a/{traceId}' }, '--trace-page requires --traces'],
     [{ traces: OTLP, 'trace-page': 'http://a/' }, "--trace-page takes a URL with {traceId} in it, not 'http://a/'"],
     [{ traces: OTLP, 'trace-page': 'javascript:{traceId}' }, '--trace-page takes a URL'],
   ])('%j is refused', (options, message) => {

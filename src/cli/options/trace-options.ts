@@ -25,7 +25,7 @@ export const TRACE_OPTIONS = grouped('Traces', {
   'trace-page': {
     placeholder: 'URL',
     description: "URL of a trace, for the links in the report: 'https://jaeger.example.com/trace/{traceId}'",
-    defaultText: "Jaeger's own page, if it answers on port 16686 of the machine to which --traces go",
+    defaultText: "Jaeger's own page, if it responds on port 16686 of the machine to which --traces go",
   },
   receive: {
     placeholder: '[HOST:]PORT',
@@ -61,11 +61,11 @@ export function tracesOf(
   if (sample !== undefined && !(Number(sample) > 0 && Number(sample) <= 1))
     throw new UsageError(`--sample takes a number above 0 and at most 1, not '${sample}'`);
   if (sample !== undefined && !isSent)
-    throw new UsageError('--sample goes with --traces: it says which share of the requests is sent there');
+    throw new UsageError('--sample requires --traces: it says which share of the requests is sent there');
   const page = text(invocation, 'trace-page');
   const service = serviceSpansOf(invocation, destination === 'off');
   if (page !== undefined && !isSent && service.readFrom === undefined)
-    throw new UsageError('--trace-page goes with --traces or --read-traces: it names the page that shows those traces');
+    throw new UsageError('--trace-page requires --traces or --read-traces: it names the page that shows those traces');
   if (page !== undefined && !/^https?:\/\/.*\{traceId\}/.test(page))
     throw new UsageError(`--trace-page takes a URL with {traceId} in it, not '${page}'`);
   if (destination === 'off') return undefined;
