@@ -83,7 +83,9 @@ async function countBenchmark(benchmark: BenchmarkContest, { clock, signal, rand
   const { base, head, judgement } = await countSides(async (side, seed) => {
     const answer = await countInstructions(sides[side], { seed, clock, signal });
     if (answer.is === 'counted') return answer;
-    throw new ContestError(`in ${side}: ${answer.is === 'failed' ? answer.error : 'it is asynchronous only sometimes'}`);
+    throw new ContestError(
+      `in ${side}: ${answer.is === 'failed' ? answer.error : 'the benchmark is sometimes synchronous and sometimes asynchronous'}`,
+    );
   }, benchmark.leastChange);
   const { verdict, ratios, change, reason } = judgement;
   return {

@@ -78,7 +78,7 @@ export class DuetProcess {
     const answer = await this.#exchange(command, ANSWER_LIMIT_MS);
     if (expected.includes(answer.is as T)) return answer as Extract<DuetAnswer, { is: T }>;
     throw new DuetError(
-      answer.is === 'failed' ? `in ${side}: ${answer.error}` : `${side} answered ${answer.is} to ${command.do}`,
+      answer.is === 'failed' ? `in ${side}: ${answer.error}` : `the process of ${side} replied '${answer.is}' to '${command.do}'`,
     );
   }
 
@@ -105,7 +105,7 @@ export class DuetProcess {
     const pending = Promise.withResolvers<DuetAnswer>();
     this.#pending = pending;
     const cancel = clock.schedule(limitMs, () =>
-      pending.reject(new DuetError(`the process of ${side} did not answer '${command.do}' within ${limitMs} ms`)),
+      pending.reject(new DuetError(`the process of ${side} did not respond to '${command.do}' within ${limitMs} ms`)),
     );
     const onAbort = () => pending.reject(signal.reason);
     if (command.do !== 'close') signal.addEventListener('abort', onAbort, { once: true });

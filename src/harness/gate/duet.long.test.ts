@@ -180,7 +180,7 @@ test('a benchmark that throws, one that does nothing, and a process that ends, a
   const improved = prepareBenchmark(benchmark('empty'), { ...projects, base: working.folder }, undefined, surroundings());
   await expect(improved).rejects.toThrow(/in head: .*: optimised away\?/);
   await expect(prepare('hung')).rejects.toThrow('the process of base ended (exit code 3)');
-  await expect(prepare('nothing')).rejects.toThrow('base answered missing to prepare');
+  await expect(prepare('nothing')).rejects.toThrow("the process of base replied 'missing' to 'prepare'");
   expect(processesNaming(both.folder)).toEqual([]);
 });
 

@@ -73,7 +73,7 @@ test('what takes no time on either side did not get slower', () => {
 });
 
 test('wrong answers are more than a failure', () => {
-  const error = 'HEAD gave wrong answers: linearizability is violated';
+  const error = 'HEAD gave wrong responses: linearizability is violated';
   expect(exitOf(subjectOf(seriesOf('lower', 1, { error }))).code).toBe(EXIT.error);
   const violated = subjectOf(seriesOf('lower', 1, { error, violated: true }));
   expect(violated).toMatchObject({ verdict: 'failed', reason: error, violated: true });

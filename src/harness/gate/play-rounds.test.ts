@@ -87,12 +87,12 @@ test('a contest that fails is out, and the others are not; a wrong answer is tol
     return [{ base: 1, head: 1 }];
   });
   const wrong = new FakeContest('wrong', () => {
-    throw new ViolationError('HEAD gave wrong answers');
+    throw new ViolationError('HEAD gave wrong responses');
   });
   const series = await playRounds([failing, wrong, new FakeContest('same', times(1))], options());
   expect(series.map(({ first, error, violated }) => [first.length, error, violated])).toEqual([
     [2, 'BASE: no such thing', false],
-    [0, 'HEAD gave wrong answers', true],
+    [0, 'HEAD gave wrong responses', true],
     [7, undefined, false],
   ]);
 });

@@ -144,7 +144,7 @@ test.each<[string, Partial<ScenarioResult>, Error]>([
   [
     'wrong answers are a violation',
     { checks: [{ checker: 'linearizability', verdict: 'violated', operations: 1, durationMs: 1, counts: {} }] },
-    new ViolationError('HEAD gave wrong answers: linearizability is violated'),
+    new ViolationError('HEAD gave wrong responses: linearizability is violated'),
   ],
   ['a scenario that failed is out', { status: 'failed', statusReason: 'no leader' }, new ContestError('HEAD: no leader')],
   [

@@ -113,7 +113,7 @@ export class ScenarioContest implements Contest {
   #valuesOf(side: Side, result: ScenarioResult): readonly number[] {
     const name = side.toUpperCase();
     const wrong = result.checks.find(({ verdict }) => verdict === 'violated');
-    if (wrong !== undefined) throw new ViolationError(`${name} gave wrong answers: ${nameOfCheck(wrong)} is violated`);
+    if (wrong !== undefined) throw new ViolationError(`${name} gave wrong responses: ${nameOfCheck(wrong)} is violated`);
     if (result.status === 'failed') throw new ContestError(`${name}: ${result.statusReason ?? 'the scenario failed'}`);
     const [casualty] = failingCasualties(result);
     if (casualty !== undefined) throw new ContestError(`${name}: ${casualty.reason}`);
