@@ -355,7 +355,7 @@ export function withLosses(
 ): ScenarioTraces {
   const lost = sum(counts, ({ dropped }) => dropped);
   if (lost === 0) return traces;
-  const why = counts.find(({ dropped }) => dropped > 0)?.problem ?? 'nobody knows why';
+  const why = counts.find(({ dropped }) => dropped > 0)?.problem ?? 'unknown reason';
   const where = destination && `; traces go to ${shownDestination(destination)}`;
   const before = traces.lostBecause === undefined ? '' : `${traces.lostBecause}; `;
   return { ...traces, spansLost: traces.spansLost + lost, lostBecause: `${before}${hideSecrets(why)}${where ?? ''}` };
