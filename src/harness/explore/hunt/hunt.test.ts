@@ -103,7 +103,7 @@ describe('a hunt that finds nothing', () => {
         the search: 6 of 10 tries counted, with 6 proven faults and 600 checked operations
           crash  6
 
-        4 tries found nothing, but were INVALID and count as nothing:
+        4 tries found nothing, but were INVALID and do not count:
           4 like: late by 7ms: use more
       "
     `);
@@ -149,7 +149,7 @@ test('a try that Ctrl-C cut short is called interrupted, and is not among the IN
   };
   const { hunt } = await huntModel(space, model, { signal: stop.signal });
   expect(renderHunt(hunt)).toContain(
-    '  1 try found nothing, but was INVALID and counts as nothing:\n    late\n\n  try 2 was interrupted, and does not count\n',
+    '  1 try found nothing, but was INVALID and does not count:\n    late\n\n  try 2 was interrupted, and does not count\n',
   );
 });
 

@@ -176,10 +176,7 @@ class Hunter {
       seed,
       status,
       elapsedMs: clock.now() - this.#startMs,
-      notDrawn: [
-        ...notDrawn,
-        ...idle.map(({ kind }) => ({ kind, reason: 'given up: it never had an effect that could be observed' })),
-      ],
+      notDrawn: [...notDrawn, ...idle.map(({ kind }) => ({ kind, reason: 'dropped: it never had an observable effect' }))],
       tries: [...this.#tries],
       ...(this.#failure && { failure: structuredClone(this.#failure) }),
     };

@@ -31,7 +31,7 @@ export function beginningLine(announced: Announced, elapsedMs: number): string {
 export function endingLine({ outcome, findings, doubts, checked }: HuntTry): string {
   const result = {
     failed: `FAILED: ${findings[0]?.reason}`,
-    invalid: `counts as nothing: ${doubts[0]}`,
+    invalid: `INVALID, not counted: ${doubts[0]}`,
     passed: `passed, ${plural(checked, 'operation')} checked`,
   }[outcome];
   return `  ${fit(plain(result.split('\n', 1)[0] ?? ''), LONGEST_LINE)}`;
@@ -81,9 +81,11 @@ function nothingLines({ status, tries }: Hunt, style: Style, width: number): str
   return [
     style.good(`  nothing found in ${plural(passed.length, 'run')}`),
     ...(isBlind
-      ? hang('  ', 'No answer was checked, only that members survive and operations recover. Use a checked workload.', width).map(
-          style.doubtful,
-        )
+      ? hang(
+          '  ',
+          'No response was checked, only that members survive and operations recover. Use a checked workload.',
+          width,
+        ).map(style.doubtful)
       : []),
   ];
 }
@@ -146,7 +148,7 @@ function doubtLines({ tries, status }: Hunt, width: number): string[] {
     ).values(),
   ].toSorted((a, b) => b.length - a.length);
   return [
-    `  ${plural(invalid.length, 'try', 'tries')} found nothing, but ${invalid.length === 1 ? 'was INVALID and counts' : 'were INVALID and count'} as nothing:`,
+    `  ${plural(invalid.length, 'try', 'tries')} found nothing, but ${invalid.length === 1 ? 'was INVALID and does' : 'were INVALID and do'} not count:`,
     ...groups
       .slice(0, MAX_DOUBTS)
       .flatMap((all) => hang(all.length === 1 ? '    ' : `    ${all.length} like: `, fit(all[0] ?? '', LONGEST_LINE), width)),
