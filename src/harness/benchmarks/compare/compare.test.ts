@@ -293,7 +293,7 @@ describe('what one side lacks is listed', () => {
     });
     const ofScenario = comparison.measurements.filter(({ kind, name }) => kind === 'scenario' && name === scenario.name);
     expect(new Set(ofScenario.map(({ verdict, reason }) => `${verdict}: ${reason}`))).toEqual(
-      new Set(['incomparable: answers were wrong in HEAD']),
+      new Set(['incomparable: responses were wrong in HEAD']),
     );
     expect(compare(head, base).exit).toEqual({ code: 0, reasons: [] });
     expect(compare(head, base).correctness).toMatchObject([{ base: 'violated', head: 'valid' }]);

@@ -69,7 +69,7 @@ export async function benchmarkFiles(
   const skipped: Skipped[] = [];
   const configured = await filesOfVitest(project, forbidden).catch((error: unknown) => {
     const file = relative(project, findRoot(project, project).configuration ?? project);
-    skipped.push({ file, reason: `vitest cannot tell which benchmarks it names: ${errorMessage(error)}` });
+    skipped.push({ file, reason: `vitest cannot list the benchmarks of this configuration: ${errorMessage(error)}` });
   });
   const isForVitest = (file: string) => kindOf(join(project, file)).is === 'vitest';
   const isExcluded = (file: string) =>

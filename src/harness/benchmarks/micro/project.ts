@@ -89,7 +89,10 @@ async function measureFile(project: string, file: string, listing: Listing, opti
   if (options.signal.aborted) return results;
   const missing = benchmarks.map(({ name }) => `${suite}/${name}`).filter((id) => !results.some((result) => result.id === id));
   if (error !== undefined && missing.length === 0) return [...results, failed(file, error)];
-  return [...results, ...missing.map((id) => failed(id, error ?? `${file} did not come to it when it ran again`))];
+  return [
+    ...results,
+    ...missing.map((id) => failed(id, error ?? `${file} listed this benchmark, but did not reach it when it ran again`)),
+  ];
 }
 
 /** Runs the job in a child process. Resolves when that has ended, with the reason if the job failed. */
@@ -111,7 +114,7 @@ async function runJob(
   let outcome = undefined as { readonly error?: string } | undefined;
   const startTimer = (): Cancel =>
     systemClock.schedule(limitMs, () => {
-      outcome ??= { error: `${job.file} did not go on within ${limitMs} ms` };
+      outcome ??= { error: `${job.file} made no progress within ${limitMs} ms` };
       child.kill('SIGKILL');
     });
   let cancelTimer = startTimer();

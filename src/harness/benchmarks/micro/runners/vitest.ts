@@ -35,7 +35,7 @@ export async function runWithVitest(wanted: Wanted, file: string): Promise<void>
     // Tests only get the result of a single call here, so their assertions on times are meaningless.
     if (isAssertion && measuring.has(test))
       offers.notes.add(
-        `a test stopped at an assertion after its benchmark, whose result is of one call here: ${message.split('\n')[0]}`,
+        `a test stopped at an assertion after its benchmark, because Windtunnel gives the test the result of only one call: ${message.split('\n')[0]}`,
       );
     else if (!message.startsWith('No test ')) throw new Error(message);
   }
