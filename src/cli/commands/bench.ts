@@ -18,7 +18,7 @@ import {
 } from '../options/measure-options.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 
-/** quick takes under two minutes on two cores. full is long enough for a stable p99.9. */
+/** The preset 'quick' takes under two minutes on two cores. 'full' is long enough for a stable p99.9. */
 const PRESETS = {
   quick: { timeBudgetMs: 300, durationMs: undefined },
   full: { timeBudgetMs: 2_000, durationMs: 60_000 },
@@ -61,7 +61,7 @@ export const bench: CommandDefinition = {
     }
     const rounds = wholeNumber(invocation, 'rounds', 3, 50);
     if (flag(invocation, 'observer-cost')) return carryOut(observerPlan(invocation, rounds ?? OBSERVER_ROUNDS));
-    if (rounds !== undefined) throw new UsageError('--rounds goes with --observer-cost');
+    if (rounds !== undefined) throw new UsageError('--rounds requires --observer-cost');
     const preset = choice(invocation, 'preset', ['quick', 'full'], 'quick');
     const { timeBudgetMs, durationMs } = PRESETS[preset];
     const overrides = { durationMs, generators: generatorsOf(invocation), system: systemOf(invocation) };
@@ -81,7 +81,10 @@ async function carryOut(plan: Plan): Promise<number> {
   return measure(plan);
 }
 
-/** @throws UsageError for flags that have no effect here */
+/**
+ * Builds the plan for --observer-cost.
+ * @throws UsageError for flags that have no effect on that plan
+ */
 function observerPlan(invocation: Invocation, observerRounds: number): Plan {
   const stray = [
     'preset',
@@ -96,9 +99,7 @@ function observerPlan(invocation: Invocation, observerRounds: number): Plan {
     ...Object.keys(SYSTEM_OPTIONS),
   ].find((name) => invocation.options[name] !== undefined);
   if (stray !== undefined)
-    throw new UsageError(
-      `--${stray} does not go with --observer-cost, which compares ways of tracing on processes of this machine`,
-    );
+    throw new UsageError(`--${stray} cannot be used with --observer-cost, which runs its own load on local processes`);
   return {
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
     scenarios: [],

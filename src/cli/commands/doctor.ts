@@ -22,7 +22,7 @@ import { type CommandDefinition, flag } from '../command.ts';
 interface Finding {
   readonly what: string;
   readonly value: string;
-  /** Why this spoils a measurement. */
+  /** Explains why this value spoils a measurement. */
   readonly warning?: string;
 }
 
@@ -48,7 +48,10 @@ export const doctor: CommandDefinition = {
   },
 };
 
-/** @throws LaunchError without an engine, MissingPackageError without Testcontainers */
+/**
+ * Lists leftovers and old images in the Docker engine.
+ * @throws LaunchError if there is no engine; MissingPackageError if Testcontainers is not installed
+ */
 async function findInEngine() {
   const { dockerEngine, leftovers, oldImages } = await withPackage(
     'testcontainers',
@@ -71,7 +74,7 @@ async function clean(): Promise<number> {
     remove: () => rm(name, { recursive: true, force: true }),
   }));
   const { leftovers, images } = await findInEngine().catch((error: unknown) => {
-    process.stderr.write(`could not look for containers: ${errorMessage(error)}\n`);
+    process.stderr.write(`could not list containers: ${errorMessage(error)}\n`);
     return { leftovers: [], images: [] };
   });
   const all = [...folders, ...leftovers, ...images];
@@ -149,7 +152,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'memory free',
       value: `${Math.round(freemem() / 2 ** 20)} MiB`,
-      ...(freemem() < 2 ** 30 && { warning: 'the reference system wants 1 GiB' }),
+      ...(freemem() < 2 ** 30 && { warning: 'the reference cluster needs 1 GiB' }),
     },
     {
       what: 'load average',
@@ -159,7 +162,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'noise',
       value: `equal work took ${noise.toFixed(2)} times as long at worst (p99 / median)`,
-      ...(noise > 1.5 && { warning: 'neighbours share the processor; expect wide intervals' }),
+      ...(noise > 1.5 && { warning: 'other programs share the CPU; expect wide confidence intervals' }),
     },
     {
       what: 'fdatasync',

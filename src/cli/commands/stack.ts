@@ -1,4 +1,4 @@
-// `windtunnel stack`: Prometheus, Grafana and Jaeger with our dashboards, for any system.
+// `windtunnel stack`: runs Prometheus, Grafana and Jaeger with Windtunnel's dashboards, for any system.
 
 import { dirname, join, resolve } from 'node:path';
 import { COMPOSE_FILE, writeStack } from '../../harness/observe/stack/stack-files.ts';
@@ -38,7 +38,7 @@ export const stack: CommandDefinition = {
   },
   notes: `  up      writes the files, and starts them with Docker Compose
   write   only writes the files
-  status  prints the addresses; exit code 1 unless all answer
+  status  prints the addresses; exit code 1 unless all respond
   down    stops the stack; Prometheus keeps its data
 
 While the stack runs, every run of this user sends its metrics and traces there, and prints links. WINDTUNNEL_STACK=off prevents that. DIR is new, empty, or that of a stack. Without DIR the files go where they were before, or below ~/.local/state/windtunnel.
@@ -81,7 +81,10 @@ Examples:
   },
 };
 
-/** Shows Compose's output, because pulling the images takes a while. @throws StackError */
+/**
+ * Runs Docker Compose and shows its output, because pulling the images takes a while.
+ * @throws StackError
+ */
 async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   const program = composeProgram();
   const file = join(folder, COMPOSE_FILE);
@@ -90,7 +93,7 @@ async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   if (end.code !== 0) throw new StackError(`'${[...program, ...args].join(' ')}' failed for ${file} with ${describeEnd(end)}`);
 }
 
-/** Resolves with the programs that respond, as soon as all do or the time is over. */
+/** Polls the stack until all programs respond or the timeout passes. Resolves with which of them respond. */
 async function whenReady(chosen: Stack): Promise<Answering> {
   const ready = await poll(systemClock, { intervalMs: 250, timeoutMs: READY_TIMEOUT_MS }, async () => {
     const answers = await answering(chosen);
@@ -101,11 +104,11 @@ async function whenReady(chosen: Stack): Promise<Answering> {
 
 function printStatus(chosen: Stack, answers: Answering): number {
   if (!answers.prometheus)
-    throw new StackError(`the stack does not answer at ${addressOf(chosen, 'prometheus')}: ${UP} starts it`);
+    throw new StackError(`the stack does not respond at ${addressOf(chosen, 'prometheus')}: ${UP} starts it`);
   const names = { grafana: 'Grafana', prometheus: 'Prometheus', jaeger: 'Jaeger' } as const;
   for (const program of ['grafana', 'prometheus', 'jaeger'] as const)
     process.stdout.write(
-      `${names[program].padEnd(12)}${addressOf(chosen, program)}${answers[program] ? '' : '  does not answer'}\n`,
+      `${names[program].padEnd(12)}${addressOf(chosen, program)}${answers[program] ? '' : '  does not respond'}\n`,
     );
   process.stdout.write('runs send their metrics and traces there, and print links\n');
   return Object.values(answers).every(Boolean) ? EXIT.passed : EXIT.error;

@@ -18,7 +18,7 @@ const pairs = z
 const entry = z.object({
   startedDateTime: text,
   time: z.number().nullish(),
-  /** Only Chromium writes it. */
+  /** The kind of resource, such as 'image'. Only Chromium writes this field. */
   _resourceType: text,
   request: z.object({
     method: z.string(),
@@ -41,7 +41,7 @@ export interface Visit {
   readonly request: Entry['request'];
   /** The entry of the request, and those of its redirects. */
   readonly chain: readonly Entry[];
-  /** Milliseconds for which the browser had been idle before it. */
+  /** Milliseconds for which the browser was idle before this request. */
   readonly idleMs: number;
 }
 
@@ -62,10 +62,10 @@ const STATIC_PATH = /\.([cm]?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|[
 /** @throws UsageError */
 export function readRecording(content: string, file: string): Recording {
   const json = attempt((): unknown => JSON.parse(content));
-  if (json === undefined) throw new UsageError(`${file} is not JSON, so it is no HAR file, or not a whole one`);
+  if (json === undefined) throw new UsageError(`${file} is not JSON: it is not a HAR file, or it is truncated`);
   const parsed = z.object({ log: z.object({ entries: z.array(entry) }) }).safeParse(json);
   if (!parsed.success)
-    throw new UsageError(`${file} is no HAR file: ${parsed.error.issues[0]?.path.join('.') || 'log'} is missing or wrong`);
+    throw new UsageError(`${file} is not a HAR file: ${parsed.error.issues[0]?.path.join('.') || 'log'} is missing or wrong`);
   const all = parsed.data.log.entries.toSorted((a, b) => startOf(a) - startOf(b));
   const wanted = chainsOf(all.filter(({ request }) => /^https?:/i.test(request.url) && URL.canParse(request.url))).filter(
     isWanted,
@@ -141,7 +141,7 @@ function isWanted(chain: readonly Entry[]): boolean {
   return response.status >= 200 && !isPreflight && !STATIC_KIND.test(kind) && !(request.method === 'GET' && isFile);
 }
 
-/** Advertisements are documents too, but in frames. */
+/** Whether the request loads a top-level page. Documents in frames, such as advertisements, do not count. */
 function isPage([first]: readonly Entry[]): boolean {
   const { request } = first as Entry;
   const destination = headerOf(request, 'sec-fetch-dest');

@@ -14,8 +14,8 @@ export const CONNECTION_OPTIONS = grouped('Connection', {
     placeholder: 'FILE',
     description: 'trust the authorities in this PEM file instead of the usual ones',
   },
-  cert: { placeholder: 'FILE', description: "the client's certificate, PEM; goes with --key" },
-  key: { placeholder: 'FILE', description: 'its private key, PEM' },
+  cert: { placeholder: 'FILE', description: "the client's certificate, PEM; requires --key" },
+  key: { placeholder: 'FILE', description: 'private key of --cert, PEM' },
 });
 
 /** @throws UsageError */
@@ -23,7 +23,7 @@ export function connectionsOf(invocation: Invocation): number | undefined {
   return wholeNumber(invocation, 'connections', 1, 10_000);
 }
 
-/** Undefined without TLS flags. */
+/** Reads the TLS flags. Returns undefined if none is given. */
 export function tlsOf(invocation: Invocation): TlsOptions | undefined {
   const [ca, cert, key] = ['cacert', 'cert', 'key'].map((name) => text(invocation, name));
   const tls: TlsOptions = {

@@ -41,7 +41,7 @@ const UI_OPTION: OptionSpec = {
   group: 'Result',
   placeholder: 'PORT',
   valueIfMatches: /^\d+$/,
-  description: 'show the page of the run while it is under way, on this machine only',
+  description: 'serve a live page of the run, on this machine only',
   defaultText: 'not shown; without PORT, a free port',
 };
 
@@ -50,7 +50,7 @@ export function generatorsOf(invocation: Invocation): number | undefined {
   return wholeNumber(invocation, 'generators', 1, MAX_GENERATORS);
 }
 
-/** Where a run's result goes, and how it is shown. */
+/** Flags that choose where a run's result goes and how it is shown. */
 export const OUTPUT_OPTIONS = {
   verbose: VERBOSE_OPTION,
   results: RESULTS_OPTION,
@@ -68,7 +68,7 @@ export function outputsOf(invocation: Invocation): Pick<Plan, 'results' | 'repor
   };
 }
 
-/** What a run of scenarios records, and where that goes. */
+/** Flags that choose what a run of scenarios records, and where the recordings go. */
 export const RECORDING_OPTIONS = {
   ...TRACE_OPTIONS,
   'metrics-port': METRICS_OPTION,
