@@ -30,7 +30,7 @@ const BUILD_TIMEOUT_MS = 600_000;
 const program = composeProgram();
 const engine = await dockerEngine().catch(() => undefined);
 const noConfig = program === undefined ? 'there is neither docker compose nor docker-compose' : undefined;
-const noCluster = noConfig ?? (engine === undefined ? 'no Docker engine answers' : undefined);
+const noCluster = noConfig ?? (engine === undefined ? 'no Docker engine responds' : undefined);
 if (noConfig !== undefined) process.stderr.write(`\n!!! SKIPPED: docker-compose.yml was NOT validated: ${noConfig}\n\n`);
 if (noCluster !== undefined)
   process.stderr.write(`\n!!! SKIPPED: the nodes of docker-compose.yml were NOT started: ${noCluster}\n\n`);
@@ -229,7 +229,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
         return `${out}${err}`.replaceAll(/\s+/g, ' ');
       };
       compose('pause', 'n2');
-      expect(await failure(...aim.slice(0, 2))).toMatch(/n2 of .* is paused: 'docker compose unpause n2' lets it go on/);
+      expect(await failure(...aim.slice(0, 2))).toMatch(/n2 of .* is paused: 'docker compose unpause n2' resumes it/);
       compose('unpause', 'n2');
       compose('stop', '--timeout', '5', 'n3');
       expect(await failure(...aim.slice(0, 2))).toMatch(/n3 of .* does not run \(exited\): start it with 'docker compose up -d'/);

@@ -17,7 +17,7 @@ const UNDER_LOAD = /\d+\/s .*failed \d+/;
 
 const engine: ContainerRuntimeClient | undefined = await dockerEngine().catch(() => undefined);
 if (engine === undefined)
-  process.stderr.write('\n!!! SKIPPED: containers were NOT tested as a target: no Docker engine answers\n\n');
+  process.stderr.write('\n!!! SKIPPED: containers were NOT tested as a target: no Docker engine responds\n\n');
 
 /** The parent control groups of containers whose cluster names begin with `scenario`. */
 async function controlGroups(scenario: string): Promise<Set<string>> {

@@ -80,7 +80,7 @@ test(
     for (const [at, { atMs }] of done.entries()) expect(atMs).toBeGreaterThanOrEqual((planned[at]?.atMs ?? Infinity) - 1);
     // The first fault meets a healthy cluster.
     expect(result?.faults[0], printed).toMatchObject({ kind: planned[0]?.kind, proof: { proven: true } });
-    for (const { reason } of result?.skippedFaults ?? []) expect(reason).toMatch(/had not ended yet|nobody led/);
+    for (const { reason } of result?.skippedFaults ?? []) expect(reason).toMatch(/had not ended yet|there was no leader/);
   },
   TIMEOUT_MS,
 );

@@ -148,7 +148,7 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
   });
 
   test.each([
-    [{ DOCKER_HOST: `tcp://${ENGINE_ADDRESS}:1` }, /no Docker engine answers at tcp:.*:1 \(DOCKER_HOST\).*ECONNREFUSED/],
+    [{ DOCKER_HOST: `tcp://${ENGINE_ADDRESS}:1` }, /no Docker engine responds at tcp:.*:1 \(DOCKER_HOST\).*ECONNREFUSED/],
     [{ DOCKER_TLS_VERIFY: '', DOCKER_CERT_PATH: '' }, /certificate.*With TLS, set DOCKER_TLS_VERIFY=1/],
     [{ TESTCONTAINERS_HOST_OVERRIDE: 'tcp://docker:2376' }, /TESTCONTAINERS_HOST_OVERRIDE must be a host name/],
     [{ DOCKER_HOST: `ssh://ci@${ENGINE_ADDRESS}` }, /only unix:.*forward the engine's socket/],

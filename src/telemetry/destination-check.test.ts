@@ -57,8 +57,8 @@ test("a server that answers with a web page, as Jaeger's port 16686 does, is not
     type: 'text/html; charset=utf-8',
     body: '<!doctype html>\n<title>Jaeger UI</title>',
   });
-  await expect(check(`otlp=${origin}`)).rejects.toThrow(/the answer is a web page; .*port 4318/);
-  await expect(check(`jaeger=${origin}`)).rejects.toThrow(/the answer is a web page; .*port 14268/);
+  await expect(check(`otlp=${origin}`)).rejects.toThrow(/the response is a web page; .*port 4318/);
+  await expect(check(`jaeger=${origin}`)).rejects.toThrow(/the response is a web page; .*port 14268/);
 });
 
 test.each([

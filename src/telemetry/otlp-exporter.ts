@@ -23,7 +23,7 @@ const PROTOCOLS = {
 
 type ExporterOptions = Parameters<typeof convertLegacyHttpOptions>[0];
 
-/** An export fails if the collector rejects some spans, or if the answer is a web page. */
+/** An export fails if the collector rejects some spans, or if the response is a web page. */
 export function otlpOverHttp(url: string, settings: OtlpSettings & { readonly timeoutMs: number }): SpanExporter {
   const { type, encode, answers } = PROTOCOLS[settings.protocol];
   const options = { url, timeoutMillis: settings.timeoutMs, compression: settings.compression } as ExporterOptions;

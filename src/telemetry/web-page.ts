@@ -3,5 +3,5 @@
  * Jaeger's on port 16686, answers any request with its page and status 200.
  */
 export function webPageError(answer: string): Error | undefined {
-  return /^\s*<(!doctype html|html)/i.test(answer) ? new Error('the answer is a web page') : undefined;
+  return /^\s*<(!doctype html|html)/i.test(answer) ? new Error('the response is a web page') : undefined;
 }

@@ -137,7 +137,7 @@ test('reads that answered nil and were left out are named, until --nil says what
   const lost = file('lost.edn', operation('write', '1') + operation('read', 'nil'));
   expect(await run(lost)).toBe(96);
   expect(out).toContain('no successful operation read anything');
-  expect(out).toContain('1 read that answered nil was left out');
+  expect(out).toContain('1 read that returned nil was left out');
   expect(out).toContain('--nil absent');
   out = '';
   expect(await run('--nil', 'unknown', lost)).toBe(96);

@@ -228,6 +228,6 @@ describe('scenarios', () => {
     expect((await running.ended).code).toBe(95);
     const { subjects, exit } = gateSchema.parse(JSON.parse(running.out()));
     for (const subject of subjects) expect(subject).toMatchObject({ verdict: 'failed', violated: true });
-    expect(exit.reasons[0]).toMatch(/steady p50 failed HEAD gave wrong answers: linearizability of registers is violated/);
+    expect(exit.reasons[0]).toMatch(/steady p50 failed HEAD gave wrong responses: linearizability of registers is violated/);
   }, 300_000);
 });

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { growthText } from '../report/text/growth-format.ts';
+import { plainText } from '../report/text/blocks/phrase.ts';
+import { growthPhrase } from '../report/text/growth-format.ts';
 import type { GateSubject } from '../result/gate.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { ScenarioResult } from '../result/schema.ts';
@@ -197,5 +198,7 @@ test('only a slower scenario gets a round with traces, which says what grew', as
   expect(traced).toEqual([]);
   const [slower] = await explained('slower');
   expect(traced).toEqual(['base', 'head']);
-  expect(slower?.growth?.map((each) => growthText(each))).toEqual(['`steady` p50 +20.0ms: 20.0ms in `api: SELECT ?`']);
+  expect(slower?.growth?.map((each) => plainText(growthPhrase(each)))).toEqual([
+    '`steady` p50 +20.0ms: 20.0ms in `api: SELECT ?`',
+  ]);
 });

@@ -117,7 +117,7 @@ describe('an external target', () => {
     const http = { kind: 'http', url: '/healthz' };
     expect(problems(external({ httpEndpoints: ['127.0.0.1:2'] }), [], http)).toEqual([]);
     expect(problems(external(), [], http)).toEqual([
-      expect.stringContaining("must be a whole URL, not the path '/healthz', or the system have HTTP servers"),
+      expect.stringContaining("must be a whole URL, not the path '/healthz', or the system must have HTTP servers"),
     ]);
     expect(problems(external(), [], { kind: 'http', url: 'http://127.0.0.1:2/healthz' })).toEqual([]);
   });

@@ -97,6 +97,6 @@ describe('finding the receiver', () => {
     const refusing = await serve((_, response) => response.writeHead(404).end('the receiver is not enabled\n'));
     await expect(findMetricsReceiver(refusing)).rejects.toThrow(/no metrics can be pushed to .*\(the receiver is not enabled\)/);
     const page = await serve((_, response) => response.end('<!DOCTYPE html><title>Shop</title>'));
-    await expect(findMetricsReceiver(page)).rejects.toThrow('the answer is a web page');
+    await expect(findMetricsReceiver(page)).rejects.toThrow('the response is a web page');
   });
 });

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatRate } from '../../../runtime/numbers.ts';
 import type { Growth } from '../../result/growth.ts';
-import { type Phrase, phrase, plainText, quoteName, series } from './blocks/phrase.ts';
+import { type Phrase, phrase, quoteName, series } from './blocks/phrase.ts';
 
 /** Describes one growth, such as '`shop` p99 +95ms: 92ms in `pricing: own time in GET /prices`'. */
 export function growthPhrase({ scenario, load, phase, bucket, baseMs, headMs, parts }: Growth): Phrase {
@@ -14,9 +14,4 @@ export function growthPhrase({ scenario, load, phase, bucket, baseMs, headMs, pa
     return phrase`${formatDuration(own.headMs - own.baseMs)} ${place}${more}`;
   });
   return phrase`${quoteName(where)} ${bucket} +${formatDuration(headMs - baseMs)}: ${series(grown)}`;
-}
-
-/** Returns `growthPhrase` as the terminal shows it. */
-export function growthText(growth: Growth): string {
-  return plainText(growthPhrase(growth));
 }

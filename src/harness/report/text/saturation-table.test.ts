@@ -27,7 +27,7 @@ const overloaded = step(1_500, {
   errors: 12,
   dropped: 310,
   held: false,
-  reasons: ['p99 1.9s', '80% answered in time', '310 dropped'],
+  reasons: ['p99 1.9s', '80% completed in time', '310 dropped'],
 });
 
 function summaryWith(more: Partial<ScenarioResult>, width = 100): string {
@@ -55,7 +55,7 @@ test('the summary shows every step and the knee', () => {
       '        rate  offered  achieved     p50     p99  errors',
       '    ✓    500      500       500  4.20ms  38.0ms       0',
       '    ✓  1,000    1,000     1,000  4.20ms  38.0ms       0',
-      '    ✗  1,500    1,500     1,210   900ms    1.9s      12  p99 1.9s, 80% answered in time, 310 dropped',
+      '    ✗  1,500    1,500     1,210   900ms    1.9s      12  p99 1.9s, 80% completed in time, 310 dropped',
       '    knee  1,000/s: the highest step that held',
       '\n',
     ].join('\n'),
@@ -94,10 +94,10 @@ describe('the knee in words', () => {
 });
 
 test('what the nemesis skipped is listed with the reason, and does not change the exit code', () => {
-  const skippedFaults = [{ kind: 'crash', target: 'leader', atMs: 12_000, reason: 'nobody led at that moment' }];
+  const skippedFaults = [{ kind: 'crash', target: 'leader', atMs: 12_000, reason: 'there was no leader at that moment' }];
   const text = summaryWith({ skippedFaults });
-  expect(text).toContain('    – crash of leader at 12.0s skipped: nobody led at that moment');
-  expect(summaryWith({ faults: [], skippedFaults })).toContain('skipped: nobody led');
+  expect(text).toContain('    – crash of leader at 12.0s skipped: there was no leader at that moment');
+  expect(summaryWith({ faults: [], skippedFaults })).toContain('skipped: there was no leader');
   const code = (summary: string) => /\(exit code (\d+)\)/.exec(summary)?.[1];
   expect(code(text)).toBe(code(summaryWith({})));
 });

@@ -254,7 +254,7 @@ test('a fault that began slowly says so, and nothing about pods', () => {
 
 test('a fault that may have met no load says so on the screen and in Markdown, and the run still passes', () => {
   const [fault] = sampleRun().scenarios.flatMap(({ faults }) => faults);
-  const doubt = 'no request failed, but api-1 may have had none';
+  const doubt = 'no request failed, but api-1 may have received none';
   const proof = { proven: true, observations: [doubt], doubt, doubtKind: 'unseen-load' as const };
   const run = httpRun({ faults: fault ? [{ ...fault, unavailableMs: 0, proof }] : [] });
   expect(screenOf(run, 200)).toContain(`! crash: ${doubt}`);
