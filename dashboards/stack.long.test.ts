@@ -12,6 +12,7 @@ import { start } from '../src/cli/testing/windtunnel.ts';
 import { readRun } from '../src/harness/result/files.ts';
 import type { ScenarioResult } from '../src/harness/result/schema.ts';
 import { portsFrom, type Stack } from '../src/harness/stack/stack.ts';
+import { systemClock } from '../src/runtime/clock.ts';
 import { closeNow, listen } from '../src/runtime/listen.ts';
 import { compare } from './compare.ts';
 import { home } from './home.ts';
@@ -51,7 +52,8 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     const [id = ''] = readdirSync(results);
     const result = (await readRun(join(results, id))).scenarios[0] as ScenarioResult;
     const startSeconds = Math.floor(Date.parse(result.startedAt) / 1_000);
-    return { id, said, result, range: { startSeconds, endSeconds: startSeconds + Math.ceil(result.durationMs / 1_000) + 20 } };
+    // A run pushes until the command ends, which may be long after its load on a busy machine.
+    return { id, said, result, range: { startSeconds, endSeconds: Math.ceil(systemClock.wallTime() / 1_000) + 20 } };
   }
 
   beforeAll(async () => {
