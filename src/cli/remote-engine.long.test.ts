@@ -87,7 +87,7 @@ async function expectWorked(run: Running, ...faults: string[]) {
 
 const results = () => ['--results', join(folder.path, 'results')];
 
-describe.skipIf(problem !== undefined)('an engine on another machine, with TLS', () => {
+describe.skipIf(problem !== undefined)('an engine on another machine, with TLS', { timeout: 300_000 }, () => {
   let engine: RemoteEngine;
   let images: string;
   beforeAll(async () => {
