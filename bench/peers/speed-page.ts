@@ -72,7 +72,7 @@ function storesPart({ contests: stores, machine, versions }: PeersResult): strin
   const heading = ['load', 'operations/s', 'cores: all nodes', 'busiest main thread of a node', 'generator', 'limit'];
   return `### Beside etcd ${versions['etcd'] ?? '(not installed)'}
 
-Both have three nodes, sync each write before they acknowledge it, and serve linearizable reads on every node, without leases. Each client sends its next request when it has the answer. A request reads or writes one small integer, under one of 100 keys.
+Both have three nodes, sync each write before they acknowledge it, and serve linearizable reads on every node, without leases. Each client sends its next request when it has the response. A request reads or writes one small integer, under one of 100 keys.
 
 ${markdown(besideEtcd(stores))}
 

@@ -104,7 +104,7 @@ describe('the knee', () => {
     expect(found.steps[1]?.achieved).toBeCloseTo(200, 0);
     // Beyond the knee, the system answers no more than it can.
     expect(found.steps[2]?.achieved).toBeCloseTo(250, -1);
-    expect(found.steps[2]?.reasons).toEqual([expect.stringMatching(/^p99 (1\.9|2\.0)s$/), '83% completed in time']);
+    expect(found.steps[2]?.reasons).toEqual([expect.stringMatching(/^p99 (1\.9|2\.0)s$/), '83% done in time']);
     expect(saturationProblems(found, [])).toEqual([]);
   });
 

@@ -64,7 +64,7 @@ function judged(step: MeasuredStep, limitMs: number): Omit<SaturationStep, 'gene
   const [name, slowest] = p99 === undefined ? (['max', max] as const) : (['p99', p99] as const);
   if (slowest === undefined) reasons.push('no operation succeeded');
   else if (slowest >= limitMs) reasons.push(`${name} ${formatDuration(slowest)}`);
-  if (step.answered < step.due * KEEPS_UP) reasons.push(`${Math.floor((step.answered * 100) / step.due)}% completed in time`);
+  if (step.answered < step.due * KEEPS_UP) reasons.push(`${Math.floor((step.answered * 100) / step.due)}% done in time`);
   if (step.errors > step.due * MAX_ERRORS) reasons.push(`${formatShare(step.errors / step.due)} failed`);
   if (step.dropped > 0) reasons.push(`${step.dropped.toLocaleString('en')} dropped`);
   return {

@@ -27,7 +27,7 @@ const overloaded = step(1_500, {
   errors: 12,
   dropped: 310,
   held: false,
-  reasons: ['p99 1.9s', '80% completed in time', '310 dropped'],
+  reasons: ['p99 1.9s', '80% done in time', '310 dropped'],
 });
 
 function summaryWith(more: Partial<ScenarioResult>, width = 100): string {
@@ -55,7 +55,7 @@ test('the summary shows every step and the knee', () => {
       '        rate  offered  achieved     p50     p99  errors',
       '    ✓    500      500       500  4.20ms  38.0ms       0',
       '    ✓  1,000    1,000     1,000  4.20ms  38.0ms       0',
-      '    ✗  1,500    1,500     1,210   900ms    1.9s      12  p99 1.9s, 80% completed in time, 310 dropped',
+      '    ✗  1,500    1,500     1,210   900ms    1.9s      12  p99 1.9s, 80% done in time, 310 dropped',
       '    knee  1,000/s: the highest step that held',
       '\n',
     ].join('\n'),
