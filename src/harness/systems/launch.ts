@@ -10,7 +10,7 @@ export interface LaunchedSystem extends Launched {
   };
 }
 
-/** @throws LaunchError; then nothing is left running */
+/** Starts a system of any kind, or attaches to a running one. @throws LaunchError; everything that was started is then stopped */
 export async function launch(system: SystemData, context: LaunchContext): Promise<LaunchedSystem> {
   const launched = await systemKind(system).launch(system, context);
   const { name, offers, isLaunched } = factsOf(system);

@@ -1,4 +1,4 @@
-// Kinds of systems that build on another kind.
+// Defines kinds of systems that expand to another kind, as `procfile` expands to `processes`.
 
 import { z } from 'zod';
 import { type Descriptor, options, type OptionsInput } from '../result/options/options.ts';

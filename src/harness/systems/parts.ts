@@ -4,7 +4,7 @@
 import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from './disk/vocabulary.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './links/rule.ts';
 
-/** A system has only the parts that it can provide. */
+/** The optional abilities of a system. A system has only the parts that it can provide. */
 export interface Parts {
   readonly processes?: ProcessControl | undefined;
   readonly pausing?: PauseControl | undefined;
@@ -26,10 +26,13 @@ export interface Parts {
 
 export type Part = keyof Parts;
 
-/** The parts of a system that is known to have some. */
+/** `Parts`, with the parts named in `Some` known to be present. */
 export type With<Some extends Part> = Parts & { readonly [P in Some]: NonNullable<Parts[P]> };
 
-/** The requirement of each part. Messages show it if a kind of system neither offers the part nor gives its own reason. */
+/**
+ * What a system needs in order to have each part. Error messages show this text if a kind of system lacks the part, and gives no
+ * reason of its own.
+ */
 export const PARTS: Readonly<Record<Part, string>> = {
   processes: 'members that can be killed and started',
   pausing: 'members that can be paused',
@@ -92,18 +95,21 @@ export interface NetworkControl {
   counters(): Promise<readonly DirectionCounters[]>;
   /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]>;
-  /** False if nothing can go that way now, as between containers of different networks. */
+  /** Whether traffic can flow in this direction at all. False, for example, between containers that share no network. */
   joins?(direction: Direction): boolean;
 }
 
 /** The sockets of the members' processes, and of the load. */
 export interface Sockets {
-  /** Watches for sockets that connect the ends of these directions and bypass `network`. */
+  /**
+   * Starts to look for open connections that would let the `blocked` traffic pass anyway, because they do not go through the
+   * links or the switch that `network` controls.
+   */
   watch(blocked: readonly Direction[]): SocketWatch;
 }
 
 export interface SocketWatch {
-  /** Resolves after at least one sample. Never rejects. */
+  /** Stops watching, and resolves with the findings of at least one sample. Never rejects. */
   stop(): Promise<SocketFindings>;
 }
 
@@ -115,13 +121,18 @@ export interface SocketFindings {
   readonly unseen: readonly string[];
 }
 
-/** Changes who belongs to the system. A `step` says what the service's own function did, if any. */
+/**
+ * Adds members to a running system, and removes them. A `step` is a sentence that says what the service's own `join` or `leave`
+ * function did, if it has one.
+ */
 export interface Membership {
   /** Spare members, and those that have left. */
   absent(): readonly { readonly id: string; readonly service: string }[];
-  /** Starts an absent member, and runs its service's `join`. Resolves with the step. */
+  /**
+   * Starts an absent member, and runs its service's `join`. Resolves with a sentence that says what `join` did, if there is one.
+   */
   join(member: string): Promise<string | undefined>;
-  /** Runs its service's `leave`, stops the member and deletes its data. */
+  /** Runs the `leave` function of the member's service, stops the member and deletes its data. */
   leave(member: string): Promise<Departure>;
 }
 
@@ -157,7 +168,7 @@ export interface ClockState {
   readonly monotonicMs: number;
 }
 
-/** A member with a full disk is expected to end. */
+/** A disk fault to inject into a member, or 'none' to undo one. A member with a full disk is expected to exit. */
 export type DiskInjection =
   | { readonly inject: 'slow-disk'; readonly delayMs: number }
   | { readonly inject: 'full-disk' }
@@ -176,20 +187,20 @@ export interface SimulatedDisks {
   /** Members that have a simulated disk. Empty if no fault of the scenario needs one. */
   readonly members: readonly string[];
   /**
-   * Stops the disks of all victims, awaits `beforeKill`, kills them, and undoes what they had not
-   * synced. Resolves with one entry for each. They stay down.
+   * Simulates a power failure: freezes the victims' disks, awaits `beforeKill`, kills the victims, and undoes what they had not
+   * synced. Resolves with one entry for each victim. The victims are not restarted.
    */
   cutPower(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<readonly PowerLoss[]>;
-  /** Changes only the given faults. They outlast the member's process. */
+  /** Sets the given disk faults, and leaves the others unchanged. They stay in effect when the member restarts. */
   setFaults(member: string, faults: Partial<DiskFaults>): Promise<void>;
   counts(member: string): Promise<DiskCounts>;
-  /** Like `counts`, without what the member did while it started. */
+  /** Like `counts`, but excludes the disk use during the member's starts. */
   countsInService(member: string): Promise<Pick<DiskCounts, 'fsyncs' | 'writtenBytes'>>;
 }
 
 export interface PowerCut {
   readonly member: string;
-  /** Chooses the unsynced sectors that survive. Default: none does. */
+  /** Seed that chooses the unsynced sectors that survive. Default: none survives. */
   readonly tornSeed?: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-// Every kind of system. A line here adds one; lists, messages and documents follow from it.
+// The registry of system kinds. To add one, list it here: lists, messages and documents are derived from this list.
 
 import { assert } from '../../runtime/assert.ts';
 import { Kinds, problemsOf, ScenarioError } from '../result/options/options.ts';
@@ -51,7 +51,7 @@ export function resolved(system: SystemData, origin: string, context: MadeContex
   return resolved(parsed.data, origin, context);
 }
 
-/** @param system returned by `resolved` */
+/** Returns the descriptor of a system's kind. @param system returned by `resolved` */
 export function systemKind(system: SystemData): SystemKind {
   const kind = systemKinds.named(system.kind);
   assert(!('made' in kind), `${system.kind} has been resolved`);

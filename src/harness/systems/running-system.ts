@@ -11,7 +11,7 @@ export interface Member {
   readonly id: string;
   readonly service: string;
   readonly hasRoles: boolean;
-  /** Set if only the member's name or its service's name selects it, and no selector such as 'all'. */
+  /** Set if a fault can target the member only by its own name or its service's name. Selectors such as 'all' skip it. */
   readonly isBystander?: true;
 }
 
@@ -43,7 +43,7 @@ interface Downfall {
   readonly failedStart?: 'ended' | 'late';
   /** Set if the member may have finished its work, as a job does. Its exit is a finding only after a fault. */
   readonly mayBeDone?: true;
-  /** Set for a process of the harness, such as the links, which is no part of the system. */
+  /** Set if the process that exited belongs to the harness, such as the link proxy, and not to the system under test. */
   readonly isOurs?: true;
 }
 
@@ -56,7 +56,7 @@ export type Happening =
   | { readonly type: 'role'; readonly role: Role; readonly term: number; readonly leader?: string }
   /** The harness deleted the member's data. */
   | { readonly type: 'wiped' }
-  /** Numbers of spans that the member sent and lost. Reported only on a clean shutdown. */
+  /** The numbers of spans that the member exported and dropped. Reported only on a clean shutdown. */
   | ({ readonly type: 'traces' } & TraceCounts)
   /** The member's log is not complete. `note` says why. */
   | { readonly type: 'log-cut'; readonly note: string };
@@ -80,13 +80,13 @@ export type InvariantVerdict = { readonly checker: string; readonly counts: Read
 
 export interface RunningSystem extends Parts {
   readonly members: readonly RunningMember[];
-  /** Oldest first. */
+  /** All events so far, oldest first. */
   readonly events: readonly SystemEvent[];
   /** Calls `listener` for every event from now on. Returns a function that unsubscribes. */
   onEvent(listener: (event: SystemEvent) => void): () => void;
   /** Stops what the run has started, and leaves the rest running. Never rejects. */
   stop(): Promise<void>;
-  /** Parts that the kind offers but that do not work here, with the reason. Faults are skipped. */
+  /** Parts that this kind of system offers but that do not work here, with the reason. Faults that need them are skipped. */
   readonly unavailable?: Readonly<Partial<Record<Part, string>>> | undefined;
   /** The members whose processes, containers or logs the run can see. */
   readonly seen?: readonly SeenMember[] | undefined;
@@ -96,7 +96,7 @@ export interface RunningSystem extends Parts {
   readonly awaited?: string | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
-  /** Checks the members' reports after `stop`. `operations` is their number. */
+  /** Checks the members' reports against the system's invariants. Call it after `stop`. `operations` is the number of reports. */
   readonly invariants?: (() => InvariantVerdict & { readonly operations: number }) | undefined;
 }
 
@@ -108,5 +108,5 @@ export class LaunchError extends ExpectedError {
 /** A member's program ran, but did not become ready. Its event 'exited' has `failedStart`. */
 export class FailedStartError extends LaunchError {}
 
-/** The harness ended a member before it was ready, as when two faults meet. */
+/** The harness stopped a member before it was ready, for example because a second fault hit it during its restart. */
 export class InterruptedStartError extends LaunchError {}

@@ -8,7 +8,7 @@ import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
 
-/** A checked system, as data. Only its kind knows the other options. */
+/** A validated system as plain data. Only its kind knows the other options. */
 export interface SystemData {
   readonly kind: string;
 }
@@ -32,13 +32,13 @@ export interface Store {
   /** Whether the protocol is only a default, so that the servers may speak another one. */
   readonly isAssumed?: boolean;
   /**
-   * Offers separate tables for a warm-up before the load. Other systems get only the scheduled
-   * requests, because each may matter to them.
+   * Whether the store offers separate tables for a warm-up before the load. Other systems get only the scheduled requests,
+   * because any extra request may affect them.
    */
   readonly warmUp?: boolean;
 }
 
-/** What is known before the system runs. */
+/** The facts about a system that are known before it runs. */
 export interface SystemFacts {
   /** Name in results and messages. */
   readonly name: string;
@@ -57,13 +57,13 @@ export interface SystemFacts {
   readonly network?: 'links' | 'private' | undefined;
   readonly store?: Store | undefined;
   /**
-   * Source of the programs, if two commits can differ in it: the scenario's folder, or the checkout
-   * of Windtunnel.
+   * Where the system's programs come from, if they can differ between two commits: the scenario's folder, or the checkout of
+   * Windtunnel.
    */
   readonly comesFrom?: 'folder' | 'windtunnel' | undefined;
   /** Requirements besides this program, such as 'a Docker engine'. */
   readonly needs: readonly string[];
-  /** host:port, if known. */
+  /** host:port of the system's gRPC servers, if known before the launch. */
   readonly endpoints?: readonly string[];
   readonly httpEndpoints?: readonly string[];
 }
@@ -115,11 +115,11 @@ export interface LaunchContext {
   readonly simulatesDisks?: boolean;
   /** Present if a fault acts on the network. Without it, a system may leave that part out. */
   readonly packetFaults?: PacketFaults | undefined;
-  /** Environment variables of each Windtunnel node, for known-bad variants. */
+  /** Returns extra environment variables for a Windtunnel node. Used to start deliberately faulty variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: that of this installation. */
   readonly program?: string | undefined;
-  /** Default: nothing is traced. */
+  /** Tracing settings of the members. Default: nothing is traced. */
   readonly tracing?: (MemberTracing & TraceReceiverAddresses) | undefined;
   /** Present if members are profiled. Returns what their processes add to NODE_OPTIONS. */
   readonly profiling?: ((member: string) => string) | undefined;
@@ -168,9 +168,9 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   /** Validates the scenario's options, and fills in defaults. */
   readonly schema: z.ZodType<Valid> & z.core.$ZodTypeDiscriminable;
   /**
-   * Adds what `facts` needs from the files that the options name. Validation calls it before it
-   * checks faults. The result is stored, and sent to generators.
-   * @param origin begins each problem
+   * Reads the files that the options name, and adds what `facts` needs from them. Validation calls it before it checks faults.
+   * The result is stored, and sent to generators.
+   * @param origin prefix for each error message
    * @throws ScenarioError
    */
   read?(system: Valid, context: { readonly folder: string }, origin: string): Valid;

@@ -4,7 +4,7 @@ import type { SystemEvent } from './running-system.ts';
 export class SystemWatch {
   readonly #events: readonly SystemEvent[];
 
-  /** @param events of one system; the list may still grow */
+  /** @param events the events of one system. The list may still grow. */
   constructor(events: readonly SystemEvent[]) {
     this.#events = events;
   }
@@ -50,7 +50,8 @@ export class SystemWatch {
         down.add(member);
         return [{ atMs, node: member, role: 'down', term: 0 }];
       }
-      // Many members never report a role. Those that do may report it before they serve.
+      // Besides 'role', use 'started' to show that a member is up again: many members never report a role. A member that does
+      // report one may do so before 'started'.
       if (type !== 'role' && type !== 'started') return [];
       const isBack = down.delete(member);
       if (type === 'role') return [{ atMs, node: member, role: event.role, term: event.term }];

@@ -1,4 +1,4 @@
-// Gives each member of an isolated model a service, ports and variables of its own.
+// Gives each member its own service, ports and environment variables in the compose model (the parsed compose file).
 
 import { known } from '../../../runtime/assert.ts';
 import { controlGroupOf } from '../docker/docker-engine.ts';
@@ -19,7 +19,7 @@ export interface ArrangementOptions {
   readonly onNote: (note: string) => void;
 }
 
-/** Changes `model`, and takes from `freePorts`. @throws LaunchError */
+/** Rewrites `model` in place, and removes the ports that it publishes from `freePorts`. @throws LaunchError */
 export async function arrange(
   model: ComposeModel,
   outline: readonly ServiceOutline[],
@@ -30,7 +30,7 @@ export async function arrange(
   const [place, controlGroup] = await Promise.all([enginePlace(project.engine), controlGroupOf(project.engine)]);
   splitReplicas(model, outline);
   openInternalNetworks(model);
-  // The harness's own container must join the members' networks, so they are created first.
+  // If the harness runs in a container, that container must join the members' networks. So create the networks first.
   if (tracing !== undefined && place.kind === 'around') await project.create(model);
   const receivers = new Map<string, string>();
   const receiverIn = async (network: string | undefined): Promise<string | undefined> => {
@@ -59,11 +59,14 @@ export async function arrange(
 function networkTowardsUs(model: ComposeModel, member: string, project: string, { kind }: EnginePlace): string | undefined {
   const { networks = { default: null }, network_mode: mode } = networkOwner(model, member);
   if (mode === 'none') return undefined;
-  // Every network can reach the address that the engine's machine has in the default network, 'bridge'.
+  // Otherwise use the default network, 'bridge'. Every network can reach the Docker host's address in it.
   return kind === 'around' && mode === undefined ? `${project}_${Object.keys(networks)[0]}` : 'bridge';
 }
 
-/** @throws LaunchError if the load would reach another program */
+/**
+ * Publishes a member's ports, and returns the published port for each name.
+ * @throws LaunchError if a member on the host network needs a port that another program uses
+ */
 async function publishAll(
   model: ComposeModel,
   member: string,

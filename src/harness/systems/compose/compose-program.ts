@@ -29,7 +29,7 @@ export function composeProgram(): Command | undefined {
   return findProgram('docker-compose', process.env['PATH'] ?? '', '.') === undefined ? undefined : ['docker-compose'];
 }
 
-/** @throws LaunchError if Docker Compose is not installed */
+/** Returns the command that starts Docker Compose. @throws LaunchError if Docker Compose is not installed */
 export function installedCompose(): Command {
   const program = composeProgram();
   if (program !== undefined) return program;
@@ -38,7 +38,7 @@ export function installedCompose(): Command {
   );
 }
 
-/** Returns the output. The call blocks, because validation is synchronous. @throws LaunchError */
+/** Runs a Compose command, and returns its output. The call blocks, because validation is synchronous. @throws LaunchError */
 export function askCompose(command: Command, { cwd, env }: CommandPlace): string {
   try {
     return runProgramSync(command, { cwd, env: { ...process.env, ...env }, timeoutMs: READ_TIMEOUT_MS });
@@ -47,7 +47,7 @@ export function askCompose(command: Command, { cwd, env }: CommandPlace): string
   }
 }
 
-/** Never rejects. `problem` is the error output of a command that failed. */
+/** Runs a Compose command, and never rejects. If the command failed, `problem` is its error output. */
 export async function runCompose(
   command: Command,
   { cwd, env }: CommandPlace,
@@ -64,7 +64,7 @@ function describeFailure(error: unknown): string {
   return (error instanceof ProgramError && error.end.code !== null && error.stderr) || errorMessage(error);
 }
 
-/** @param what completes "could not ..." */
+/** Returns the error for a failed Compose command. @param what completes "Docker Compose could not ..." */
 export function composeFailure(what: string, output: string): LaunchError {
   return new LaunchError(`Docker Compose could not ${what}:\n${output.slice(-LONGEST_MESSAGE).trim().replaceAll(/^/gm, '  ')}`);
 }

@@ -63,7 +63,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
   },
 };
 
-/** A hunt validates its scenario for every plan. The launch reads the files again. */
+/** Cache of parsed compose files, because `windtunnel hunt` validates its scenario many times. A launch does not use it. */
 const models = new Map<string, ComposeModel>();
 
 function modelOf(system: ValidComposeFile, folder: string): ComposeModel {
@@ -79,7 +79,7 @@ function addressed(
   askedFor: AskedFor | undefined,
 ): Launched {
   const addressOf = (member: string): string => running.members.find(({ id }) => id === member)?.directEndpoint ?? '';
-  // Sorts the front service last, because requests that name only a path go to the last service.
+  // Sorts the front service (the entry point) last, because requests that name only a path go to the last service.
   const services = longRunning(outline)
     .toSorted((a, b) => Number(a.name === front) - Number(b.name === front))
     .map(({ name, members, settings: { role, metrics } }) => ({

@@ -24,7 +24,7 @@ const ASK_AGAIN_MS = 100;
 export class ServiceContainer {
   readonly #engine: ContainerRuntimeClient;
   readonly #clock: Clock;
-  /** Handle for the first start. It is attached beforehand, so that no output and no exit is missed. */
+  /** Handle for the container's first start. It is attached before the start, so that no output and no exit is missed. */
   #first: ContainerHandle | undefined;
   /** Times of the container's latest start and latest exit, by the engine's clock. */
   #startedMs: number;
@@ -33,7 +33,7 @@ export class ServiceContainer {
   /** The result of inspecting the container before its first start. */
   readonly created: ContainerFacts;
 
-  /** Call this before Compose starts the container. @throws LaunchError */
+  /** Attaches to a member's container. Call this before Compose starts the container. @throws LaunchError */
   static async of(project: ComposeProject, member: string, clock: Clock): Promise<ServiceContainer> {
     const { engine } = project;
     const created = await engine.container.getById(await project.containerOf(member)).inspect();
@@ -60,7 +60,7 @@ export class ServiceContainer {
     return !['', 'no'].includes(this.created.HostConfig.RestartPolicy?.Name ?? '');
   }
 
-  /** @throws LaunchError if the container is gone */
+  /** Returns the container's current state from the engine. @throws LaunchError if the container is gone */
   inspect(): Promise<ContainerFacts> {
     return this.#engine.container
       .getById(this.created.Id)
@@ -70,7 +70,11 @@ export class ServiceContainer {
       });
   }
 
-  /** The first call waits until Compose has started the container. Later calls start it. @throws LaunchError */
+  /**
+   * Returns a handle of the running container. The first call waits until Compose has started the container. Later calls start it
+   * again.
+   * @throws LaunchError
+   */
   async run(signal: AbortSignal): Promise<ContainerHandle> {
     const first = this.#first;
     if (first === undefined) {

@@ -1,4 +1,4 @@
-// Chooses the service that requests by path go to.
+// Chooses the front service: the one that receives requests that name only a path and no service.
 
 import { longRunning, type ServiceOutline } from './outline.ts';
 
@@ -33,7 +33,7 @@ export function frontOf(
   );
   const named = running.find(({ name }) => name === (requestsTo ?? lastPort?.[0]));
   if (named !== undefined) return { service: named, isGuessed: false };
-  // Each criterion outweighs all later ones together.
+  // The criteria are in order of priority: each one outweighs all later ones together.
   const score = ({ name, image = '', ports: [main = 0], portsFrom }: ServiceOutline): number =>
     [
       !NOT_A_FRONT.has(main),

@@ -35,7 +35,8 @@ export class BuiltImages {
       .toReversed();
     if (problem !== undefined) {
       const lastStep = output.split(/^(?=Step \d+\/)/m).at(-1) ?? '';
-      // Newer versions ignore --force-rm, and the container would keep its step's image.
+      // Remove the failed step's container. Newer Compose versions ignore --force-rm, and the container blocks removing its
+      // image.
       const [, container] = /^ ---> Running in ([\da-f]{12})\r?$/m.exec(lastStep) ?? [];
       if (container !== undefined)
         await dockerode
@@ -48,7 +49,8 @@ export class BuiltImages {
   }
 
   /**
-   * Removes the built images. Call this after their containers are gone. The engine keeps a step that another image builds on.
+   * Removes the built images. Call this after their containers are gone. The engine keeps an intermediate image if another image
+   * is built on it.
    */
   async remove(): Promise<void> {
     const { dockerode } = this.#project.engine.container;
@@ -65,7 +67,7 @@ export class BuiltImages {
       const kept: string[] = [];
       for (const id of left) {
         const facts = await imageFacts(this.#project.engine, id);
-        // A build may have pulled its base image, which has a name.
+        // Remove only unnamed images. A named one is a base image that the build pulled.
         const isStep = facts !== undefined && (facts.RepoTags ?? []).length + (facts.RepoDigests ?? []).length === 0;
         if (isStep && (await remove(id)) === undefined) kept.push(id);
       }

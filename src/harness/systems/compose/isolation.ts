@@ -87,7 +87,7 @@ function volumeProblems(key: string, volume: ComposeResource, isReadOnly: boolea
     : [];
 }
 
-/** The folder of this machine that a volume stands for, if any. */
+/** Returns the host folder that a volume binds, as a list with one entry or none. */
 function boundFolderOf({ driver_opts: { o = '', device } = {} }: ComposeResource): string[] {
   return device !== undefined && /(^|,)r?bind(,|$)/.test(o) ? [unescaped(device)] : [];
 }

@@ -29,7 +29,7 @@ export class Job extends ServerProcess {
   protected async spawn(): Promise<ProcessHandle> {
     const { container, stopping } = this.#options;
     const handle = new ServiceHandle(container, await container.run(stopping));
-    // The other restart policies would also repeat a job that has succeeded.
+    // Follow the engine's restarts only under 'on-failure'. The other restart policies would also repeat a job that succeeded.
     if (container.created.HostConfig.RestartPolicy?.Name !== 'on-failure') handle.settle();
     this.#ended = handle.ended;
     return handle;

@@ -1,4 +1,4 @@
-// Reads a compose file, makes a project of the run's own from it, and starts that.
+// Reads a compose file, turns it into a separate Compose project for this run, and starts that project.
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -42,11 +42,14 @@ export interface LaunchedCompose {
   readonly running: ComposeSystem;
   /** The services, including the ports that their images expose. */
   readonly outline: readonly ServiceOutline[];
-  /** The service that requests by path go to. Undefined if none has a port. */
+  /** The service that receives requests that name only a path. Undefined if no service has a port. */
   readonly front: string | undefined;
 }
 
-/** Resolves when all members are ready. @throws LaunchError; then nothing is left running */
+/**
+ * Starts the compose file's services, and resolves when all are ready.
+ * @throws LaunchError; everything that was started is then stopped
+ */
 export async function launchComposeFile(options: ComposeFileOptions): Promise<LaunchedCompose> {
   const { system, systemId, folder, onNote = (note) => void process.stderr.write(`windtunnel: ${note}\n`) } = options;
   const name = uniqueName(systemId)
@@ -60,7 +63,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   if (override !== undefined)
     onNote(`${override} is not used, as with \`docker compose -f\`. To use it, name both files, or only their folder`);
   const engine = await dockerEngine();
-  // Ignores the run's seed: a repeated run must not compete for the ports of the first.
+  // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
   const random = new Random(freshSeed());
   const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
@@ -130,7 +133,10 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
   }
 }
 
-/** @throws LaunchError if the scenario names a service without a port */
+/**
+ * Returns the name of the service that receives requests that name only a path.
+ * @throws LaunchError if a service needs a port and has none
+ */
 function chosenFront(
   outline: readonly ServiceOutline[],
   system: ValidComposeFile,

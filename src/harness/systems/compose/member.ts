@@ -1,4 +1,4 @@
-// One member of a compose file's service. Its container outlives a crash.
+// One member (container) of a compose file's service. After a crash, the same container is started again.
 
 import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -42,9 +42,9 @@ export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFil
 
 type ExitEvent = SystemEvent & { readonly type: 'exited' };
 
-/** Added to the pause between two requests to the engine. */
+/** Extra pause between two health polls, because each poll is a request to the Docker engine. */
 const ENGINE_PAUSE_MS = 100;
-/** The wait for a bystander ends this long before its start would fail. */
+/** The wait for a bystander (a service that the scenario does not list) ends this long before its start would time out. */
 const GIVE_UP_EARLIER_MS = 1_000;
 const NOT_NAMED = 'The scenario does not list it';
 
@@ -73,7 +73,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     return this.#container;
   }
 
-  /** A service that turns out to be a job counts as started. */
+  /** Starts the member. If it exits like a job before it is ready, that counts as a successful start. */
   override async start(): Promise<void> {
     try {
       await (this.#comeback ?? super.start());
@@ -88,7 +88,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     if (isFinished(this.#state) && !this.isRunning) throw new LaunchError(`${this.id} had already ended by itself`);
   }
 
-  /** Throws before killing the member if some of its data could not be deleted. */
+  /** Deletes the member's data. If some of it cannot be deleted, throws before the member is killed. */
   override async wipe(): Promise<string> {
     this.assertWasSound();
     await ownVolumes(this.#options.project.engine, this.#container);
@@ -123,7 +123,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const ready = Promise.race([super.serves(signal), unhealthy]);
     const isReady = await (this.#isBystander && !this.#isLaunched ? this.#withoutFailing(ready, signal) : ready.then(() => true));
     if (signal.aborted) return;
-    // If the member never became ready, its further exits still count as part of its start.
+    // From now on, treat an exit as the member's end. If it never became ready, further exits still count as part of its start.
     if (isReady) this.#handle?.settle();
     this.#state = becomeServing(this.#state, isReady ? 'ready' : 'given-up');
   }
@@ -204,16 +204,16 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   #followRestart(): void {
     this.#next = 'engine';
     this.#comeback = super.start().finally(() => (this.#comeback = undefined));
-    // The events say whether the member came back.
+    // Ignore the rejection: the member's events already report whether it came back.
     this.#comeback.catch(() => {});
   }
 
-  /** Tells the user of the first excused exit. Returns the event as that of an expected exit. */
+  /** Turns an exit that does not fail the run into an expected exit event. Tells the user about the first such exit. */
   #excuse(exit: ExitEvent, excuse: string): ExitEvent {
     const { failedStart: _, ...event } = exit;
     const isFirst = this.#state.excusedExits === 1;
     if (isFirst) this.#options.onNote(`${this.id} has ended with ${event.how}. ${excuse}`);
-    // A service that keeps exiting is not blamed on a fault.
+    // Only the first exit may be blamed on a fault, because a service may keep exiting regardless of faults.
     return { ...event, expected: true, ...(isFirst && { mayBeDone: true }) };
   }
 

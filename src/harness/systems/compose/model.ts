@@ -59,7 +59,7 @@ export interface ComposeModel {
   configs?: Record<string, { file?: string } | null>;
 }
 
-/** The namespaces that a service takes from other services. */
+/** Returns the namespaces (network, PID, IPC) that a service shares with another service, and that service's name. */
 export function sharedWith(service: ModelService): { option: 'network_mode' | 'pid' | 'ipc'; other: string }[] {
   return (['network_mode', 'pid', 'ipc'] as const).flatMap((option) => {
     const [, other] = /^service:(.+)/.exec(service[option] ?? '') ?? [];

@@ -53,15 +53,17 @@ export interface ComposeFiles {
   /** Options of services, or only the port inside the container. The file's other services run too. */
   readonly services?: Readonly<Record<string, number | CallableService<ComposeService>>>;
   /**
-   * The service that requests by path go to. Default: the last one that is given with a port and
-   * nothing else, or else the one that looks like the system's front.
+   * The service that gets requests that name only a path. Default: the last one that is given with a port and nothing else, or
+   * else the one that looks like the system's entry point.
    */
   readonly requestsTo?: string;
   /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
   /** Values for the variables in the compose file, besides those of the harness's environment. */
   readonly env?: Readonly<Record<string, string | number | undefined>>;
-  /** File with such values, relative to the folder of the scenario file. Default: the project's .env. */
+  /**
+   * File with values for the compose file's variables, relative to the folder of the scenario file. Default: the project's .env.
+   */
   readonly envFile?: string;
   /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
   readonly metrics?: MetricsPaths;
@@ -118,7 +120,7 @@ const service = options(
 
 export type ServiceSettings = z.output<typeof service>;
 
-/** A union would hide which option of a service is wrong. */
+/** Turns a bare port into `{ port }`. With a zod union instead, errors would not say which option of a service is wrong. */
 const portOrService = z.preprocess((input) => (typeof input === 'number' ? { port: input } : input), service);
 
 const written = options({
@@ -133,7 +135,7 @@ const written = options({
 });
 
 export interface ValidComposeFile extends Omit<z.output<typeof written>, 'services'> {
-  /** The ports that the scenario gives. */
+  /** The ports that the scenario specifies, by service name. */
   readonly services: Readonly<Record<string, number>>;
   readonly [definition]: Readonly<Record<string, ServiceSettings>>;
   /**

@@ -15,12 +15,13 @@ export interface ServiceOutline {
   readonly members: readonly string[];
   /** Whether the service runs once and exits. Faults cannot target a job. */
   readonly isJob: boolean;
-  /** Whether the scenario lists only ports, and none for this service. It was then written for the other services. */
+  /** Whether the scenario lists services only by port, and leaves this one out. Such a service runs, but is not under test. */
   readonly isBystander: boolean;
   /** TCP ports inside the container, the main one first. */
   readonly ports: readonly number[];
   /**
-   * Source of `ports`. The image is inspected only at launch, and the service may run another program than the image's server.
+   * Where `ports` came from. 'image of another program': the image's EXPOSE, although the service runs another command than the
+   * image's server. The image is inspected only at launch.
    */
   readonly portsFrom: 'scenario' | 'ports' | 'expose' | 'image' | 'image of another program' | undefined;
   readonly image: string | undefined;

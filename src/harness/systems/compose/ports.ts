@@ -12,7 +12,7 @@ export interface Publication {
   readonly protocol: string;
 }
 
-/** Compose has already split ranges of container ports. */
+/** Parses a port entry that Compose printed. Compose has already split ranges of container ports into single ports. */
 export function publicationOf(port: PrintedPort): Publication {
   if (typeof port === 'object') {
     const { host_ip: hostIp = '', published = '', target, protocol = 'tcp' } = port;
@@ -24,14 +24,14 @@ export function publicationOf(port: PrintedPort): Publication {
   return publicationOf({ host_ip: parts.join(':').replaceAll(/[[\]]/g, ''), published, target: Number(target), protocol });
 }
 
-/** The short form is the only one in which Compose v1 reads an address or a range. */
+/** Formats a port as 'host:published:target/protocol'. Compose v1 accepts an address or a range only in this short form. */
 export function shortForm({ hostIp, published, target, protocol }: Publication): string {
   const host = hostIp.includes(':') ? `[${hostIp}]` : hostIp;
   const outside = host === '' ? [published].filter(Boolean) : [host, published];
   return `${[...outside, target].join(':')}/${protocol}`;
 }
 
-/** Whether the file names one port, and leaves no choice to the engine. */
+/** Whether the compose file names exactly one published port, so that the engine does not choose it. */
 export function isFixed({ published }: Publication): boolean {
   return /^\d+$/.test(published);
 }

@@ -1,4 +1,4 @@
-// The run's own Compose project: a rewritten model, started by Testcontainers.
+// The Compose project of one run. It is started by Testcontainers from a rewritten copy of the user's compose file.
 
 import { writeFile } from 'node:fs/promises';
 import { type ContainerRuntimeClient, DockerComposeEnvironment } from 'testcontainers';
@@ -19,7 +19,7 @@ export class ComposeProject {
   readonly #read: Omit<ReadProject, 'model'>;
   readonly #options: ClientOptions & { readonly files: string; readonly composeOptions: string[] };
 
-  /** @param file where the model is written. It has secrets, so only this user may read it. */
+  /** @param file path to which the compose model is written. The model has secrets, so only this user may read the file. */
   constructor(engine: ContainerRuntimeClient, name: string, read: Omit<ReadProject, 'model'>, file: string) {
     this.engine = engine;
     this.name = name;
@@ -80,7 +80,7 @@ export class ComposeProject {
     return this.#up(`create ${service} again`, ['--no-start', '--no-deps'], [service]);
   }
 
-  /** @throws LaunchError */
+  /** Starts one service without its dependencies. @throws LaunchError */
   startAlone(service: string): Promise<void> {
     return this.#up(`start ${service}`, ['--no-recreate', '--no-deps'], [service]);
   }
@@ -105,7 +105,7 @@ export class ComposeProject {
 
   async #create(model: ComposeModel, services: string[]): Promise<void> {
     const unordered = structuredClone(model);
-    // Compose v1 would wait for these conditions for ever.
+    // Replace the `depends_on` conditions. Nothing starts in this step, so Compose v1 would wait for them forever.
     for (const { depends_on: needs = {} } of Object.values(unordered.services ?? {}))
       for (const how of Object.values(needs)) how.condition = 'service_started';
     await this.write(unordered);
@@ -124,7 +124,7 @@ export class ComposeProject {
 
   async #up(what: string, commandOptions: string[], services?: string[]): Promise<void> {
     this.#refuseIfCancelled();
-    // After a failure Testcontainers would remove the containers, whose logs have the reason.
+    // Disable `down`. After a failure Testcontainers would call it and remove the containers, whose logs show the reason.
     const client = Object.assign(Object.create(this.engine.compose) as ContainerRuntimeClient['compose'], {
       down: () => Promise.resolve(),
     });

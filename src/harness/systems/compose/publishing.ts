@@ -7,7 +7,7 @@ import type { ComposeModel, ModelService } from './model.ts';
 import { isFixed, publishedTcp, shortForm } from './ports.ts';
 
 /**
- * Changes `model`. Returns the port at `place.host` that leads to a port of a member. Undefined if
+ * Publishes the port `target` of a member in `model`, and returns the port that reaches it at `place.host`. Returns undefined if
  * the member has no network.
  * @param freePorts unused ports; the chosen one is removed from the list
  */

@@ -25,6 +25,7 @@ export interface ReadProject {
 }
 
 /**
+ * Runs `compose config`, and parses the result.
  * @param folder where relative paths start
  * @param name the value of COMPOSE_PROJECT_NAME in the files
  * @throws LaunchError

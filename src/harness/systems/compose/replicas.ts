@@ -15,7 +15,7 @@ export function splitReplicas(model: ComposeModel, outline: readonly ServiceOutl
         delete service.scale;
         delete service.deploy?.replicas;
         if (member !== name) addAlias(service, name);
-        // Only one container can have a fixed port.
+        // Only one container can bind a fixed host port, so only the first replica keeps such ports.
         if (service.ports)
           service.ports = service.ports
             .map(publicationOf)
@@ -37,7 +37,10 @@ export function addAlias(service: ModelService, alias: string): void {
   );
 }
 
-/** Replaces references to services with references to members. An option for one container gets the first, as in Compose. */
+/**
+ * Replaces references to services with references to their members. An option that takes a single container gets the first
+ * member, as in Compose.
+ */
 function referToMembers(service: ModelService, membersOf: (service: string) => readonly string[]): void {
   const first = (name: string): string => membersOf(name)[0] ?? name;
   if (service.depends_on)

@@ -1,4 +1,4 @@
-// The running services of a compose file. Compose starts their containers, and we watch them.
+// The running services of a compose file. Compose starts their containers, and the harness watches them.
 
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
@@ -30,7 +30,7 @@ export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' |
 
 export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> {
   readonly project: ComposeProject;
-  /** The service that requests by path go to. */
+  /** The service that receives requests that name only a path. */
   readonly front: string | undefined;
   readonly packetFaults?: PacketFaults | undefined;
   /** Seed for the jitter of faults. Default 0. */
@@ -46,7 +46,7 @@ type ComposePlace = Place<Member, CommonDefinition> & Created;
 const READY_WITHIN_MS = 60_000;
 /** Time for Compose's own work, besides its waits for dependencies. */
 const COMPOSE_WITHIN_MS = 30_000;
-/** Wait after Compose gives up on a dependency, so that the member's own error, which has the reason, comes first. */
+/** Time to wait after Compose reports a failed dependency, so that the member's own, more specific error is reported first. */
 const REASON_WITHIN_MS = 3_000;
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
@@ -107,7 +107,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.#connectSwitch();
   }
 
-  /** Kills at once: the data is removed anyway, and many containers ignore their stop signal. */
+  /** Kills all containers without a grace period: their data is removed anyway, and many containers ignore their stop signal. */
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the system is stopped'));
     this.#options.project.cancel();
@@ -189,7 +189,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     });
   }
 
-  /** Routes the load and the members' traffic through the switch. */
+  /** Routes the load and the members' traffic through the switch, the helper container that applies network faults. */
   async #connectSwitch(): Promise<void> {
     const carrier = this.#switch;
     if (carrier === undefined) return;
@@ -214,7 +214,7 @@ function seenOfReturn({ created: { HostConfig: config, Mounts: mounts } }: Servi
   return lost.length === 0 ? 'came back on its data' : `came back without what it had in ${lost.join(', ')} (tmpfs)`;
 }
 
-/** The ports inside a service's containers that we must reach, by name. */
+/** Returns the ports inside a service's containers that the harness must reach, by name. */
 export function insidePorts({ ports: [main], settings, isJob }: ServiceOutline): Readonly<Record<string, number>> {
   return isJob ? {} : { ...(main !== undefined && { [MAIN_PORT]: main }), ...settings.ports };
 }

@@ -19,7 +19,7 @@ export function setVariables(
 ): string | undefined {
   const given = Object.entries(env).map(([variable, value]) => [variable, value === undefined ? value : escaped(String(value))]);
   const all = Object.entries({ ...service.environment, ...Object.fromEntries(given) } as Record<string, unknown>);
-  // Compose prints null for a variable that it has no value for. An SDK ignores an empty one.
+  // Drop empty OTEL_ variables, which an SDK would ignore. Compose prints null for a variable that has no value.
   const own = all.filter(([variable, value]) => value !== undefined && !(variable.startsWith('OTEL_') && (value ?? '') === ''));
   const elsewhere = own.find(([variable]) => ENDPOINT.test(variable))?.[0];
   service.environment = Object.fromEntries(own);

@@ -6,8 +6,8 @@ import { LaunchError } from '../running-system.ts';
 import type { ServiceContainer } from './container.ts';
 
 /**
- * Names of the volumes that a container writes to. They are the run's own: see `isolate`.
- * @throws LaunchError if it also writes to a place that a wipe cannot empty
+ * Returns the names of the volumes that a container writes to. They belong to this run: see `isolate`.
+ * @throws LaunchError if the container also writes to a place that a wipe cannot empty
  */
 export async function ownVolumes(engine: ContainerRuntimeClient, { member, created }: ServiceContainer): Promise<string[]> {
   const { dockerode } = engine.container;

@@ -1,4 +1,4 @@
-// One member of a system of containers. Its container, with the data inside, outlives a crash.
+// One member of a `containers` system. After a crash, the same container is started again, with its data.
 
 import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
@@ -15,22 +15,22 @@ import { ServiceMember, type ServiceMemberOptions } from '../services/service-me
 
 export interface ContainerMemberOptions extends ServiceMemberOptions<Member, ContainerServiceDefinition> {
   readonly engine: ContainerRuntimeClient;
-  /** Shared by the members of the system. */
+  /** Copies of the mounted files and folders. All members of the system share them. */
   readonly copies: MountCopies;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
   readonly ports: readonly PublishedPort[];
-  /** See `EnginePlace`. */
+  /** Host address to which the published ports are bound. See `EnginePlace`. */
   readonly bindAddress: string;
-  /** See `controlGroupOf`. */
+  /** Parent cgroup of the container. Undefined leaves the choice to the engine. See `controlGroupOf`. */
   readonly controlGroup: string | undefined;
 }
 
 /** Protected properties of a GenericContainer. */
 interface Inside {
   readonly createOpts: object;
-  /** Binds are 'source:target:mode'. */
+  /** Each entry of `Binds` has the form 'source:target:mode'. */
   readonly hostConfig: { Binds?: string[] };
 }
 
@@ -99,7 +99,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
       container.withCommand([...this.noted(valueFor('command', command, service.command, member))]);
     const { createOpts, hostConfig } = container as unknown as Inside;
     Object.assign(createOpts, {
-      // withNetworkAliases would also leave the container in the default network.
+      // Set the alias directly, because `withNetworkAliases` would also leave the container in the default network.
       NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [member.name] } } },
       ExposedPorts: Object.fromEntries(ports.map(({ inside }) => [`${inside}/tcp`, {}])),
     });
@@ -110,7 +110,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     return container;
   }
 
-  /** @throws LaunchError */
+  /** Returns the Testcontainers container that the service describes, not yet started. @throws LaunchError */
   #definition(): GenericContainer {
     const { member, service } = this.#options;
     if (service.container === undefined)

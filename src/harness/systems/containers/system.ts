@@ -32,7 +32,7 @@ export interface ContainerSystemOptions extends LocalSystemOptions {
 
 type ContainerPlace = Place<Member, ContainerServiceDefinition>;
 
-/** Resolves when every member is ready. @throws LaunchError; then nothing is left running */
+/** Starts the containers, and resolves when all are ready. @throws LaunchError; everything that was started is then stopped */
 export async function launchContainerSystem(options: ContainerSystemOptions): Promise<ContainerSystem> {
   const engine = await dockerEngine();
   const controlGroup = await controlGroupOf(engine);
@@ -118,7 +118,10 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     );
   }
 
-  /** Returns undefined if no fault needs the switch, or if links carry the faults instead. */
+  /**
+   * Starts the switch, the helper container that applies network faults to packets. Returns undefined if no fault needs it, or if
+   * links (user-space proxies) carry the faults instead.
+   */
   async #startSwitch(): Promise<ContainerSwitch | undefined> {
     const { system, packetFaults: faults, links, logFolder, clock } = this.#options;
     const { engine, name: owner } = this.#means;

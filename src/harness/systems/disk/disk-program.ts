@@ -18,9 +18,9 @@ let mounted: { readonly device: number; readonly replies: PostponedReplies } | u
 let onDone: (loss: DiskLoss | undefined) => void = () => {};
 
 process.on('uncaughtException', (error) => void fail(error));
-// Relative paths then lead to the real files, below the mount.
+// Enter the folder before it is mounted over, so that relative paths still lead to the real files.
 process.chdir(settings.folder);
-// The kernel has already applied the mask of the program that creates a file.
+// Clear the umask, because the kernel has already applied the umask of the program that creates a file.
 process.umask(0);
 
 const thread = new Worker(entryPoint(new URL('./serving-thread.ts', import.meta.url), import.meta.url), {
@@ -85,7 +85,7 @@ async function unmount(): Promise<void> {
   mounted = undefined;
   replies.close();
   tell({ kind: 'stop' });
-  // The serving thread sees the message at its next request, and sends no reply to that request.
+  // Send a FUSE request to wake the serving thread. It sees the 'stop' message only at its next request, and does not reply.
   const knocked = knockAt(settings.folder).catch(() => {});
   if ((await Promise.race([threadIsDone(), knocked.then(() => 'answered')])) === 'answered')
     throw new Error('its folder was moved or covered');

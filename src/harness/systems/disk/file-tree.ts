@@ -1,4 +1,5 @@
-// The tree of names in the real folder, and their files. Names are latin1 strings, so that they can hold any bytes.
+// Mirrors the directory tree of the real folder that backs a simulated disk. Names are latin1 strings, so that they can hold any
+// bytes.
 
 import * as fs from 'node:fs';
 import { known } from '../../../runtime/assert.ts';
@@ -23,7 +24,7 @@ export interface NewFile {
   readonly target?: Buffer | undefined;
 }
 
-/** A file, folder or link. It exists while it has a name, is open, or has `holds`. */
+/** A file, folder or link. It exists while it has a name, is open, or is referenced (see `holds`). */
 export class Inode {
   readonly id: number;
   /** The `S_IFMT` bits of the mode. */
@@ -110,7 +111,7 @@ export class FileTree {
     this.#takeName(inode, place, () => (inode.type === S_IFDIR ? fs.rmdirSync : fs.unlinkSync)(this.#realPathAt(place)));
   }
 
-  /** Replaces whatever is at `to`. */
+  /** Renames an inode. An existing entry at `to` is replaced. */
   move(inode: Inode, from: Place, to: Place): void {
     const replaced = this.find(to);
     const rename = () => fs.renameSync(this.#realPathAt(from), this.#realPathAt(to));
@@ -127,7 +128,7 @@ export class FileTree {
     return { mode: Number(mode), uid: Number(uid), gid: Number(gid), target };
   }
 
-  /** Gives a removed name back to an inode that was held meanwhile. */
+  /** Undoes the removal of a name. The inode must have been kept alive with `holds` since then. */
   restore(inode: Inode, place: Place, recipe: NewFile): void {
     if (this.isNamed(inode)) return this.link(inode, place);
     this.#make(place, recipe);
@@ -138,14 +139,15 @@ export class FileTree {
     this.#close(inode);
   }
 
-  /** Opens the real file if necessary. `tidy` closes it. */
+  /** Returns a descriptor of the real file, and opens the file if necessary. `tidy` closes it. */
   descriptor(inode: Inode): number {
     inode.fd ??= fs.openSync(this.realPath(inode), (inode.type === S_IFDIR ? O_RDONLY : O_RDWR) | O_NOFOLLOW);
     return inode.fd;
   }
 
   /**
-   * Closes the inode's descriptor, and forgets the inode, once they are unused. An unnamed inode needs its descriptor while held.
+   * Closes the inode's descriptor and forgets the inode, once they are unused. An inode without a name keeps its descriptor while
+   * it has `holds`, because the file could not be opened again.
    */
   tidy(inode: Inode): void {
     if (inode.opens > 0) return;

@@ -22,10 +22,10 @@ import type { OpenFile, Sync, Volume } from './volume.ts';
 
 const { S_IFMT, S_IFDIR, S_IFLNK, S_IFREG, O_DIRECT } = fs.constants;
 const BODY = REQUEST.body;
-/** Returned for a request that gets no reply, or a later one. */
+/** Returned by a handler if the request gets no reply, or if its reply is postponed. */
 const NO_REPLY = Symbol('no reply');
 
-/** Requests whose success would be durable, and so cannot follow a power failure. */
+/** Opcodes that make a durable change on disk. They must not succeed after a power failure. */
 const DURABLE: ReadonlySet<number> = new Set(
   (
     [
@@ -87,7 +87,7 @@ export class FuseServer {
     this.#reply.send(this.#options.device, this.#unique(), errno);
   }
 
-  /** Call this before the reply to a postponed fsync takes effect. */
+  /** Makes the data of a postponed fsync durable. Call this before the program can act on the reply to that fsync. */
   finishSync(unique: bigint): void {
     this.#volume.finishSync(known(this.#syncs.get(unique), 'an fsync ends that has not begun'));
     this.#syncs.delete(unique);
@@ -181,7 +181,7 @@ export class FuseServer {
     const file = this.#file();
     const bytes = this.request.subarray(BODY + 40, BODY + 40 + this.#uint32(BODY + 16));
     const written = this.#volume.write(file, bytes, this.#position(BODY + 8));
-    // On a real disk, neither kind of write would be in the page cache any longer.
+    // On a real disk, writes of mapped pages and O_DIRECT writes would already have left the page cache.
     if ((this.#uint32(BODY + 20) & WRITE_FROM_CACHE) !== 0 || this.#isDirect()) this.#volume.writeBack(file.inode);
     this.#options.count('writes', 1);
     this.#options.count('writtenBytes', written);

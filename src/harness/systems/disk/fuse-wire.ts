@@ -47,7 +47,7 @@ export const REPLY_HEADER_BYTES = 16;
 
 const INIT_FLAGS = { asyncRead: 1, bigWrites: 1 << 5, maxPages: 1 << 22 } as const;
 const KEEP_CACHE = 2;
-/** The cache time can be long: every change passes through the kernel, so its caches stay valid. */
+/** How long the kernel may cache names and attributes. It can be long, because every change passes through the kernel. */
 const CACHE_SECONDS = 86_400;
 const BILLION = 1_000_000_000n;
 
@@ -55,7 +55,7 @@ export function readUint64(buffer: Buffer, at: number): number {
   return buffer.readUInt32LE(at) + buffer.readUInt32LE(at + 4) * 2 ** 32;
 }
 
-/** Builds one reply after another in the same memory. */
+/** Builds FUSE replies. One buffer is reused for all of them. */
 export class Reply {
   readonly #buffer: Buffer;
   #length = REPLY_HEADER_BYTES;
@@ -78,7 +78,7 @@ export class Reply {
     try {
       writeSync(device, this.#buffer, 0, length);
     } catch (error) {
-      // The kernel no longer waits for this reply.
+      // ENOENT means that the kernel no longer waits for this reply.
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
   }
@@ -90,7 +90,8 @@ export class Reply {
 
   init(offeredFlags: number, readAheadBytes: number): void {
     const flags = offeredFlags & (INIT_FLAGS.asyncRead | INIT_FLAGS.bigWrites | INIT_FLAGS.maxPages);
-    // The zero leaves the limits of background requests as they are. Times have steps of 1 ns.
+    // The fields of `fuse_init_out`. The 0 keeps the kernel's limits for background requests. The 1 is the time granularity in
+    // ns.
     this.#uint32(7, 31, readAheadBytes, flags, 0, LARGEST_WRITE_BYTES, 1, LARGEST_WRITE_BYTES / 4096);
     this.#zeros(32);
   }
@@ -120,7 +121,7 @@ export class Reply {
     this.#length = this.#buffer.writeUInt32LE(0, this.#buffer.writeUInt32LE(bytes, this.#length));
   }
 
-  /** Returns false, and adds nothing, if the body would become larger than `mostBytes`. */
+  /** Adds a directory entry to the reply. Returns false, and adds nothing, if the body would become larger than `mostBytes`. */
   folderEntry(name: string, number: bigint, type: number, next: number, mostBytes: number): boolean {
     const paddedBytes = Math.ceil(name.length / 8) * 8;
     if (this.bodyBytes + 24 + paddedBytes > mostBytes) return false;

@@ -13,14 +13,14 @@ import { LaunchError } from '../running-system.ts';
 type Use = Pick<DiskCounts, 'fsyncs' | 'writtenBytes'>;
 const UNUSED: Use = { fsyncs: 0, writtenBytes: 0 };
 
-/** One member's simulated disk. The member reports when it starts, and when it is ready. */
+/** One member's simulated disk. The member calls `starting` before each start, and `ready` when it is ready. */
 export class MemberDisk {
   readonly #model: DiskModel;
   readonly #onFailure: (reason: string) => void;
   #disk: SimulatedDisk | undefined;
   /** Disk use during the member's starts, excluding a start in progress. */
   #ofStarts = UNUSED;
-  /** Disk use while the member served, frozen during a start. Undefined while the member serves. */
+  /** Disk use outside of starts, as it was when the current start began. Undefined while no start is in progress. */
   #beforeStart: Use | undefined = UNUSED;
   #recovery: Promise<unknown> = Promise.resolve();
 
@@ -52,8 +52,8 @@ export class MemberDisk {
   }
 
   /**
-   * Makes the writes of the start durable, unless the model is strict. Many correct programs never sync them, and ext4 happens to
-   * save them.
+   * Call this when the member is ready. Makes the writes of its startup durable, unless the model is 'strict': many correct
+   * programs never sync them, and ext4 happens to save them.
    */
   async ready(): Promise<void> {
     if (this.#model !== 'strict') await this.settle();
@@ -106,7 +106,7 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
   readonly model: DiskModel;
   readonly #server: MemberDisksOptions['server'];
   readonly #disks: ReadonlyMap<string, MemberDisk>;
-  /** The delay that `inject` set, and the number of delayed fsyncs before it. */
+  /** For each member: the fsync delay that `inject` set, and the count of delayed fsyncs at that time. */
   readonly #slow = new Map<string, { readonly delayMs: number; readonly before: number }>();
 
   constructor({ members, model, server, onFailure }: MemberDisksOptions) {
@@ -130,7 +130,7 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
   async #cut(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<PowerLoss[]> {
     // Freezes all disks first, so that no member can sync after it has seen another one die.
     await Promise.all(victims.map(({ member }) => this.#disk(member).mounted.freeze()));
-    // The disks must be unfrozen even if this fails.
+    // Even if `beforeKill` fails, continue, because the disks must be unfrozen.
     const [before] = await Promise.allSettled([beforeKill?.()]);
     const losses = await Promise.all(
       victims.map(async ({ member, tornSeed }) => {

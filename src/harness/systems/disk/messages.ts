@@ -27,7 +27,7 @@ export interface Postponed {
 }
 
 export interface ThreadData extends DiskSettings {
-  /** Shared memory, in the order of `COUNTS`. */
+  /** The disk's counters in shared memory, in the order of `COUNTS`. */
   readonly counts: Float64Array;
 }
 
@@ -39,7 +39,9 @@ export type ToThread =
   | { readonly kind: 'synced'; readonly unique: bigint }
   | { readonly kind: 'lose'; readonly tornSeed: number | undefined };
 
-/** `done` follows the thread's start, the end of `serve`, `lose` and `close`. */
+/**
+ * A message from the serving thread. It sends `done` after it has started, and after it has finished `serve`, `lose` or `close`.
+ */
 export type FromThread =
   | { readonly kind: 'postponed'; readonly request: Postponed }
   | { readonly kind: 'done'; readonly loss?: DiskLoss };

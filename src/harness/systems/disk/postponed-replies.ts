@@ -18,7 +18,7 @@ export class PostponedReplies {
   #stopPolling: Cancel | undefined;
   #frozen = false;
 
-  /** @param onSynced is called before an fsync gets its reply. */
+  /** @param onSynced called just before a delayed fsync gets its reply, so that its data can be made durable */
   constructor(device: number, clock: Clock, onSynced: (unique: bigint) => void) {
     this.#device = device;
     this.#clock = clock;
@@ -36,7 +36,7 @@ export class PostponedReplies {
     for (const cancel of this.#waiting.values()) cancel();
   }
 
-  /** Call this before the device is closed. */
+  /** Drops all waiting replies, and stops the timers. Call this before the FUSE device is closed. */
   close(): void {
     this.freeze();
     this.#waiting.clear();
@@ -59,7 +59,10 @@ export class PostponedReplies {
   }
 }
 
-/** Whether SIGKILL is pending in a thread, as it is however its process is ended. Undefined if /proc does not tell. */
+/**
+ * Whether SIGKILL is pending for a thread. The kernel sets it whenever the thread's process is terminated. Undefined if /proc
+ * does not tell.
+ */
 function isKilled(thread: number): boolean | undefined {
   const pending = attempt(() => /^SigPnd:\s*(\w+)/m.exec(readFileSync(`/proc/${thread}/status`, 'latin1'))?.[1]);
   return pending === undefined ? undefined : ((BigInt(`0x${pending}`) >> BigInt(constants.signals.SIGKILL - 1)) & 1n) === 1n;

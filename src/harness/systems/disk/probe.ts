@@ -1,4 +1,4 @@
-// Tries a simulated disk, and says what the machine lacks for it.
+// Tests whether a simulated disk works on this machine, and reports what is missing.
 
 import { closeSync, openSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';

@@ -1,10 +1,10 @@
-// Separates errors that a program must see from failures of the simulated disk.
+// Separates file system errors for the program that uses a simulated disk from failures of the simulated disk itself.
 
 import { constants } from 'node:os';
 
 type Code = keyof typeof constants.errno;
 
-/** An error that the program receives. */
+/** A file system error, such as ENOSPC, that the simulated disk returns to the program that uses it. */
 export class Refusal extends Error {
   readonly code: Code;
 

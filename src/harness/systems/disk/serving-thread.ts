@@ -1,5 +1,5 @@
-// Serves the kernel with blocking calls, which are the fastest in Node. The thread therefore cannot wait for messages. It reads
-// them before each request, and no program can tell the difference.
+// The worker thread that serves the kernel's FUSE requests. It uses blocking calls, which are the fastest in Node, so it cannot
+// wait for messages. It reads them before each request instead. No program can tell the difference.
 
 import { readSync } from 'node:fs';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
@@ -13,7 +13,7 @@ import { Volume } from './volume.ts';
 const port = known(parentPort, 'this file runs as a worker');
 const { model, fsyncMs, counts } = workerData as ThreadData;
 const offsetMs = sharedTimeOffsetMs();
-// The process entered the folder before the mount covered it.
+// '.' is the real folder, because the process entered it before the mount covered it.
 const volume = new Volume('.', model);
 let server: FuseServer | undefined;
 
@@ -68,7 +68,7 @@ function serve(device: number): void {
   }
 }
 
-/** Returns false if the request was withdrawn. */
+/** Reads the kernel's next FUSE request into `request`. Returns false if the request was withdrawn. */
 function receive(device: number, request: Buffer): boolean {
   try {
     readSync(device, request, 0, request.length, null);

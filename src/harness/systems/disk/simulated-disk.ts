@@ -16,7 +16,7 @@ const UNMOUNT_TIMEOUT_MS = 30_000;
 export interface DiskOptions {
   /** An existing folder. Its files stay in it, and count as durable. */
   readonly folder: string;
-  /** Default `ext4`. */
+  /** Rules for what survives a power failure. Default `ext4`. */
   readonly model?: DiskModel | undefined;
   /** Duration of an fsync that has something to write. Default 1. */
   readonly fsyncMs?: number | undefined;
@@ -24,7 +24,7 @@ export interface DiskOptions {
   readonly onFailure: (error: DiskError) => void;
 }
 
-/** Once the disk has failed, every method but `unmount` rejects with the same `DiskError`. */
+/** A mounted simulated disk. Once it has failed, every method but `unmount` rejects with the same `DiskError`. */
 export class SimulatedDisk {
   readonly #folder: string;
   readonly #process: Program['child'];
@@ -133,7 +133,7 @@ export class SimulatedDisk {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const answer = Promise.withResolvers<unknown>();
     this.#waiting.push(answer);
-    // If sending fails, the process has ended, and that is reported.
+    // Send errors can be ignored: they mean that the disk's process has ended, which is reported separately.
     this.#process.send(command, () => {});
     return answer.promise;
   }

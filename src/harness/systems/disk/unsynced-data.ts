@@ -8,7 +8,7 @@ export const PAGE_BYTES = 4096;
 export const SECTOR_BYTES = 512;
 /** Shared by all pages of zeros, so that writing into a preallocated file needs little memory. */
 const ZEROS = Buffer.alloc(PAGE_BYTES);
-/** An unsynced tail longer than this is mostly a hole. It is treated as durable instead of being saved page by page. */
+/** Largest unsynced end of a file that is tracked page by page. A longer one is mostly a hole, and is treated as durable. */
 const LONGEST_LISTED_END_BYTES = 2 ** 30;
 
 export interface Tearing {
@@ -22,7 +22,7 @@ export function writeAll(fd: number, bytes: Uint8Array, position: number): void 
 }
 
 /**
- * The real file always has the newest content. Invariants:
+ * Tracks which content of a file is durable. The real file always has the newest content. Invariants:
  * 1. The durable content is the file's first `durableSize` bytes, with the saved pages laid over it.
  * 2. A saved page begins before `durableSize`, and has zeros from there on.
  * 3. No page is both dirty and abandoned.
@@ -59,7 +59,9 @@ export class UnsyncedData {
     }
   }
 
-  /** A size that a program sets is durable at once, as if the journal had just been committed. */
+  /**
+   * Call this before a file is truncated or extended. The new size is durable at once, as if the journal had just been committed.
+   */
   beforeResize(fd: number, size: number, newSize: number): void {
     if (newSize > size) return this.#growDurable(fd, size, newSize);
     if (newSize >= this.#durableSize) return;
@@ -84,7 +86,7 @@ export class UnsyncedData {
     this.#dirty.clear();
   }
 
-  /** Puts the durable content into the file. With `tearing`, a random part of the rest stays. */
+  /** Simulates a power failure: restores the file's durable content. With `tearing`, a random part of the unsynced data stays. */
   lose(fd: number, size: number, tearing: Tearing | undefined): { bytes: number; torn: boolean } {
     let keptBytes = tearing === undefined ? 0 : this.#keepSomeOfTheEnd(fd, size, tearing);
     let lostBytes = size - this.#durableSize;
@@ -107,7 +109,7 @@ export class UnsyncedData {
     return { bytes: lostBytes, torn: keptBytes > 0 };
   }
 
-  /** Returns how many appended bytes are certain to stay. */
+  /** Chooses how much of the unsynced appended data survives. Returns the number of appended bytes that are certain to stay. */
   #keepSomeOfTheEnd(fd: number, size: number, { random, ordered }: Tearing): number {
     const before = this.#durableSize;
     if (size === before) return 0;

@@ -1,4 +1,4 @@
-// Changes names, and can undo the changes that are not yet durable.
+// Creates, removes and renames directory entries, and can undo the changes that are not yet durable.
 
 import { constants } from 'node:fs';
 import type { FileTree, Inode, NewFile, Place } from './file-tree.ts';
@@ -44,7 +44,7 @@ export class UnsyncedNames {
     this.#record(inode, to, atMs, () => this.#tree.move(inode, to, from));
   }
 
-  /** Makes the changes up to that time durable. */
+  /** Makes the name changes up to `untilMs` durable. */
   persist(untilMs = Infinity): void {
     let count = 0;
     while (count < this.#changes.length && (this.#changes[count] as Change).atMs <= untilMs) count++;

@@ -10,9 +10,9 @@ import { PAGE_BYTES, UnsyncedData, writeAll } from './unsynced-data.ts';
 import { UnsyncedNames } from './unsynced-names.ts';
 import { type DiskFaults, type DiskLoss, type DiskModel, NO_DISK_FAULTS } from './vocabulary.ts';
 
-/** Linux's default of `vm.dirty_expire_centisecs`. */
+/** Age at which unsynced data is written back by itself. This is Linux's default of `vm.dirty_expire_centisecs`. */
 export const WRITE_BACK_AFTER_MS = 30_000;
-/** Linux also writes back when too much is dirty. This bounds our memory at 256 MiB. */
+/** Beyond this many dirty pages, the oldest are written back, as Linux does. This limits the saved pages to 256 MiB. */
 const MAX_DIRTY_PAGES = 65_536;
 const ZEROS = Buffer.alloc(16 * PAGE_BYTES);
 
@@ -76,10 +76,10 @@ export class Volume {
     return this.#dirtyPages;
   }
 
-  /** Sets the time of the next operations, and writes back what has become old. */
+  /** Sets the time of the next operations, and makes changes durable that are older than WRITE_BACK_AFTER_MS. */
   advance(nowMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, nowMs);
-    // One check per second is enough, because `freeze` checks too.
+    // Checking for old changes once a second is enough, because `freeze` checks again.
     if (this.#nowMs >= this.#nextWriteBackMs) this.#writeBackOld();
   }
 
@@ -125,13 +125,13 @@ export class Volume {
     return { inode, state, seenFailures: state.failures };
   }
 
-  /** A program closes a descriptor. Copies of it may remain. */
+  /** Called when a program closes a descriptor. Duplicates of the descriptor may still be open. */
   flush({ inode, state }: OpenFile): void {
     // ext4's auto_da_alloc again: a file that was emptied and filled is written when it is closed.
     if (state.emptied) this.writeBack(inode);
   }
 
-  /** The last copy of the descriptor is gone. */
+  /** Called when the last duplicate of a descriptor is closed. */
   release(file: OpenFile): void {
     this.flush(file);
     // Unlike in ext4, a reader that opens and closes the file does not cancel the write-back on close.
@@ -165,7 +165,7 @@ export class Volume {
     return bytes.length;
   }
 
-  /** Persists a file that the kernel or ext4 would write now without an fsync. Only the lenient model does so. */
+  /** Makes a file durable where the kernel or ext4 would write it without an fsync. Does nothing in the model 'strict'. */
   writeBack(inode: Inode): void {
     if (this.#lenient && !this.#frozen) this.#persist(inode);
   }
@@ -174,7 +174,7 @@ export class Volume {
     const fd = this.tree.descriptor(inode);
     const state = this.#stateOf(inode);
     try {
-      // A size that the real disk refuses must not reach the model.
+      // Grow the real file first. If the real disk refuses the size, the record of unsynced data must stay unchanged.
       if (size > inode.size) ftruncateSync(fd, size);
       this.#changeUnsynced(state, (unsynced) => unsynced.beforeResize(fd, inode.size, size));
       ftruncateSync(fd, size);
@@ -187,7 +187,7 @@ export class Volume {
     }
   }
 
-  /** fallocate(2). The real file gets a hole, which reads the same. */
+  /** Implements fallocate(2). The real file gets a hole, which reads as zeros like allocated space. */
   allocate(file: OpenFile, position: number, length: number, { keepSize = false, zero = false } = {}): void {
     const { inode } = file;
     const end = position + length;
@@ -198,7 +198,7 @@ export class Volume {
         const zeros = ZEROS.subarray(0, this.read(file, current.subarray(0, end - at), at));
         if (!zeros.equals(current.subarray(0, zeros.length))) this.write(file, zeros, at);
       }
-      // In ext4 this is a change of metadata, so it is as durable as later names.
+      // In ext4, zeroing a range changes only metadata, so it is durable no later than subsequent name changes.
       this.writeBack(inode);
     }
     if (!keepSize && end > inode.size) this.truncate(inode, end);
@@ -308,7 +308,10 @@ export class Volume {
   }
 }
 
-/** ext4 fills the rest of such a page with zeros when the end moves, and its journal then writes the page. */
+/**
+ * Whether a file of this size ends inside a page. When the size changes, ext4 fills the rest of that page with zeros, and its
+ * journal then writes the page.
+ */
 function endsInsidePage(size: number): boolean {
   return size % PAGE_BYTES !== 0;
 }

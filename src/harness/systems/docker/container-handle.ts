@@ -23,7 +23,7 @@ export interface ContainerPlan {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly ports: readonly PublishedPort[];
-  /** See `EnginePlace`. */
+  /** Host address to which the published ports are bound. See `EnginePlace`. */
   readonly bindAddress: string;
   /** Name of the volume to mount on /data. */
   readonly volume?: string;
@@ -32,7 +32,7 @@ export interface ContainerPlan {
   readonly netAdmin: boolean;
   /** The address of `HOST_ALIAS` in the container: an IP address, or 'host-gateway'. */
   readonly hostAddress: string;
-  /** See `controlGroupOf`. */
+  /** Parent cgroup of the container. Undefined leaves the choice to the engine. See `controlGroupOf`. */
   readonly controlGroup: string | undefined;
 }
 
@@ -73,21 +73,21 @@ export class ContainerHandle implements ProcessHandle {
   readonly ended: Promise<ProcessEnd>;
   readonly usage: UsageStream;
 
-  /** Resolves when the container runs. Keeps its output until it is read. @throws LaunchError */
+  /** Starts a container, and resolves when it runs. Its output is buffered until it is read. @throws LaunchError */
   static async start(
     engine: Engine,
     container: GenericContainer,
     { name, afterwards }: { readonly name: string; readonly afterwards: Afterwards },
   ): Promise<ContainerHandle> {
     const made = Promise.withResolvers<ContainerHandle>();
-    // Testcontainers calls this before the container runs.
+    // Testcontainers calls `containerCreated` before the container runs, so no output is missed.
     let created: string | undefined;
     const containerCreated = async (id: string) => {
       created = id;
       made.resolve(await ContainerHandle.#attach(engine, id, afterwards));
     };
     const started = Object.assign(container, { containerCreated }).start();
-    // A container that ends at once gets no ports. Its output says more than Testcontainers' error.
+    // A container that exits at once gets no ports, and Testcontainers fails. Prefer the exit: its output explains more.
     const gone = made.promise.then((handle) => handle.ended);
     gone.catch(() => {});
     try {
@@ -129,13 +129,13 @@ export class ContainerHandle implements ProcessHandle {
     return ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
   }
 
-  /** Joins a container that the engine has started again, with its output since a wall time. */
+  /** Attaches to a container that the engine has restarted, and replays its output since the wall time `sinceMs`. */
   static async follow(engine: Engine, { Id: id, Config: config }: Inspected, sinceMs: number): Promise<ContainerHandle> {
     const container = engine.container.getById(id);
     const what = { stdout: true, stderr: true };
     const output = (await container
       .logs({ ...what, follow: true, since: sinceMs / 1_000 })
-      // Some logging drivers keep nothing.
+      // Some logging drivers cannot return logs. Then attach to the live output instead.
       .catch(() => container.attach({ ...what, stream: true }))) as Readable;
     const stream = new PassThrough();
     pipeline(output, stream).catch(() => {});
@@ -175,7 +175,7 @@ export class ContainerHandle implements ProcessHandle {
     this.stdin = stream;
     this.usage = containerUsage(engine, id);
     stream.on('error', () => {});
-    // The output of a terminal has no frames.
+    // With a terminal, the engine does not multiplex stdout and stderr, so the stream is plain output.
     if (hasTerminal) stream.pipe(this.stdout, { end: false });
     else engine.container.dockerode.modem.demuxStream(stream, this.stdout, this.stderr);
     // Start waiting before the container starts, so that a quick exit is not missed.
@@ -189,7 +189,7 @@ export class ContainerHandle implements ProcessHandle {
   kill(signal: string): void {
     this.#wasSignalled = true;
     const container = this.#engine.container.getById(this.#id);
-    // A paused container must continue before it can be killed. One that is gone needs no signal.
+    // If the kill fails, unpause and retry, because a paused container cannot be killed. If the container is gone, ignore it.
     void container
       .kill({ signal })
       .catch(() => container.unpause().then(() => container.kill({ signal })))
@@ -203,7 +203,7 @@ export class ContainerHandle implements ProcessHandle {
         await container.pause();
         break;
       } catch (error) {
-        // The freezer fails if a health check starts at the same moment.
+        // Retry, because the cgroup freezer fails if a health check starts at the same moment.
         if (attempt === MAX_PAUSES || !/unable to freeze/.test(errorMessage(error)))
           throw new LaunchError(`the container could not be paused: ${errorMessage(error)}`, { cause: error });
       }
@@ -250,7 +250,7 @@ export class ContainerHandle implements ProcessHandle {
       const end = endOfExitCode(code);
       const remark = 'out of memory: its limit is too low';
       if (facts?.State.OOMKilled === true) return { ...end, remark };
-      // The engine can miss the kernel's notice when the container ends at the same moment.
+      // The engine can miss the kernel's out-of-memory event if the container exits at the same moment, so infer it.
       const isSuspect = end.signal === 'SIGKILL' && !this.#wasSignalled && (facts?.HostConfig.Memory ?? 0) > 0;
       return isSuspect ? { ...end, remark: `probably ${remark}` } : end;
     } catch (error) {
@@ -272,7 +272,7 @@ export const READY_BY_ITS_OUTPUT: WaitStrategy = {
   getStartupTimeout: () => 0,
 };
 
-/** Starts a container of our image, and removes it on exit. See ContainerHandle.start. */
+/** Starts a container of the Windtunnel image, and removes it on exit. See ContainerHandle.start. */
 export function startOwnContainer(engine: Engine, plan: ContainerPlan): Promise<ContainerHandle> {
   return ContainerHandle.start(engine, new OwnContainer(plan), { name: plan.name, afterwards: 'is removed' });
 }
@@ -292,7 +292,7 @@ class OwnContainer extends GenericContainer {
     if (plan.netAdmin) this.withAddedCapabilities('NET_ADMIN', 'NET_RAW');
     const { cpus, memory } = plan.limits;
     Object.assign(this.createOpts, {
-      // The engine closes the input when its client is gone for any reason. Then the server ends.
+      // The engine closes the container's stdin when the harness disconnects for any reason. The server then exits.
       OpenStdin: true,
       StdinOnce: true,
       // The image's health check would take CPU time from what is measured.

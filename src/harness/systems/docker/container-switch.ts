@@ -1,5 +1,5 @@
-// The `network` part of a system of containers. A switch in its own container applies faults to their packets, and reconnects
-// members after a restart.
+// The `network` part of a system of containers. The switch is a program in a helper container, through which the members' packets
+// are routed. It applies network faults to them, and reconnects members after a restart.
 
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -33,7 +33,7 @@ export interface SwitchedMember {
 
 export interface ContainerSwitchOptions {
   readonly engine: ContainerRuntimeClient;
-  /** The name that `labelsOf` received for the system. `removeMadeFor` removes the switch with the rest. */
+  /** The system ID that was passed to `labelsOf`. With these labels, `removeMadeFor` also removes the switch. */
   readonly owner: string;
   readonly members: readonly SwitchedMember[];
   readonly faults: PacketFaults;
@@ -47,7 +47,7 @@ export interface ContainerSwitchOptions {
 const FIRST_ENTRANCE = 20_000;
 /** Time limit for the start of the switch, including the installation of its tools. */
 const START_TIMEOUT_MS = 180_000;
-/** Wiring is retried, because a container may exit during it, and the engine reports that a moment later. */
+/** Attempts to connect the containers to the switch. One may fail because a container exited, which the engine reports late. */
 const MAX_TRIES = 5;
 const TRY_AGAIN_MS = 200;
 const LAST_LINES = 5;
@@ -101,7 +101,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     );
   }
 
-  /** host:port at which the load reaches a member through the switch. Undefined if it does not. */
+  /** Returns the host:port at which the load reaches a member through the switch. Undefined if the switch cannot reach it. */
   endpointOf(member: string, port: number): string | undefined {
     if (this.#wiring?.beyond.has(member)) return undefined;
     return this.#published[this.#entrances.findIndex((each) => each.member === member && each.port === port)];
@@ -131,7 +131,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     await this.#wireSoon();
   }
 
-  /** Returns a part whose restart resolves only when the member is connected to the switch again. */
+  /** Wraps `processes`, so that `restart` resolves only when the member is connected to the switch again. */
   following(processes: ProcessControl): ProcessControl {
     return {
       ...processes,
@@ -193,7 +193,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     return this.#options.members.some(({ container }) => container === name) || this.#wiring?.networks.includes(name) !== false;
   }
 
-  /** Schedules a rewiring. All calls during one wiring share the next one. */
+  /** Schedules reconnecting the containers to the switch. Calls made while that is in progress share the next attempt. */
   #wireSoon(): Promise<void> {
     if (this.#isWiringDue) return this.#lastWiring;
     this.#isWiringDue = true;
@@ -218,7 +218,10 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     }
   }
 
-  /** @throws LaunchError if a direction includes a member whose packets no fault can reach */
+  /**
+   * Checks that the switch carries these directions.
+   * @throws LaunchError if a direction includes a member whose packets no fault can reach
+   */
   async #assertWithin(directions: readonly Direction[]): Promise<void> {
     await this.#lastWiring;
     for (const [member, reason] of this.#wiring?.beyond ?? [])

@@ -7,7 +7,7 @@ import { sum } from '../../../runtime/sum.ts';
 import { readLines } from '../members/output-lines.ts';
 import type { Usage, UsageLimits, UsageStream } from '../members/seen-member.ts';
 
-/** The fields that we read. Engines and versions of cgroups leave out different ones. */
+/** The fields of Docker's statistics that the harness reads. Which ones are missing depends on the engine and cgroup version. */
 export interface EngineStats {
   readonly read?: string;
   readonly cpu_stats?: {
@@ -36,12 +36,14 @@ export function containerUsage(engine: ContainerRuntimeClient, id: string): Usag
         if (usage !== undefined) onUsage(usage);
       });
     } catch {
-      // The container is gone, which its member reports.
+      // The container is gone. The member reports that, so the error can be ignored here.
     }
   };
 }
 
-/** Returns undefined for a container that does not run: the engine then sends zeros. */
+/**
+ * Converts Docker's statistics to a usage sample. Returns undefined for a stopped container, for which the engine sends zeros.
+ */
 export function usageOf(stats: EngineStats, limits: UsageLimits): Usage | undefined {
   const { cpu_stats: cpu, memory_stats: { usage, stats: memory = {} } = {}, blkio_stats: disk } = stats;
   const nanoseconds = cpu?.cpu_usage?.total_usage;

@@ -5,7 +5,10 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { type Leftover, madeFor } from './docker-engine.ts';
 import type { MountCopies } from './mount-copies.ts';
 
-/** Never rejects: problems go to standard error. @param owner the system ID that was passed to `labelsOf` */
+/**
+ * Removes the system's containers, networks, volumes, images and mount copies. Never rejects: problems go to standard error.
+ * @param owner the system ID that was passed to `labelsOf`
+ */
 export async function removeMadeFor(engine: ContainerRuntimeClient, owner: string, copies: MountCopies): Promise<void> {
   const say = (problem: string): void =>
     void process.stderr.write(`windtunnel: ${problem}; windtunnel doctor --clean removes it\n`);

@@ -8,9 +8,9 @@ import { LaunchError } from '../running-system.ts';
 import { chooseEngine, passEngineOn } from './engine-choice.ts';
 import { removeNetwork } from './engine-place.ts';
 
-/** Label on everything that we create. Holds the id of the system. */
+/** Label on every Docker resource that the harness creates. Holds the id of the system. */
 const SYSTEM_LABEL = 'windtunnel.cluster';
-/** Label on everything that we create. Names the process that owns it and will remove it. */
+/** Label on every Docker resource that the harness creates. Names the process that owns it and will remove it. */
 const HARNESS_LABEL = 'windtunnel.harness';
 /** Label on every image that the Dockerfile builds, including its build stage. */
 const IMAGE_LABEL = 'windtunnel.image';
@@ -23,10 +23,10 @@ const BUILD_STAGE = 'build';
 
 const LONGEST_BUILD_MS = 15 * 60_000;
 
-/** Names that `imageOfCheckout` gives. */
+/** Matches the image names that `imageOfCheckout` creates. */
 const BUILT_HERE = /^windtunnel:[0-9a-f]{12}$/;
 
-/** The reaper of Testcontainers, which cleans up after a process that is gone. */
+/** Image of Ryuk, the Testcontainers helper that removes the containers of a process that has died. */
 const RYUK = 'testcontainers/ryuk:0.14.0';
 
 /**
@@ -36,7 +36,7 @@ const RYUK = 'testcontainers/ryuk:0.14.0';
  */
 export async function dockerEngine(): Promise<ContainerRuntimeClient> {
   const ryuk = process.env['RYUK_CONTAINER_IMAGE'] ?? RYUK;
-  // Testcontainers fails without the reaper's image. So the reaper is off until we find the image.
+  // Testcontainers fails if Ryuk's image is missing, so disable Ryuk until the image is found below.
   process.env['TESTCONTAINERS_RYUK_DISABLED'] ??= 'true';
   await chooseEngine();
   let engine: ContainerRuntimeClient;
@@ -55,13 +55,12 @@ export async function dockerEngine(): Promise<ContainerRuntimeClient> {
 }
 
 /**
- * Control group for our containers. Undefined leaves the choice to the engine.
+ * Returns the parent cgroup for the harness's containers. Undefined leaves the choice to the engine.
  *
- * The driver "cgroupfs" puts all containers into one group with the CPU share of a single
- * process, so all members together would get as much as the harness alone. On two busy cores that
- * meant a median of 89 ms and 11 to 29 % failed operations, against 33 ms and none with a group for
- * each container. The driver "systemd" weighs all containers against all user processes, and takes
- * no other group by its path.
+ * The driver "cgroupfs" puts all containers into one group with the CPU share of a single process, so all members together
+ * would get as much as the harness alone. On two busy cores that meant a median of 89 ms and 11 to 29 % failed operations,
+ * against 33 ms and none with a group for each container. The driver "systemd" weighs all containers against all user processes,
+ * and does not accept a path as the parent group.
  */
 export async function controlGroupOf({ container: { dockerode } }: ContainerRuntimeClient): Promise<string | undefined> {
   const { CgroupDriver: driver } = (await dockerode.info()) as { CgroupDriver?: string };
@@ -178,7 +177,10 @@ function isLeft({ Labels: labels, State: state, Created: createdS }: ContainerIn
   return isOfBuild || isOfGone(labels);
 }
 
-/** @param createdS wall time in seconds */
+/**
+ * Whether something is so old that no running image build can still need it.
+ * @param createdS wall time of its creation, in seconds
+ */
 function isOlderThanBuilds(createdS: number): boolean {
   return systemClock.wallTime() - createdS * 1_000 > LONGEST_BUILD_MS;
 }
@@ -193,7 +195,7 @@ export function thisHarness(): string {
   return [hostname(), process.pid, startTimeOf(process.pid) ?? 0, processNamespace()].join('/');
 }
 
-/** Whether a harness process has exited. One on another host, or in another PID namespace, counts as running: we cannot know. */
+/** Whether a harness process has exited. One on another host or in another PID namespace is unknown, and counts as running. */
 function isGone(harness: string): boolean {
   const [host, pid, start, namespace = processNamespace()] = harness.split('/');
   return host === hostname() && namespace === processNamespace() && !isRunning(Number(pid), Number(start));

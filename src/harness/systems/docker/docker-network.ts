@@ -10,13 +10,13 @@ import { removeNetwork } from './engine-place.ts';
 
 type Engine = ContainerRuntimeClient;
 
-/** All traffic except a member's own loopback. */
+/** The iptables chains and filters that match all traffic except a member's own loopback. */
 const CHAINS = [
   { chain: 'INPUT', others: ['!', '-i', 'lo'] },
   { chain: 'OUTPUT', others: ['!', '-o', 'lo'] },
 ] as const;
 
-/** Name for a network, and prefix for its containers. Runs with one seed may share an engine. */
+/** Returns a network name, which also prefixes container names. It is random, because runs with one seed may share an engine. */
 export function uniqueName(systemId: string): string {
   return `windtunnel-${systemId}-${randomBytes(4).toString('hex')}`;
 }
@@ -25,7 +25,7 @@ export class ContainerNetwork {
   readonly name: string;
   readonly #engine: Engine;
 
-  /** @throws LaunchError */
+  /** Creates a bridge network in the Docker engine. @throws LaunchError */
   static async create(engine: Engine, name: string, labels: Record<string, string>): Promise<ContainerNetwork> {
     const { dockerode } = engine.container;
     try {
@@ -49,7 +49,10 @@ export class ContainerNetwork {
     return this.#iptables(container, ['-L', 'INPUT', '-n']).then(() => undefined, errorMessage);
   }
 
-  /** @param find returns the container of a member, or undefined if it is not running */
+  /**
+   * Returns the control that takes members off this network and puts them back.
+   * @param find returns the container of a member, or undefined if it is not running
+   */
   disconnecting(find: (member: string) => string | undefined): DisconnectControl {
     const container = (member: string) => {
       const id = find(member);
@@ -71,7 +74,7 @@ export class ContainerNetwork {
     };
   }
 
-  /** Resolves with the problem, if any. */
+  /** Removes the network. Resolves with an error message if that failed. */
   async remove(): Promise<string | undefined> {
     try {
       await removeNetwork(this.#engine, this.name);
@@ -98,7 +101,7 @@ export class ContainerNetwork {
     };
   }
 
-  /** @throws LaunchError with the output of iptables */
+  /** Runs iptables in a container, and returns its output. @throws LaunchError with the output of iptables */
   async #iptables(container: string, args: readonly string[]): Promise<string> {
     const { exitCode, output } = await this.#engine.container.exec(
       this.#engine.container.getById(container),

@@ -1,5 +1,6 @@
-// Chooses the Docker engine of a run. Testcontainers knows no contexts, and silently takes the local engine if the
-// chosen one does not respond. Compose and the guard must use the same engine as we do.
+// Chooses the Docker engine of a run. Testcontainers ignores Docker contexts, and silently takes the local engine if the chosen
+// one does not respond. Compose and the guard process, which cleans up if the harness dies, must use the same engine as the
+// harness.
 
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -76,7 +77,7 @@ interface InspectedContext {
   readonly Storage: { readonly TLSPath: string };
 }
 
-/** Returns undefined for the default context, or if `docker` is not installed. @throws LaunchError */
+/** Returns the current Docker context. Undefined for the default context, or if `docker` is not installed. @throws LaunchError */
 async function currentContext(): Promise<Context | undefined> {
   let inspected: InspectedContext | undefined;
   try {

@@ -1,4 +1,4 @@
-// The files of the engine's machine, which may be another machine. A bind mount names a path there.
+// Checks and copies files on the machine of the Docker engine, which may be remote. Bind mounts refer to paths on that machine.
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -15,19 +15,22 @@ export interface EngineFiles {
   has(path: string): Promise<boolean>;
   /** Resolves with false if the engine is known to see the files of another machine or container. */
   mayBeOurs(): Promise<boolean>;
-  /** Copies `name` of our `folder` to the engine's machine, with owners. Resolves with its path there. */
+  /** Copies `name` from the local `folder` to the engine's machine, with owners. Resolves with its path there. */
   send(folder: string, name: string): Promise<string>;
 }
 
 /** A tar archive without files. */
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
-/** @param labels labels for the volume, container and image that `send` creates. The labels' owner removes them. */
+/**
+ * Returns access to the files of the engine's machine.
+ * @param labels labels for the volume, container and image that `send` creates. The labels' owner removes them.
+ */
 export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Record<string, string>>): EngineFiles {
   const { dockerode } = engine.container;
   let store: ReturnType<typeof makeStore> | undefined;
   return {
-    // The engine checks the mounts before it looks for the image, so nothing is created.
+    // Test the path by mounting it with an image that does not exist. The engine checks mounts first, so nothing is created.
     has: (path) =>
       dockerode
         .createContainer({
@@ -60,7 +63,7 @@ export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Rec
   };
 }
 
-/** Files enter a volume only through a container. This one never runs, so its image can be empty. */
+/** Creates a volume, and a container through which files are copied into it. The container never runs, so its image is empty. */
 async function makeStore({ container: { dockerode } }: ContainerRuntimeClient, labels: Readonly<Record<string, string>>) {
   const name = `windtunnel-copies-${randomUUID()}`;
   await text(await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo: name }));

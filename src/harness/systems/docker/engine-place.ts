@@ -23,7 +23,7 @@ export interface EnginePlace {
   readonly kind: 'here' | 'forwarded' | 'around' | 'remote';
   /** Host at which published ports are reached. IPv6 is in brackets, so `${host}:${port}` is an address. */
   readonly host: string;
-  /** `HostIp` for the ports that we publish: the narrowest address that we can reach. */
+  /** `HostIp` for the ports that the harness publishes: the narrowest address that it can reach. */
   readonly bindAddress: string;
   /** Id of the container in which this process runs, if the kind is `around`. */
   readonly ownContainer?: string;
@@ -45,7 +45,10 @@ const AT_LOOPBACK = { host: LOOPBACK, bindAddress: LOOPBACK } as const;
 
 const places = new WeakMap<ContainerRuntimeClient, Promise<EnginePlace>>();
 
-/** Asks the engine once. @throws LaunchError if the name of its host has no address */
+/**
+ * Finds where the engine runs relative to this process. The result is cached.
+ * @throws LaunchError if the engine's host name cannot be resolved
+ */
 export function enginePlace(engine: ContainerRuntimeClient): Promise<EnginePlace> {
   const place = places.get(engine) ?? findPlace(engine).then((found) => shareWithTestcontainers(engine, found));
   places.set(engine, place);
@@ -80,13 +83,14 @@ export async function wayBack(engine: ContainerRuntimeClient, network: string): 
   }
   const gateway = gatewayOf(await inspectNetwork(engine, network));
   if (gateway !== undefined && (await isOurs(gateway))) return at(gateway);
-  // Podman makes the bridge only with the first container, and a rootless engine hides it from us.
+  // The gateway is not a local address: Podman creates the bridge only with the first container, and a rootless engine hides it.
+  // Use another address of this machine instead.
   const outer = ownInterfaces().find(({ internal, family }) => !internal && family === 'IPv4');
   if (outer !== undefined && (await factsOf(engine)).isOnThisMachine) return at(outer.address);
   return { listen: LOOPBACK, host: HOST_ALIAS };
 }
 
-/** Resolves with the URL at which containers reach our receiver of OTLP. */
+/** Resolves with the URL at which containers reach the harness's OTLP receiver. */
 export async function receiverBy({ listen, host }: WayBack, tracing: TraceReceiverAddresses): Promise<string> {
   const url = new URL(listen === LOOPBACK ? tracing.receiver : await tracing.receiverAt(listen));
   url.hostname = host;
@@ -138,7 +142,10 @@ async function factsOf(engine: ContainerRuntimeClient): Promise<{ isOnThisMachin
   };
 }
 
-/** Beyond a router, the address may be a translated one, which the engine's machine cannot bind. */
+/**
+ * Returns the host and bind address for an engine at `address`. If the address is outside the local subnets, it may be translated
+ * by NAT, and the engine could not bind it. Ports are then bound to all addresses.
+ */
 async function reachedAt(address: string): Promise<Pick<EnginePlace, 'host' | 'bindAddress'>> {
   const neighbours = new BlockList();
   for (const { address: own, cidr } of ownInterfaces())
@@ -171,7 +178,7 @@ function gatewayOf({ IPAM: addresses }: NetworkFacts): string | undefined {
   return addresses?.Config?.find(({ Gateway: gateway }) => gateway !== undefined && !isIPv6(gateway))?.Gateway;
 }
 
-/** Prefers IPv4, because not every engine publishes ports by IPv6. @throws LaunchError */
+/** Resolves a host name. Prefers IPv4, because not every engine publishes ports on IPv6. @throws LaunchError */
 export async function addressOf(name: string): Promise<string> {
   try {
     return (await lookup(bare(name), { order: 'ipv4first' })).address;

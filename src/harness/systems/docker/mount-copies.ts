@@ -17,7 +17,7 @@ export interface HostMount {
   readonly isReadOnly: boolean;
 }
 
-/** Limits for one mount. */
+/** Largest mount that is copied, in bytes and in files. */
 const MAX_BYTES = 2 ** 31;
 const MAX_FILES = 500_000;
 /** Matches kernel interfaces and the sockets of running programs. Copying them would be useless. */
@@ -51,8 +51,8 @@ export class MountCopies {
   }
 
   /**
-   * Removes the copies. Call this when no container uses them. Resolves with the problem, if any.
-   * @param images one of these removes the files that belong to the users of containers
+   * Removes the copies. Call this when no container uses them. Resolves with an error message if that failed.
+   * @param images images to try for a container that deletes, as root, the files that other users own
    */
   async remove(engine: ContainerRuntimeClient, images: readonly string[]): Promise<string | undefined> {
     await this.#copying.catch(() => {});
@@ -95,7 +95,7 @@ export class MountCopies {
     }
     if (isData(source)) {
       if (!isReadOnly || !isThere) return true;
-      // On another machine, the same path may hold other files.
+      // If the engine is on another machine, the same path there may hold other files. So copy the mount, unless it is too large.
       return !(await this.#seesFolder()) && whyTooLarge(realPath(source)) === undefined;
     }
     if (isThere) return false;

@@ -2,7 +2,7 @@
 
 import { isAbsolute } from 'node:path';
 
-/** 'source:target:mode', 'target', or the long form. */
+/** A mount in a compose file: 'source:target:mode', 'target', or the long form with fields. */
 export type ComposeMount = string | { type?: string; source?: string; read_only?: boolean };
 
 export interface MountParts {

@@ -1,4 +1,5 @@
-// The container in which the switch runs. No other container needs the network tools or extra capabilities.
+// Starts the helper container of the switch, which applies network faults to the members' packets. Only this container needs the
+// network tools and extra capabilities.
 
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
@@ -27,7 +28,7 @@ exec node "$0"`;
 /** A tar archive without files. */
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
-/** Resolves when the container runs. The cleanup of everything with `labels` also removes its image. */
+/** Starts the switch's container, and resolves when it runs. The cleanup by `labels` also removes its image. */
 export async function startSwitchContainer(engine: ContainerRuntimeClient, plan: SwitchContainerPlan): Promise<ContainerHandle> {
   const { dockerode } = engine.container;
   const given = process.env['WINDTUNNEL_SWITCH_IMAGE'] || undefined;
@@ -38,7 +39,8 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
   try {
     return await ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
   } catch (error) {
-    // Removes the image here, because cleanup finds it only through a container. The engine refuses if that container exists.
+    // Remove the image here, because the later cleanup finds images only through their containers. If the container was created
+    // after all, the engine refuses, and the cleanup removes both.
     if (tools !== undefined)
       await dockerode
         .getImage(image)
@@ -79,7 +81,7 @@ class SwitchContainer extends GenericContainer {
       .withAddedCapabilities('NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE')
       .withWaitStrategy(READY_BY_ITS_OUTPUT);
     Object.assign(this.createOpts, {
-      // The engine closes the input when its client is gone for any reason. Then the switch ends.
+      // The engine closes the container's stdin when the harness disconnects for any reason. The switch then exits.
       OpenStdin: true,
       StdinOnce: true,
       Healthcheck: { Test: ['NONE'] },

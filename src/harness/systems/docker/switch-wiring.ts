@@ -1,9 +1,9 @@
-// Asks the engine where the members' containers are in their networks.
+// Asks the Docker engine for the process IDs and IP addresses of the members' containers.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import type { RunningContainer, Wiring } from '../network/switch-protocol.ts';
 
-/** The fields that we read. */
+/** The fields of `docker inspect` that the harness reads. */
 export interface ContainerFacts {
   readonly State: { readonly Running: boolean; readonly Pid: number };
   readonly HostConfig: { readonly NetworkMode?: string | undefined };
@@ -23,13 +23,16 @@ interface NetworkFacts {
 }
 
 export interface FoundWiring extends Wiring {
-  /** Why no fault can act on a member's packets, by member. */
+  /** The members whose packets no fault can act on, each with the reason. */
   readonly beyond: ReadonlyMap<string, string>;
   /** Names of the members' networks. */
   readonly networks: readonly string[];
 }
 
-/** @param containers name or id of each member's container. It need not exist now */
+/**
+ * Inspects the members' containers and their networks.
+ * @param containers name or id of each member's container. It need not exist now
+ */
 export async function findWiring(
   { container: { dockerode } }: ContainerRuntimeClient,
   containers: ReadonlyMap<string, string>,
@@ -52,7 +55,10 @@ export async function findWiring(
   return { ...wiringOf(all, inUse), networks };
 }
 
-/** @param inUse all addresses that are assigned in the members' networks */
+/**
+ * Lists the running containers with their addresses, and the members that faults cannot reach.
+ * @param inUse all addresses that are assigned in the members' networks
+ */
 export function wiringOf(
   members: readonly (readonly [member: string, facts: ContainerFacts])[],
   inUse: readonly string[],

@@ -29,13 +29,13 @@ export interface EtcdSystemOptions extends LocalSystemOptions {
   readonly dataFolder: string;
   /** Path, or a name to look up on PATH. */
   readonly binary: string;
-  /** Present if the servers are profiled. */
+  /** Set if the run takes CPU profiles. The servers are then started with pprof enabled. */
   readonly profiling?: unknown;
 }
 
 /**
- * Resolves when every server has joined and responds.
- * @throws LaunchError; then nothing is left running
+ * Starts the etcd servers, and resolves when all have joined and respond.
+ * @throws LaunchError; everything that was started is then stopped
  */
 export function launchEtcd(options: EtcdSystemOptions): Promise<EtcdSystem> {
   const binary = findEtcd(options.binary);

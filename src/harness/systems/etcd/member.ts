@@ -17,9 +17,8 @@ export interface EtcdProcessOptions extends ServerProcessOptions {
 }
 
 /**
- * Kills etcd, even a paused one, when standard input closes. etcd itself ignores that event. The
- * watcher is a child of the process that becomes etcd, so process id, signals and exit code are
- * etcd's own.
+ * Shell script that runs etcd, and kills it, even if paused, when standard input closes. etcd itself ignores that event. The
+ * shell replaces itself with etcd and watches from a child, so process id, signals and exit code are etcd's own.
  */
 const WITH_GUARD = 'exec 3<&0; (exec >/dev/null 2>&1; cat <&3; kill -KILL $$) & exec "$0" "$@" 3<&- </dev/null';
 
@@ -62,7 +61,7 @@ export class EtcdProcess extends ServerProcess {
     if (line.includes('"closed etcd server"')) this.#closed = true;
   }
 
-  /** After an orderly shutdown, etcd ends itself with the signal that asked for it. */
+  /** Describes how etcd exited. After a clean shutdown, etcd raises SIGTERM on itself, so that signal is not a failure. */
   protected ending(end: ProcessEnd): string {
     return end.signal === 'SIGTERM' && this.#closed ? 'in good order, by SIGTERM' : endingOf(end);
   }

@@ -14,12 +14,12 @@ export interface EtcdRolesOptions {
   readonly onEvent: (event: RoleEvent) => void;
 }
 
-/** Polling interval. Elections may appear up to this much longer. */
+/** Polling interval. A measured election may appear up to this much longer than it was. */
 const ASK_EVERY_MS = 50;
 /** Timeout of one poll. A paused server does not respond, and is polled again. */
 const TIMEOUT_MS = 1_000;
 
-/** Polls until it is stopped. */
+/** Polls every etcd server for its role until `stop` is called, and reports each change as an event. */
 export class EtcdRoles {
   readonly #options: EtcdRolesOptions;
   readonly #stop = new AbortController();
@@ -50,7 +50,7 @@ export class EtcdRoles {
       try {
         this.#hear(member, await endpoint.status({ timeoutMs: TIMEOUT_MS, signal }));
       } catch {
-        // The server is down, paused or not up yet. Its process reports the end.
+        // The server is down, paused or not up yet. An exit is reported by its EtcdProcess, so ignore the error here.
       }
     });
   }
@@ -66,9 +66,9 @@ export class EtcdRoles {
   }
 
   /**
-   * Returns undefined for a claim to lead that comes too early. etcd reports the current leader,
-   * but the term of the last applied entry. So a new leader seems to lead in its predecessor's term
-   * until its first entry is applied.
+   * Converts a server's status to a role event. Returns undefined if it claims to lead a term that had another leader. That
+   * happens because etcd reports the current leader with the term of the last applied entry, which is still the old term until
+   * the new leader's first entry is applied.
    */
   #eventOf(member: string, { header, leader = '0', raftTerm = '0' }: StatusResponse): Omit<RoleEvent, 'wallMs'> | undefined {
     const memberId = header?.memberId ?? '0';

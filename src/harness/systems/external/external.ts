@@ -15,7 +15,10 @@ const NOT_LAUNCHED = 'needs a system that is launched: one that runs already can
 const NOT_NAMED =
   'needs a system that is launched, or one whose processes or containers are named: external({ services, processes })';
 
-/** @param spansOfNodes connects to Windtunnel's own nodes, which a running system may consist of */
+/**
+ * Returns the system kind `external`.
+ * @param spansOfNodes connects to Windtunnel nodes to read their spans, if the running system consists of such nodes
+ */
 export const externalKind = (
   spansOfNodes: (addresses: SystemAddresses) => Promise<readonly KeptSpans[]>,
 ): SystemKind<ValidExternal> => ({

@@ -67,9 +67,9 @@ export interface ValidExternal {
   readonly endpoints: readonly string[];
   readonly httpEndpoints: readonly string[];
   readonly protocol: 'windtunnel' | 'etcd';
-  /** The scenario's settings other than addresses. */
+  /** Whether the scenario itself specified `protocol` and `httpEndpoints`, or left them to their defaults. */
   readonly [says]?: {
-    /** 'assumed': the servers may be Windtunnel nodes, but only the workload can confirm that. */
+    /** 'named': the scenario set it. 'assumed': the servers may be Windtunnel nodes, but only the workload can confirm that. */
     readonly protocol: 'named' | 'assumed' | 'unknown';
     readonly httpEndpoints: boolean;
   };

@@ -7,7 +7,7 @@ const LOOPBACK = /^(?:127\.0\.0\.1|localhost|\[::1\]):(\d+)$/;
 /** State of a listening socket in /proc/net/tcp. */
 const LISTENS = '0A';
 
-/** Whether `windtunnel node` listens at host:port. False if we cannot see that, as outside Linux. */
+/** Whether `windtunnel node` listens at host:port. False if that cannot be determined, as outside Linux. */
 export function isOwnNodeHere(address: string): boolean {
   const port = LOOPBACK.exec(address)?.[1];
   const sockets = port === undefined ? [] : socketsAt(Number(port));

@@ -7,7 +7,7 @@ import { startedOrStopped } from '../members/launched-system.ts';
 import type { ValidExternal } from './options.ts';
 
 /**
- * Connects to nothing yet.
+ * Finds the members' processes and containers, without sending them any request.
  * @throws LaunchError if a process or container is missing; the system is left untouched
  */
 export async function attachExternal(options: FoundSystemOptions & { readonly system: ValidExternal }): Promise<FoundSystem> {

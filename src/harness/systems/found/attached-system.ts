@@ -4,7 +4,7 @@ import { LocalSystem } from '../members/launched-system.ts';
 import type { ServerProcess } from '../members/server-process.ts';
 
 export interface AttachedServer extends ServerProcess {
-  /** Resumes or restarts the server and stops watching it. Resolves with the problem, if any. */
+  /** Resumes or restarts the server, and stops watching it. Resolves with an error message if that failed. */
   leave(): Promise<string | undefined>;
 }
 

@@ -17,7 +17,7 @@ export interface FoundMemberOptions extends Omit<ServerProcessOptions, 'id' | 's
   readonly control: MemberControl;
   /** Working directory of the commands in `start`. */
   readonly folder: string;
-  /** Defined if members are containers. */
+  /** The Docker engine. Set only if some members are containers. */
   readonly engine: ContainerRuntimeClient | undefined;
 }
 
@@ -35,13 +35,13 @@ export class FoundMember extends ServerProcess {
     this.#options = options;
   }
 
-  /** Throws, and does not kill, if the member could not be restarted. */
+  /** Kills the member. Throws without killing it if the run would be unable to restart it. */
   override async kill(): Promise<string> {
     this.#refuseLastingEnd();
     return super.kill();
   }
 
-  /** Throws, and does not stop, if the member could not be restarted. */
+  /** Stops the member. Throws without stopping it if the run would be unable to restart it. */
   override async stop(withAll?: boolean): Promise<string> {
     this.#refuseLastingEnd();
     return super.stop(withAll);
@@ -77,13 +77,15 @@ export class FoundMember extends ServerProcess {
     return handle;
   }
 
-  /** Checks only restarted members. If a member is down from the start, the load will show it. */
+  /**
+   * Waits until a restarted member accepts connections. The first attach does not wait: if the member is down, the load shows it.
+   */
   protected async serves(signal: AbortSignal): Promise<void> {
     if (this.#handles.length === 1) return;
     await new Readiness('tcp', { endpoint: this.#options.member.address }, this.clock).wait(signal);
   }
 
-  /** Does nothing: the harness does not own the member. */
+  /** Leaves a member running even if it did not become ready, because the harness does not own it. */
   protected override abandon(): Promise<void> {
     return Promise.resolve();
   }
@@ -115,7 +117,10 @@ export class FoundMember extends ServerProcess {
     return new FoundProcess(this.#pid, this.clock);
   }
 
-  /** @throws LaunchError unless the container runs, because joining would start it */
+  /**
+   * Inspects a container before attaching to it.
+   * @throws LaunchError unless the container runs, because attaching would start it
+   */
   async #examine(engine: ContainerRuntimeClient, container: string): Promise<void> {
     const { State: state, HostConfig: config } = await engine.container
       .getById(container)

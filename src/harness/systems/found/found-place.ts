@@ -5,7 +5,7 @@ export interface FoundPlace {
   readonly service: string;
   /** host:port */
   readonly address: string;
-  /** Undefined if the member cannot be killed and paused. */
+  /** The member's process or container. Undefined if the member cannot be killed and paused. */
   readonly control?: MemberControl | undefined;
 }
 
@@ -15,4 +15,4 @@ export type MemberControl =
       /** A process id, or the path of a file that holds one. */ readonly process: number | string;
       readonly start?: readonly string[] | undefined;
     }
-  | { readonly kind: 'container'; /** Name or id. */ readonly container: string };
+  | { readonly kind: 'container'; /** Name or ID of the container. */ readonly container: string };

@@ -15,12 +15,12 @@ import { type Family, killFamily, membersOfFamily } from '../members/process-fam
 import { isStopped, type PausedProcess, pauseProcess } from '../members/process-pause.ts';
 import type { ProcessEnd, ProcessHandle, StopSignal } from '../members/process-handle.ts';
 
-/** We must poll, because only the parent is notified when a process exits. */
+/** Interval at which the process is checked for an exit. Polling is needed, because only its parent is notified. */
 const POLL_INTERVAL_MS = 10;
 
 export class FoundProcess implements ProcessHandle {
   readonly stdin = new PassThrough();
-  /** Both outputs stay empty, because the process writes elsewhere. */
+  /** `stdout` and `stderr` stay empty, because the harness did not start the process and cannot read its output. */
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
   readonly ended: Promise<ProcessEnd>;
@@ -30,7 +30,7 @@ export class FoundProcess implements ProcessHandle {
   readonly #left = new AbortController();
   #signal: string | null = null;
 
-  /** @throws LaunchError if there is no such process, or if it is an ancestor of this process */
+  /** Starts to watch the process. @throws LaunchError if there is no such process, or if it is an ancestor of this process */
   constructor(pid: number, clock: Clock) {
     this.#pid = pid;
     this.#clock = clock;
@@ -87,7 +87,7 @@ export function pidIn(file: string): number | undefined {
   return pid > 1 ? pid : undefined;
 }
 
-/** Allows for coarse file times and small steps of the clock. */
+/** Tolerance when comparing a PID file's time with a process's start. File times are coarse, and the clock may step. */
 const SLACK_MS = 5_000;
 /** Linux reports start times in hundredths of a second. */
 const TICK_MS = 10;
@@ -101,7 +101,7 @@ export function isNewerThan(file: string, pid: number, clock: Clock): boolean {
 }
 
 export interface StartedForGood {
-  /** Undefined if the program did not start. */
+  /** The program's process ID. Undefined if it did not start. */
   readonly pid: number | undefined;
   /** Reason why the program did not start or failed, if any. */
   readonly problem: LaunchError | undefined;
@@ -130,7 +130,7 @@ export function startForGood(
   };
 }
 
-/** A full disk must not keep a killed member down. */
+/** Opens the log for a program's output. If that fails, the output is dropped, so that a full disk does not prevent a restart. */
 function outputTo(logFile: string): number | 'ignore' {
   try {
     return openSync(logFile, 'a');

@@ -20,7 +20,7 @@ export class FoundSystem extends AttachedSystem<FoundMember> {
   readonly pausing = pausingOf((member) => this.server(member));
   readonly spans: RunningSystem['spans'];
 
-  /** @param engine defined if members are containers */
+  /** @param engine the Docker engine; set only if some members are containers */
   constructor(places: readonly FoundPlace[], engine: ContainerRuntimeClient | undefined, options: FoundSystemOptions) {
     const { folder, logFolder, clock, spans } = options;
     super(clock);

@@ -10,7 +10,7 @@ export interface ContainerLogOptions {
   readonly access: ApiAccess;
   readonly pod: string;
   readonly container: string;
-  /** Wall-clock time. Earlier lines are left out. */
+  /** Wall-clock time from which the log is read. Earlier lines are left out. */
   readonly sinceMs: number;
   readonly clock: Clock;
   /** `wallMs` is the time at which the node received the line. */
@@ -51,7 +51,7 @@ export class ContainerLog {
     this.#following.abort();
     const late = new AbortController();
     const cancel = this.#options.clock.schedule(LAST_LINES_MS, () => late.abort());
-    // A pod that is gone has no log any more.
+    // Ignore errors: the log of a deleted pod cannot be read.
     await this.#read({ previous: String(which === 'previous') }, late.signal).catch(() => {});
     cancel();
   }
@@ -59,7 +59,7 @@ export class ContainerLog {
   async #follow(signal: AbortSignal): Promise<void> {
     const { access, pod, clock, onProblem } = this.#options;
     let failures = 0;
-    // The stream also ends if a proxy closes it, or the kubelet restarts.
+    // Reconnect in a loop, because the stream also ends if a proxy closes it or the kubelet restarts.
     await repeatUntilAborted(clock, ASK_AGAIN_MS, signal, async () => {
       try {
         await answered(access, `read the log of the pod ${pod}`, this.#read({ follow: 'true' }, signal));
@@ -73,7 +73,7 @@ export class ContainerLog {
   async #read(mode: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
     const { access, pod, container, sinceMs, onLine } = this.#options;
     const known = this.#latest;
-    // The server takes whole seconds, so it repeats some lines.
+    // The server accepts only whole seconds in `sinceTime`, so it repeats some lines. They are filtered out below.
     const sinceTime = new Date(known || sinceMs).toISOString().replace(/\.\d+/, '');
     const query = new URLSearchParams({ container, timestamps: 'true', sinceTime, ...mode });
     const answer = await streamOf(access, { path: `${podsPath(access)}/${pod}/log?${query.toString()}`, signal });

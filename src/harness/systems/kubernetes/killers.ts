@@ -21,7 +21,10 @@ const PERMISSIONS = ['create pods', 'get pods', 'delete pods', 'create pods/atta
   const [verb = '', resource = ''] = each.split(' ');
   return { verb, resource, purpose: 'SIGKILL' };
 });
-/** Only x86 has /lib64, and the runtime would make the folder on a node that lacks it. */
+/**
+ * Sets of node folders to mount so that the killer pod has a shell, in the order in which they are tried. /lib64 comes last: only
+ * x86 has it, and the runtime would create it on a node that lacks it.
+ */
 const FOLDERS_OF_SHELLS = [[], ['/usr', '/bin', '/lib'], ['/usr', '/bin', '/lib', '/lib64']];
 
 export class Killers {

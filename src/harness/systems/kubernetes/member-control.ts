@@ -18,7 +18,7 @@ export interface MemberControlOptions {
   readonly member: PodMember;
   readonly service: PodService;
   readonly access: ApiAccess;
-  /** Undefined if a crash deletes the pod instead of sending SIGKILL. */
+  /** The helper pods that send SIGKILL. Undefined if a crash deletes the member's pod instead. */
   readonly killers: Killers | undefined;
   /** Whether a crash may delete a pod that cannot be killed. */
   readonly mayDelete: boolean;
@@ -28,13 +28,13 @@ export interface MemberControlOptions {
 /** The shortest grace period after which the cluster still reports how a container ended. */
 const SHORTEST_GRACE_SECONDS = 1;
 const DEFAULT_GRACE_SECONDS = 30;
-/** Time for the kubelet to report an end. */
+/** Time limit for the kubelet to report that a container has exited. */
 const REPORT_MS = 30_000;
 /** The kubelet delays a restart if the container had already restarted, and then ran for less than this. */
 const BACK_OFF_RESET_MS = 600_000;
 const LONGEST_BACK_OFF_MS = 300_000;
 
-/** The latest exit that a fault caused. */
+/** Record of the member's latest exit that a fault caused. */
 interface Blow {
   readonly life: Life;
   readonly failedStarts: number;
@@ -54,7 +54,7 @@ export class MemberControl {
   }
 
   /**
-   * Gets ready for a crash. Resolves with a warning if that will only delete the pod.
+   * Checks that the member can be crashed. Resolves with a warning if a crash will delete the pod instead of sending SIGKILL.
    * @throws LaunchError if no crash is possible
    */
   async prepareCrash(): Promise<string | undefined> {
@@ -89,7 +89,7 @@ export class MemberControl {
     return this.#end(life, life.pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS, () => this.#delete(life));
   }
 
-  /** Resolves when the member is ready. Rejects at the first start that fails. */
+  /** Waits until the cluster has restarted the member and it is ready. Rejects at the first start that fails. */
   async restart(): Promise<void> {
     const { member, service } = this.#options;
     const { failedStarts } = this.#blow ?? member;
@@ -110,13 +110,13 @@ export class MemberControl {
     throw new InterruptedStartError(`${member.id} was ended again before it was ready`);
   }
 
-  /** While `restart` waits: the member's name, and in a few words why it is not ready. */
+  /** The member's name and a short reason why it is not ready, for the progress line. Undefined unless `restart` is waiting. */
   get awaited(): string | undefined {
     if (this.#waits === 0) return undefined;
     const { id, pod, running, life } = this.#options.member;
     const statuses = [...(pod?.status?.containerStatuses ?? []), ...(pod?.status?.initContainerStatuses ?? [])];
     const reason = statuses.find(({ name }) => name === life?.container)?.state?.waiting?.reason;
-    // The kubelet may report the delay only when it is nearly over.
+    // Predict CrashLoopBackOff, because the kubelet may report it only when the delay is nearly over.
     const isHeldBack = this.#blow?.isHeldBack === true && life === this.#blow.life;
     const state = running === undefined ? (reason ?? (isHeldBack ? 'CrashLoopBackOff' : 'not started')) : 'not ready';
     return `${id} (${pod === undefined ? 'no new pod' : state})`;
@@ -137,7 +137,7 @@ export class MemberControl {
     return `came back in ${where}, on its ${volumes.length === 1 ? 'volume' : 'volumes'} ${volumes.join(', ')}`;
   }
 
-  /** @throws LaunchError if nothing would replace the pod */
+  /** Checks that a controller would recreate the pod after a deletion. @throws LaunchError if nothing would replace the pod */
   refuseBarePod({ pod }: Life = this.#running(), because = ''): void {
     if (isBare(pod))
       throw new LaunchError(

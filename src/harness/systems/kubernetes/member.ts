@@ -1,6 +1,5 @@
-// One member of a system in a Kubernetes cluster. The cluster, not the run, brings it back: as a new
-// life of its container in the same pod, or in another pod. This class turns the changes of its pods
-// into events and a log.
+// One member of a system in a Kubernetes cluster. After an exit, the cluster restarts its container in the same pod or in another
+// pod. This class turns the changes of those pods into events and a log.
 
 import type { V1Pod } from '@kubernetes/client-node';
 import { known } from '../../../runtime/assert.ts';
@@ -34,9 +33,9 @@ export interface Life {
   readonly pod: V1Pod;
   readonly container: string;
   readonly state: ContainerState;
-  /** Whether the container has become ready in this life. */
+  /** Whether the container has become ready since this start. */
   isReady: boolean;
-  /** Set before the harness stops the container. */
+  /** Whether the harness is stopping the container, so that its exit is expected. */
   isEndExpected: boolean;
   /** How the container exited. Undefined while it runs. */
   how?: string;
@@ -47,7 +46,7 @@ interface Home {
   pod: V1Pod;
   readonly container: string;
   readonly log: ContainerLog | undefined;
-  /** Number of the first life in this pod whose end is not known yet. */
+  /** Restart count of the container's first run in this pod whose exit has not been seen yet. */
   nextLife: number;
 }
 
@@ -56,7 +55,7 @@ export class PodMember implements SeenMember {
   readonly logFile: string;
   readonly family = undefined;
   readonly usage = undefined;
-  /** The latest life, which may have ended. */
+  /** The latest run of the member's container, which may have ended. */
   life: Life | undefined;
   /** Number of times that the container exited by itself before it was ready. */
   failedStarts = 0;
@@ -86,7 +85,7 @@ export class PodMember implements SeenMember {
     return this.#home?.pod;
   }
 
-  /** The current life, if the container is running. */
+  /** The current run of the member's container. Undefined if the container is not running. */
   get running(): Life | undefined {
     return this.life?.how === undefined ? this.life : undefined;
   }
@@ -126,7 +125,7 @@ export class PodMember implements SeenMember {
     this.#noteSidecars(home, pod);
     home.pod = pod;
     const state = stateOf(pod, home.container);
-    // Changes can be missed or merged, so a whole life may lie between two states.
+    // Watch events can be missed or merged, so the container may have started and exited between two states.
     if (home.nextLife < state.life - 1 && this.running) this.#end(home, undefined);
     if (home.nextLife < state.life) this.#end(home, state.previousEnd, 'previous');
     home.nextLife = Math.max(home.nextLife, state.life);
@@ -168,7 +167,10 @@ export class PodMember implements SeenMember {
     this.#tell(() => ({ type: 'started' }));
   }
 
-  /** @param logged which of the pod's logs belongs to this life, if one still does */
+  /**
+   * Records and reports an exit of the member's container.
+   * @param logged which of the pod's logs belongs to the run that ended, if one still does
+   */
   #end(home: Home, end: ContainerEnd | undefined, logged?: 'latest' | 'previous'): void {
     const { pod, container, log } = home;
     const life = this.running ?? this.#begin(home, stateOf(pod, container));
@@ -213,7 +215,7 @@ const REMARKS: Readonly<Record<string, string>> = {
 
 function wordsFor(end: ContainerEnd | undefined, isExpected: boolean): string {
   const ended = end?.exitCode === undefined ? { code: null, signal: null } : endOfExitCode(end.exitCode);
-  // Counts as a clean shutdown, because many programs do not handle SIGTERM.
+  // An expected exit by SIGTERM counts as a clean shutdown, because many programs do not handle that signal.
   if (isExpected && ended.signal === 'SIGTERM') return 'in good order, by SIGTERM';
   const remark = REMARKS[end?.reason ?? ''];
   return endingOf({ ...ended, ...(remark !== undefined && { remark }) });

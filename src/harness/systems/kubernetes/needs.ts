@@ -29,7 +29,7 @@ export function needsChaosMesh({ needs }: IntendedFault): boolean {
   return needs.includes('disconnecting') || needs.includes('packetDelay');
 }
 
-/** A scenario's own fault may do anything with `processes`. */
+/** Whether a fault may crash a member. Every fault that needs `processes` may, except `restart`, which shuts it down. */
 export function mayCrash(fault: IntendedFault): boolean {
   return endsMembers(fault) && fault.kind !== 'restart';
 }

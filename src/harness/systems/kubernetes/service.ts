@@ -20,7 +20,7 @@ export interface PodServiceOptions {
   readonly members: readonly PodMember[];
   readonly access: ApiAccess;
   readonly clock: Clock;
-  /** Ends every wait. */
+  /** Aborts any wait for pods. */
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
   readonly onNote: (note: string) => void;
@@ -33,9 +33,9 @@ export class PodService {
   readonly #options: PodServiceOptions;
   readonly #labels: string;
   readonly #watch: PodWatch;
-  /** UIDs of all pods that ever had a member. */
+  /** UIDs of all pods that were ever assigned to a member. */
   readonly #taken = new Set<string>();
-  /** For members of a StatefulSet, the name that all their pods have. */
+  /** The fixed pod name of each member of a StatefulSet. A replacement pod must have the same name. */
   readonly #podNames = new Map<PodMember, string>();
   #isFound = false;
 
@@ -62,12 +62,12 @@ export class PodService {
     return this.#options.settings.readyWithin;
   }
 
-  /** Resolves when every member is ready. @throws LaunchError or KubernetesError */
+  /** Assigns the service's pods to its members, and resolves when all are ready. @throws LaunchError or KubernetesError */
   async find(): Promise<void> {
     const { name, members, access, onStep } = this.#options;
     await this.#watch.start();
     const pods = this.#freePods();
-    // A namespace that does not exist has an empty list of pods, and a Role may not read namespaces.
+    // No pods may mean that the namespace does not exist. That cannot be checked, because a Role may not read namespaces.
     const advice = pods.length === 0 ? 'see `labels`, and `namespace`: it may not exist' : 'see `count` and `labels`';
     if (pods.length !== members.length)
       throw new LaunchError(
@@ -141,7 +141,10 @@ export class PodService {
     await Promise.all(members.map((member) => member.close()));
   }
 
-  /** @throws LaunchError if the pod lacks the container or metrics port that the options name */
+  /**
+   * Checks a pod against the service's options.
+   * @throws LaunchError if the pod lacks the container or metrics port that the options name
+   */
   #check(pod: V1Pod): void {
     const { name, settings } = this.#options;
     const { container = '', metrics, metricsPort } = settings;
@@ -157,7 +160,7 @@ export class PodService {
       );
   }
 
-  /** A later pod may lack the container that the options name. */
+  /** Returns the member's container in a pod. Falls back to the default, because a later pod may lack the one in the options. */
   #containerOf(pod: V1Pod): V1Container {
     const { name, settings } = this.#options;
     return containerOf(pod, name, settings.container) ?? containerOf(pod, name, undefined) ?? { name };
@@ -181,7 +184,7 @@ export class PodService {
     }
   }
 
-  /** Pods that have never had a member and are not ending, sorted by name. */
+  /** Returns the pods that were never assigned to a member and are not ending, sorted by name. */
   #freePods(): V1Pod[] {
     const isOver = ({ metadata, status }: V1Pod) =>
       metadata?.deletionTimestamp !== undefined || status?.phase === 'Succeeded' || status?.phase === 'Failed';

@@ -28,8 +28,8 @@ const LAST_REFRESH_MS = 3_000;
 const MAX_NOTES = 20;
 
 /**
- * @throws LaunchError or KubernetesError if permissions, pods or Chaos Mesh are missing; then
- * nothing has been done to the system
+ * Checks permissions, and finds the members' pods.
+ * @throws LaunchError or KubernetesError if permissions, pods or Chaos Mesh are missing; the system is then left untouched
  */
 export async function attachKubernetes(options: KubernetesSystemOptions): Promise<KubernetesSystem> {
   const { system, faults = [], clock, signal } = options;
@@ -137,7 +137,7 @@ export class KubernetesSystem implements RunningSystem {
     return this.#log.on(listener);
   }
 
-  /** Does not wait for members that are down, because the cluster brings them back. */
+  /** Stops watching the pods, and removes the killer pods. Does not wait for members that are down: the cluster restarts them. */
   stop(): Promise<void> {
     return (this.#stopped ??= this.#leave());
   }

@@ -6,23 +6,23 @@ import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
 /** One direction of a connection. */
 export interface Way {
   readonly state: DirectionState;
-  /** Usually the counters of `state`. */
+  /** The traffic counters to update. These are the counters of `state`, except for a probe, which has separate ones. */
   readonly counters: MutableCounters;
 }
 
 /** Where a connection goes, and the directions that it carries. */
 export interface Route {
   readonly upstream: Address;
-  /** The direction from the end that opened the connection. */
+  /** The direction from the client, which opened the connection, to the member. */
   readonly forward: Way;
   readonly backward: Way;
 }
 
 export interface ConnectionOptions extends Route {
-  /** An accepted socket that allows half-open ends and has not been read. */
+  /** The client's socket, as the link accepted it. It must allow half-open connections, and must not have been read yet. */
   readonly dialler: Socket;
   readonly clock: Clock;
-  /** Whether resets spare this connection and do not count it. */
+  /** Whether the connection carries latency probes. Faults do not reset such a connection, and do not count it. */
   readonly forProbe: boolean;
   readonly onClosed: (connection: Connection) => void;
 }
@@ -32,7 +32,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** One TCP connection through a link, with a socket to each end and a pipe in each direction. */
+/** One TCP connection through a link (a user-space proxy). It has a socket to each side and a pipe in each direction. */
 export class Connection implements Resettable {
   readonly #options: ConnectionOptions;
   readonly #dialler: Socket;
@@ -69,15 +69,15 @@ export class Connection implements Resettable {
       counters.connectionsTotal++;
       counters.connectionsOpen++;
     }
-    // If the dialler closes before the member is connected, only the dialler's socket must be closed.
+    // If the client closes before the link has connected to the member, only the client's socket must be closed.
     this.#join(dialler, this.#forward, this.#backward, () => this.#upstream === undefined && resetSocket(dialler));
     this.reconsider();
     dialler.resume();
   }
 
   /**
-   * Connects to the member as soon as neither direction is blocked, because TCP's handshake needs
-   * both. The dialler is already connected to the link, and waits for a response.
+   * Connects to the member as soon as neither direction is blocked, because TCP's handshake needs both. Meanwhile the client is
+   * already connected to the link, and waits for a response.
    */
   reconsider(): void {
     const { upstream, forward, backward } = this.#options;
@@ -107,6 +107,7 @@ export class Connection implements Resettable {
   }
 
   /**
+   * Connects a socket's events to the two pipes.
    * @param outgoing receives the bytes that the socket reads
    * @param incoming supplies the bytes to write to the socket
    */
@@ -147,7 +148,7 @@ export function resetSocket(socket: Socket): void {
   else socket.resetAndDestroy();
 }
 
-/** An end of a pipe. Does nothing while there is no socket. */
+/** Adapts a socket as the source or sink of a pipe. The methods do nothing while the socket does not exist yet. */
 function endOf(socket: () => Socket | undefined): PipeSource & PipeSink {
   return {
     pause: () => void socket()?.pause(),

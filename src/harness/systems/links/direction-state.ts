@@ -9,23 +9,23 @@ export interface RuleFollower {
   reconsider(): void;
 }
 
-/** A connection that carries the direction. */
+/** A connection that a fault on one of its directions can reset. */
 export interface Resettable extends RuleFollower {
   reset(): void;
   cut(): void;
 }
 
-/** Payload of a packet in Ethernet. Each packet may be lost. */
+/** TCP payload of one Ethernet packet. Loss is simulated separately for each packet of this size. */
 const PACKET_BYTES = 1_460;
 
 /** Limit on retransmissions of one packet. Real TCP would soon give up too. */
 const MAX_RETRANSMISSIONS = 8;
 
-/** Transmission time of one piece. Short, so that throttled traffic flows evenly. */
+/** Under a bandwidth limit, data is sent in pieces that take this long. They are short, so that traffic flows evenly. */
 const PIECE_MS = 20;
 const LARGEST_PIECE_BYTES = 16_384;
 
-/** One direction, with its rules, its counters, and the bandwidth that its connections share. */
+/** The state of one direction of traffic: its fault rules, its counters, and the bandwidth that its connections share. */
 export class DirectionState {
   readonly direction: Direction;
   readonly counters: MutableCounters = newCounters();
@@ -47,12 +47,12 @@ export class DirectionState {
     this.#random = random;
   }
 
-  /** All rules combined. */
+  /** The combination of all fault rules that apply to this direction now. */
   get rule(): LinkRule {
     return this.#rule;
   }
 
-  /** Whether no rule applies. */
+  /** Whether no fault rule applies, so that traffic passes unchanged. */
   get idle(): boolean {
     return this.#idle;
   }
@@ -80,7 +80,7 @@ export class DirectionState {
     this.#followers.delete(follower);
   }
 
-  /** Adds a connection, on which resets also act. */
+  /** Registers a connection, so that it is told of rule changes and can be reset by a fault. */
   addConnection(connection: Resettable): void {
     this.#connections.add(connection);
   }
@@ -124,7 +124,7 @@ export class DirectionState {
     this.#cancelReset = undefined;
   }
 
-  /** Returns the time until every packet has arrived. Lost ones are sent again in rounds. */
+  /** Returns the extra delay of a chunk due to packet loss. Each round of retransmissions takes twice as long as the last. */
   #drawLoss(bytes: number, probability: number): number {
     const { retransmitMs = 0 } = this.#rule;
     let packets = Math.ceil(bytes / PACKET_BYTES);

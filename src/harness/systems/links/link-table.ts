@@ -11,9 +11,9 @@ import { type Direction, type DirectedRule, type DirectionCounters, directionKey
 import { acceptSocks } from './socks.ts';
 
 export interface LinkPlan {
-  /** The end that opens the connections. */
+  /** The side that opens the connections: a member's name, or CLIENT. */
   readonly from: string;
-  /** The member that accepts them. */
+  /** The member that accepts the connections. */
   readonly to: string;
   /** host:port to listen on. Port 0 chooses a free one. */
   readonly listen: string;
@@ -21,9 +21,11 @@ export interface LinkPlan {
   readonly upstream: string;
 }
 
-/** All links from one end, as one SOCKS 5 proxy. For programs with one address for each member. */
+/**
+ * One SOCKS 5 proxy for all outgoing links of a member. Used for programs in which all callers of a peer use the same address.
+ */
 export interface SocksPlan {
-  /** The end that opens the connections. */
+  /** The member that opens the connections. */
   readonly from: string;
   /** host:port to listen on. Port 0 chooses a free one. */
   readonly listen: string;
@@ -37,7 +39,7 @@ export interface SocksPlan {
   }[];
 }
 
-/** A command failed. The message says why. */
+/** A command to the links (the user-space proxies between members) failed. The message says why. */
 export class LinkError extends ExpectedError {
   override readonly name = 'LinkError';
 }
@@ -59,7 +61,7 @@ export class LinkTable {
     return Promise.all(plans.map((plan) => this.#openOne(plan)));
   }
 
-  /** Applies rules together, under one name. If it throws LinkError, nothing has changed. */
+  /** Applies fault rules together, under one name. If it throws LinkError, nothing has changed. */
   apply(name: string, rules: readonly DirectedRule[]): void {
     const found = rules.map(({ rule, ...direction }) => ({ rule, state: this.#direction(direction) }));
     for (const { state, rule } of found) state.setRule(name, rule);
@@ -81,7 +83,7 @@ export class LinkTable {
     return [...this.#directions.values()].map(({ direction, counters }) => ({ ...direction, atMs, ...counters }));
   }
 
-  /** See `probe`. Throws LinkError. */
+  /** Measures the latency of a direction. See `probe`. Throws LinkError. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<number[]> {
     return probe({ state: this.#direction(direction), messages, timeoutMs, clock: this.#clock });
   }

@@ -15,7 +15,7 @@ export interface LinkOptions {
 export class Link {
   readonly #options: LinkOptions;
   readonly #server: Server;
-  /** Accepted connections without a route. */
+  /** Accepted connections whose destination is not known yet, as during a SOCKS handshake. */
   readonly #waiting = new Set<Socket>();
   readonly #connections = new Set<Connection>();
 
@@ -41,7 +41,7 @@ export class Link {
 
   #accept(dialler: Socket): void {
     this.#waiting.add(dialler);
-    // Ignores errors while the socket waits. 'close' follows.
+    // Ignore errors while the socket waits for its route, because a 'close' event follows.
     const onError = () => {};
     const onClose = () => this.#waiting.delete(dialler);
     dialler.on('error', onError).on('close', onClose);

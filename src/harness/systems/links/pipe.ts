@@ -13,7 +13,7 @@ export interface PipeSink {
   write(bytes: Uint8Array): boolean;
   /** Ends this direction. The other one may go on. */
   end(): void;
-  /** Reports that the sender is gone. */
+  /** Aborts the receiver's connection, because the sender is gone. */
   abort(): void;
 }
 
@@ -21,7 +21,7 @@ type Item =
   | { readonly kind: 'bytes'; bytes: Uint8Array; readonly dueMs: number }
   | { readonly kind: 'end' | 'abort'; readonly dueMs: number };
 
-/** Maximum number of bytes that rules may hold back, enough for 100 ms at 80 Mbit/s. */
+/** Maximum number of bytes that fault rules may hold back, enough for 100 ms at 80 Mbit/s. */
 const MAX_HELD_BYTES = 1 << 20;
 /** Maximum number of bytes queued for a slow receiver while no rule applies. Its socket buffers as many again. */
 const MAX_UNREAD_BYTES = 1 << 16;
@@ -82,17 +82,17 @@ export class Pipe implements RuleFollower {
     this.#regulate();
   }
 
-  /** The sender closed its half. */
+  /** Call this when the sender has closed its half of the connection. */
   end(): void {
     this.#close('end');
   }
 
-  /** The sender is gone. The receiver learns of it after the bytes that are on their way. */
+  /** Call this when the sender is gone. The receiver is told after it has got the queued bytes. */
   abort(): void {
     this.#close('abort');
   }
 
-  /** The receiver takes bytes again. */
+  /** Call this when the receiver can take bytes again. */
   sinkReady(): void {
     this.#sinkReady = true;
     this.#advance();
@@ -105,7 +105,7 @@ export class Pipe implements RuleFollower {
     this.#regulate();
   }
 
-  /** The receiver is gone. Drops the queued data. */
+  /** Call this when the receiver is gone. Drops the queued data. */
   destroy(): void {
     if (this.#destroyed) return;
     this.#destroyed = true;
@@ -130,7 +130,7 @@ export class Pipe implements RuleFollower {
     this.#cancelTimer = undefined;
     for (let head = this.#queue.first; head !== undefined; head = this.#queue.first) {
       if (this.#direction.rule.block !== undefined) return;
-      // An abort needs no room at the receiver.
+      // Wait until the receiver can take more. Only an abort is delivered without waiting.
       if (!this.#sinkReady && head.kind !== 'abort') return;
       const waitMs = (head.kind === 'bytes' ? Math.max(head.dueMs, this.#bandwidthAt(head)) : head.dueMs) - this.#clock.now();
       if (waitMs > 0) {
@@ -157,7 +157,10 @@ export class Pipe implements RuleFollower {
     this.#forward(piece);
   }
 
-  /** Returns when bandwidth lets the first piece leave. Reserves it only when `head` is due. */
+  /**
+   * Returns the time at which the bandwidth limit lets the next piece of `head` leave. Bandwidth is reserved only once the delay
+   * of `head` is over.
+   */
   #bandwidthAt(head: Item & { readonly kind: 'bytes' }): number {
     const { rule, bandwidthEpoch: epoch } = this.#direction;
     if (this.#reservation?.epoch !== epoch) this.#reservation = undefined;

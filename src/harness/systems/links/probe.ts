@@ -18,8 +18,8 @@ export interface ProbeOptions {
 }
 
 /**
- * Returns the latency in ms of each message that arrived within `timeoutMs`. Messages go through
- * sockets and the direction's rules, but not through its counters.
+ * Sends probe messages, and returns the latency in ms of each that arrived within `timeoutMs`. The messages pass through real
+ * sockets and the direction's fault rules, but are not added to its counters.
  */
 export async function probe({ state, messages, timeoutMs, clock }: ProbeOptions): Promise<number[]> {
   const samplesMs: number[] = [];
@@ -69,7 +69,7 @@ export async function probe({ state, messages, timeoutMs, clock }: ProbeOptions)
     samplesMs.push(clock.now() - sentMs);
   };
   const sendAll = async () => {
-    // The first message also waits for the connections, so it does not count.
+    // The first message also waits for the connections to open, so its time is discarded.
     await sendOne();
     samplesMs.length = 0;
     while (samplesMs.length < messages) await sendOne();

@@ -10,7 +10,7 @@ export interface LinkCommands extends NetworkCommands {
   readonly open: { readonly ask: { readonly links: readonly (LinkPlan | SocksPlan)[] }; readonly answer: readonly string[] };
 }
 
-/** The commands that every network in another process accepts. */
+/** The commands that both the link process and the switch of containers accept. */
 export interface NetworkCommands {
   readonly apply: { readonly ask: { readonly name: string; readonly rules: readonly DirectedRule[] }; readonly answer: null };
   readonly lift: { readonly ask: { readonly name: string }; readonly answer: null };

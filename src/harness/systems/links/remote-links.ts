@@ -9,7 +9,10 @@ interface Pending {
   readonly reject: (error: LinkError) => void;
 }
 
-/** A network in another process. Methods reject with LinkError if the command fails or the process is gone. */
+/**
+ * Controls the links or the switch, which run in another process. Methods reject with LinkError if the command fails or that
+ * process is gone.
+ */
 export class RemoteNetwork<More extends Commands<More>> {
   readonly #output: Writable;
   readonly #pending = new Map<number, Pending>();
@@ -29,7 +32,7 @@ export class RemoteNetwork<More extends Commands<More>> {
       .on('close', () => this.#end(`${name} has ended`));
   }
 
-  /** Adds rules to those that apply already. Resolves when they take effect. */
+  /** Adds fault rules to those that apply already. Resolves when they take effect. */
   async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
     const name = `rules ${this.#lastId + 1}`;
     await this.#ask('apply', { name, rules });

@@ -1,18 +1,18 @@
 import { sum } from '../../../runtime/sum.ts';
 
-/** The name of the end that stands for all clients. Members use their IDs. */
+/** The name that stands for all load generators in a `Direction`. Members use their IDs. */
 export const CLIENT = 'client';
 
 /**
- * The bytes from one end to another, requests and replies alike. A TCP connection carries both directions between its ends, no
- * matter which end opened it.
+ * The traffic from one party (a member, or CLIENT) to another, requests and replies alike. A TCP connection carries both
+ * directions between two parties, no matter which of them opened it.
  */
 export interface Direction {
   readonly from: string;
   readonly to: string;
 }
 
-/** A rule for the bytes of one direction. No rule drops bytes of a stream that stays open. */
+/** A fault's effect on the bytes of one direction. No rule drops bytes of a stream that stays open. */
 export interface LinkRule {
   /** `hold`: connections stay, bytes wait, new connections get no response. `cut`: all are reset. */
   readonly block?: 'hold' | 'cut';
@@ -22,7 +22,7 @@ export interface LinkRule {
   readonly jitterMs?: number;
   /** Bandwidth limit for all connections of the direction together, > 0. */
   readonly bytesPerSecond?: number;
-  /** Share of packets of 1,460 bytes, 0 <= p < 1. A lost one delays all after it, as in TCP. */
+  /** Share of the packets (1,460 bytes each) that are lost, 0 <= p < 1. As in TCP, a lost packet delays all data after it. */
   readonly lossProbability?: number;
   /** Milliseconds until a lost packet is sent again, doubled each time. Default 200 (Linux). */
   readonly retransmitMs?: number;
@@ -37,7 +37,7 @@ export interface DirectedRule extends Direction {
 }
 
 export interface AppliedRules {
-  /** Lifts these rules only. Resolves when they have no effect any more. */
+  /** Removes these rules, and keeps those of other faults. Resolves when they have no effect any more. */
   lift(): Promise<void>;
 }
 
@@ -49,7 +49,7 @@ export interface DirectionCounters extends Direction {
   readonly bytesIn: number;
   /** Bytes written to the receiver's socket. */
   readonly bytesForwarded: number;
-  /** Bytes that wait at this moment. */
+  /** Bytes that are queued at this moment. */
   readonly bytesHeld: number;
   /** Bytes that were waiting when their connection broke. */
   readonly bytesDiscarded: number;
@@ -65,15 +65,15 @@ export interface DirectionCounters extends Direction {
   readonly chunksDelayed: number;
   /** Chunks that lost at least one packet. */
   readonly chunksLost: number;
-  /** Pieces that waited for bandwidth. */
+  /** Number of times that a piece of data had to wait for the bandwidth limit. */
   readonly chunksThrottled: number;
-  /** Ends of streams that a rule delayed. */
+  /** Connection closes that a rule delayed. */
   readonly closesDelayed: number;
   /** Present only where rules act on packets. A chunk is then a packet, and bytes include its headers. */
   readonly packets?: PacketCounters;
 }
 
-/** The kernel's counts. Large writes of TCP count as one packet, except under loss. */
+/** Packet counts from the kernel. A large TCP write counts as one packet, except while a loss fault is active. */
 export interface PacketCounters {
   /** Packets that were neither blocked nor lost. */
   readonly passed: number;
@@ -112,7 +112,7 @@ export function combineRules(rules: readonly LinkRule[]): LinkRule {
     resetEveryMs: least(given('resetEveryMs')),
     closeDelayMs: Math.max(0, ...given('closeDelayMs')),
   };
-  // An empty object must mean that everything passes.
+  // Drop unset and zero values, because callers take an empty object to mean that no rule applies.
   return Object.fromEntries(Object.entries(combined).filter(([, value]) => value !== undefined && value !== 0));
 }
 

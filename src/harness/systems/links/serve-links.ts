@@ -18,7 +18,7 @@ export async function serveRequests<All extends Commands<All>>(
   input: Readable,
   output: Writable,
 ): Promise<void> {
-  // The other process may have ended. The end of the input says so too.
+  // Ignore write errors. They mean that the other process has ended, which the end of the input shows too.
   output.on('error', () => {});
   for await (const line of createInterface({ input })) void answer(act, line, output);
 }

@@ -65,7 +65,7 @@ function parseRequest(bytes: Buffer): { readonly address: string; readonly probl
   return { address };
 }
 
-/** CONNECT needs no address in the reply. */
+/** Builds a SOCKS reply. Its address field is zero, because a CONNECT reply needs none. */
 function reply(code: number): Buffer {
   return Buffer.from([VERSION, code, 0, IPV4, 0, 0, 0, 0, 0, 0]);
 }

@@ -15,7 +15,7 @@ export const LINKED = {
   links: trueOrFalse().default(true),
 } satisfies z.ZodRawShape;
 
-/** @param service service name shared by all members */
+/** Returns the facts of a cluster of identical members n1, n2, and so on. @param service service name shared by all members */
 export function alikeMembers({ nodes }: AlikeMembers, service: string): Pick<SystemFacts, 'members' | 'services' | 'elects'> {
   return {
     members: Array.from({ length: nodes }, (_, at) => ({ id: `n${at + 1}`, service, hasRoles: true })),
@@ -35,7 +35,7 @@ export function launchedWithLinks({ nodes, links }: AlikeMembers, { seed }: Laun
   return {
     nodes,
     links: links ? { seed } : undefined,
-    // Ignores the run's seed: a repeated run must not compete for the ports of the first.
+    // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
     random: new Random(freshSeed()),
   };
 }

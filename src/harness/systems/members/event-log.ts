@@ -1,7 +1,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 
 export class EventLog<Event> {
-  /** Oldest first. */
+  /** All events so far, oldest first. */
   readonly all: Event[] = [];
   readonly #listeners = new Set<(event: Event) => void>();
 
@@ -10,7 +10,7 @@ export class EventLog<Event> {
     for (const listener of this.#listeners) listener(event);
   }
 
-  /** Returns a function that unsubscribes. */
+  /** Calls `listener` for every later event. Returns a function that unsubscribes. */
   on(listener: (event: Event) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -1,7 +1,9 @@
 import { createServer, type Server } from 'node:net';
 import type { Random } from '../../../runtime/random.ts';
 
-/** Below Linux's ephemeral port range, so that outgoing connections cannot take a chosen port. */
+/**
+ * Lowest port to choose. The range lies below Linux's ephemeral ports, so that outgoing connections cannot take a chosen port.
+ */
 const LOWEST = 20_000;
 const HIGHEST = 31_999;
 

@@ -11,14 +11,14 @@ interface GuardedFamily extends Family {
   readonly startTime: number;
 }
 
-/** One line of input. */
+/** A message from the harness to the guard process: one line of JSON on standard input. */
 export type Guarded =
   | GuardedFamily
-  /** The first process of a family has ended, so its id may go to another program. */
+  /** The root process of a program has ended, so its PID may be reused and must not be killed. */
   | { readonly ended: number }
   /** The harness may have made something in the Docker engine. See `thisHarness`. */
   | { readonly harness: string }
-  /** The harness is exiting cleanly, so only process families may be left. */
+  /** The harness is exiting cleanly and has done its own cleanup. Only the registered processes still need to be killed. */
   | { readonly closed: true };
 
 // Ignores these signals, because the harness handles Ctrl-C and a closed terminal.
@@ -37,7 +37,7 @@ for await (const line of createInterface({ input: process.stdin })) {
 }
 for (const { root, mark, startTime } of families) {
   const now = root && startTimeOf(root);
-  // The id may belong to another program by now.
+  // A different start time means that the PID was reused by another program.
   const isOther = now !== undefined && now !== startTime;
   killFamily({ root: isOther ? undefined : root, mark });
 }

@@ -12,13 +12,13 @@ export class Guard {
 
   constructor() {
     const program = fileURLToPath(entryPoint(new URL('./guard-program.ts', import.meta.url), import.meta.url));
-    // The guard is detached, because the harness's process group may be killed.
+    // The guard process is detached, so that it survives if the harness's process group is killed.
     this.#program = startProgram([process.execPath, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
   }
 
   /**
-   * Resolves when it is certain that the family will die with this process.
-   * @param ended resolves when its first process is gone. From then on, only the mark counts.
+   * Registers a program's processes, so that the guard process kills them when this process ends. Resolves once that is certain.
+   * @param ended resolves when the root process is gone. From then on, the processes are found only by their `MARK` variable.
    */
   watch(family: Family & { readonly root: number }, ended: Promise<unknown>): Promise<void> {
     const { root } = family;
@@ -31,14 +31,17 @@ export class Guard {
     return this.#tell({ mark, startTime: 0 });
   }
 
-  /** If this process is killed, removes what it made in the engine. @param harness `thisHarness()` */
+  /**
+   * Makes the guard process remove this harness's Docker resources if the harness is killed.
+   * @param harness the result of `thisHarness()`
+   */
   watchEngine(harness: string): Promise<void> {
     return this.#tell({ harness });
   }
 
-  /** Kills all remaining families. */
+  /** Kills all registered processes that still run, and waits for the guard process to exit. */
   async close(): Promise<void> {
-    // The harness itself has cleaned up the engine.
+    // `closed` tells the guard process to skip the Docker cleanup, which the harness has done itself.
     this.#program.child.stdin?.end(`${JSON.stringify({ closed: true } satisfies Guarded)}\n`);
     await this.#program.ended;
   }

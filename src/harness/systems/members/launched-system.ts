@@ -22,11 +22,11 @@ export interface LocalSystemOptions {
   readonly logFolder: string;
   readonly clock: Clock;
   readonly random: Random;
-  /** Sends all traffic through links. The seed is for their jitter and loss. */
+  /** If set, all traffic passes through links (user-space proxies). The seed drives their jitter and loss. */
   readonly links?: { readonly seed: number } | undefined;
 }
 
-/** Links listen on free ports, and keep them as long as they run. */
+/** Listen address of a link. Port 0 picks a free port, which the link keeps as long as it runs. */
 export const LINKS_LISTEN = '127.0.0.1:0';
 
 /** Runs `start` and returns the system. If `start` rejects, stops the system and rethrows. */
@@ -51,7 +51,7 @@ export function pausingOf(server: (member: string) => ServerProcess): PauseContr
   };
 }
 
-/** Has the part `processes`, and `network` if it opens links. Subclasses add their other parts. */
+/** A running system that offers the part `processes`, and `network` if it opens links. Subclasses add their other parts. */
 export abstract class LocalSystem<Server extends ServerProcess> implements RunningSystem {
   members: readonly RunningMember[] = [];
   network: NetworkControl | undefined;
@@ -87,14 +87,14 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     this.sockets = { watch: (blocked) => watchSockets(blocked, { familyOf, own, links: this.#linkPorts, clock: this.clock }) };
   }
 
-  /** Resolves with the addresses on which the links listen. */
+  /** Starts the link process, and opens the planned links. Resolves with the addresses on which they listen. */
   protected async openLinks(
     plans: readonly (LinkPlan | SocksPlan)[],
     seed: number,
     { systemId, logFolder, clock }: Pick<LocalSystemOptions, 'systemId' | 'logFolder' | 'clock'>,
   ): Promise<readonly string[]> {
     this.#links = new LinkProcess({
-      // The system's name helps people who list processes.
+      // `--cluster` only helps people to recognise the process in a process list.
       handle: await this.spawnLinks(['links', `--cluster=${systemId}`, `--seed=${seed}`]),
       logFile: join(logFolder, 'links.log'),
       clock,
@@ -115,8 +115,8 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   }
 
   /**
-   * Starts all servers at once. When all have started or failed, rejects with the first failure.
-   * While a majority runs, `onFailure` receives the failures instead, if there is one.
+   * Starts all servers at once, and waits until each has started or failed. Rejects with the first failure, unless `onFailure` is
+   * given and a majority has started. In that case `onFailure` receives each failure.
    */
   protected async startServers(onFailure?: (member: string, error: Error) => void): Promise<void> {
     const servers = [...this.servers.values()];
@@ -126,7 +126,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     );
     const [first] = failures;
     if (first === undefined) return;
-    // A port that is in use is not the member's failure: the system starts again on other ports.
+    // A port conflict is not the member's fault. Rethrow it, so that the launch is retried on other ports.
     for (const { error } of failures) if (isPortTaken(error)) throw error;
     if (onFailure === undefined || 2 * failures.length >= servers.length) throw first.error;
     for (const { member, error } of failures) onFailure(member, error);
@@ -159,8 +159,8 @@ function isPortTaken(error: unknown): boolean {
 const MAX_TRIES = 5;
 
 /**
- * Retries on other ports if one was taken meanwhile.
- * @throws LaunchError; then nothing is left running
+ * Calls `start` with `count` free ports, and retries with others if one was taken meanwhile.
+ * @throws LaunchError; everything that was started is then stopped
  */
 export async function launchOnFreePorts<Started extends RunningSystem>(
   count: number,

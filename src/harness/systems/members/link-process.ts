@@ -9,7 +9,7 @@ const STOP_TIMEOUT_MS = 5_000;
 export interface LinkProcessOptions {
   /** Runs `windtunnel links`, which ends when its standard input closes. */
   readonly handle: ProcessHandle;
-  /** Receives the error output. */
+  /** Path of the file that receives the link process's stderr. */
   readonly logFile: string;
   readonly clock: Clock;
   /** Called if the link process exits unexpectedly, which stops all traffic. */

@@ -11,7 +11,7 @@ export interface LogFileOptions {
   readonly onCut?: (note: string) => void;
   /** Bytes that this log may add to the file before it is cut. Default 100 MiB. */
   readonly mostBytes?: number;
-  /** Whether to replace what the file has. Default: append. */
+  /** Whether to overwrite an existing file. Default: append. */
   readonly replaces?: boolean;
 }
 
@@ -19,7 +19,7 @@ export interface LogFileOptions {
 const MAX_BYTES = 100 << 20;
 /** Number of characters kept from the end of a cut log, because the last lines say why a program exited. */
 const KEPT_END = 65_536;
-/** Bytes that a log frees on a full disk, to make room for the result of the run. */
+/** If the disk is full, a log gives up at most this many of its bytes, to make room for the result of the run. */
 const ROOM_BYTES = 16 << 20;
 /** Size of one read. It must exceed the longest line that `readLines` passes on. */
 const CHUNK_BYTES = 1 << 20;
@@ -38,7 +38,7 @@ export class LogFile {
   #acceptedBytes = 0;
   #waiting = '';
   #writing: Promise<void>;
-  /** Why the log is cut, if it is. */
+  /** Why the log was truncated. Undefined while it is complete. */
   #reason: string | undefined;
   #end = '';
 
@@ -144,7 +144,7 @@ async function hideLateSecrets(path: string, fromByte: number): Promise<void> {
   }
 }
 
-/** Keeps whole lines, because half a secret would not be recognised. */
+/** Returns the end of `text`. It starts at a line boundary, because half a secret would not be recognised and hidden. */
 function lastLinesOf(text: string): string {
   return text.length <= KEPT_END ? text : text.slice(text.indexOf('\n', text.length - KEPT_END) + 1);
 }

@@ -17,7 +17,7 @@ export async function readLines(
   longest: number = LONGEST_LINE,
 ): Promise<void> {
   const decoder = new StringDecoder('utf8');
-  /** Undefined while the rest of a cut line is skipped. */
+  /** The part of the current line that has arrived. Undefined while the rest of an overlong line is skipped. */
   let begun: string | undefined = '';
   let isAfterReturn = false;
   const add = (piece: string): void => {

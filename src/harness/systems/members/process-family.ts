@@ -1,5 +1,5 @@
-// All processes of a program. A signal to the process group would miss some: PostgreSQL, for one,
-// gives each of its processes its own session.
+// Finds and signals all processes of a program (its "family"). A signal to the process group would miss some: PostgreSQL, for
+// example, gives each of its processes its own session.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
@@ -21,12 +21,12 @@ interface Process {
   readonly group: number;
 }
 
-/** Limit on scans, ample even for a program that forks while it is being stopped. */
+/** Maximum number of process scans in `freeze`. It is ample even for a program that forks while it is being stopped. */
 const MAX_ROUNDS = 50;
-/** Limit on reads of one environment. They are a millisecond apart. */
+/** Maximum number of attempts to read a process's environment while it is inside execve(2). They are a millisecond apart. */
 const MAX_READS = 500;
 
-/** Ids of the first process, its descendants, its process group, and all that carry the mark. */
+/** Returns the PIDs of the root process, its descendants, its process group, and all processes whose `MARK` variable matches. */
 export function membersOfFamily({ root, mark }: Family): number[] {
   const all = processes();
   const found = new Set<number>();
@@ -69,7 +69,7 @@ export function killFamily(family: Family): void {
   for (const pid of freeze(family)) signal(pid, 'SIGKILL');
 }
 
-/** Does nothing if the process is gone. */
+/** Sends a signal to a process. Does nothing if the process is gone. */
 export function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
@@ -110,7 +110,7 @@ function fromPs(): Process[] {
   });
 }
 
-/** Always false outside Linux, because only Linux exposes a process's environment. */
+/** Whether a process has `MARK` set to `mark`. Always false outside Linux, because only Linux exposes a process's environment. */
 export function carries(pid: number, mark: string): boolean {
   try {
     for (let attempt = 0; attempt < MAX_READS; attempt++) {
@@ -125,7 +125,7 @@ export function carries(pid: number, mark: string): boolean {
   return false;
 }
 
-/** While a process is inside execve(2), Linux shows only a part of its environment, or nothing. */
+/** Whether `environment` is the process's complete environment. During execve(2), Linux shows only a part of it, or nothing. */
 function isWhole(environment: string, pid: number): boolean {
   const stat = statOf(pid);
   const field = (number: number) => Number(stat[number - 3]);

@@ -20,9 +20,9 @@ export interface ProcessHandle {
   readonly stderr: Readable;
   /** Resolves when the server is gone and all its output has arrived. */
   readonly ended: Promise<ProcessEnd>;
-  /** Does nothing if the server is gone. */
+  /** Sends a signal to the server. Does nothing if the server is gone. */
   kill(signal: StopSignal | 'SIGKILL'): void;
-  /** Freezes the server, which continues if the harness dies. Missing in pods. @throws LaunchError */
+  /** Freezes the server. It is resumed automatically if the harness dies. Not available for pods. @throws LaunchError */
   pause?(): Promise<PausedProcess>;
   isPaused?(): Promise<boolean>;
   /** The server's processes, while it runs on this machine. */
@@ -68,7 +68,7 @@ export class ChildHandle implements ProcessHandle {
       env: environment,
       cwd: folder,
       ...user,
-      // Ctrl-C in a terminal reaches the whole process group. The harness decides what stops.
+      // Detached, because Ctrl-C in a terminal reaches the whole process group, and the harness must decide what stops.
       detached: true,
     });
     this.#child = child;
@@ -76,7 +76,7 @@ export class ChildHandle implements ProcessHandle {
     if (mark !== undefined) child.once('exit', () => killFamily({ root: child.pid, mark }));
     this.ended = ended.finally(() => {
       this.#isGone = true;
-      // The guard that watches this input is no longer needed.
+      // Close stdin, so that a helper process that watches it, as etcd's does, exits too.
       child.stdin?.destroy();
     });
   }
@@ -121,6 +121,7 @@ export class ChildHandle implements ProcessHandle {
 }
 
 /**
+ * Runs `windtunnel` as a child process.
  * @param environment variables to add to the environment of this process
  * @param program path of bin/windtunnel.js, perhaps of another checkout
  */
@@ -143,7 +144,7 @@ export function endOfExitCode(code: number): ProcessEnd {
   return signal === undefined ? { code, signal: null } : { code: null, signal };
 }
 
-/** Like `describeEnd`, with the remark. */
+/** Describes how a process ended, like `describeEnd`, and appends the engine's `remark` if there is one. */
 export function endingOf({ remark, ...end }: ProcessEnd): string {
   const isKnown = end.code !== null || end.signal !== null || end.startError !== undefined;
   if (!isKnown) return remark ?? 'for a reason that is not known';

@@ -1,5 +1,5 @@
-// Freezes processes so that they continue if the harness dies. A frozen process notices nothing,
-// not even the end of its parent.
+// Pauses processes with SIGSTOP, and makes sure that they are resumed if the harness dies. A stopped process cannot notice that
+// its parent has exited.
 
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
@@ -53,9 +53,8 @@ export async function pauseProcess(family: Family, clock: Clock): Promise<Paused
 }
 
 /**
- * Reads the state described in proc_pid_stat(5). False if /proc cannot be read. After vfork(2), a
- * process waits in state D until its child runs a program. While that child is stopped, the parent
- * stays in D and never shows T.
+ * Whether a process is stopped, according to proc_pid_stat(5). False if /proc cannot be read. After vfork(2), a process waits in
+ * state D until its child runs a program. While that child is stopped, the parent stays in D and never shows T.
  */
 export function isStopped(pid: number): boolean {
   const state = stateOf(pid);

@@ -14,7 +14,7 @@ interface Claim {
   readonly term: number;
 }
 
-/** The part `roles` of a system whose events report them. Call it before any member starts. */
+/** Returns the part `roles`, which tracks the leader from a system's role events. Call it before any member starts. */
 export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects, serviceOf }: ReportedRolesOptions): Roles {
   /** The members that claim to be leader, newest last. Keyed by service, and by undefined for the whole system. */
   const claims = new Map<string | undefined, readonly Claim[]>();

@@ -19,9 +19,9 @@ export interface ServerProcessOptions {
   readonly logFile: string;
   readonly clock: Clock;
   readonly onEvent: (event: SystemEvent) => void;
-  /** Default 20 s. */
+  /** Time that the server has to become ready. Default 20 s. */
   readonly startTimeoutMs?: number;
-  /** Default SIGTERM. */
+  /** Signal that asks the server to shut down. Default SIGTERM. */
   readonly stopSignal?: StopSignal;
   /** Time between `stopSignal` and SIGKILL. Default 5 s. */
   readonly stopTimeoutMs?: number;
@@ -120,11 +120,11 @@ export abstract class ServerProcess implements SeenMember {
     }
     this.#handle = handle;
     const { promise: failed, reject: fail } = Promise.withResolvers<never>();
-    // Prevents an unhandled rejection when the server ends after its start.
+    // Avoid an unhandled rejection: `failed` also rejects when the server exits long after a successful start.
     failed.catch(() => {});
     const heard = this.#listenTo(handle);
     let state: 'starting' | 'late' | 'ready' = 'starting';
-    // The last lines may arrive after the end, and explain it.
+    // Also wait for the output. The last lines may arrive after the exit, and may explain it.
     const ended = handle.ended.then(async (end) => {
       await heard;
       return end;
@@ -167,7 +167,7 @@ export abstract class ServerProcess implements SeenMember {
     return this.#life !== undefined;
   }
 
-  /** Whether the server's process or container exists. `isRunning` also holds while that is being made. */
+  /** Whether the server's process or container exists. Unlike `isRunning`, this is false while it is still being created. */
   get isUp(): boolean {
     return this.#handle !== undefined;
   }
@@ -193,7 +193,7 @@ export abstract class ServerProcess implements SeenMember {
     this.#pause = await this.#handle.pause();
   }
 
-  /** Does nothing if the server is not paused. */
+  /** Resumes a paused server. Does nothing if the server is not paused. */
   async resume(): Promise<void> {
     const pause = this.#pause;
     this.#pause = undefined;
@@ -233,7 +233,7 @@ export abstract class ServerProcess implements SeenMember {
   async stop(withAll = false): Promise<string> {
     this.exitExpected = true;
     await this.#made();
-    // A stopped process does not react to the signal.
+    // Resume first, because a paused process does not react to the stop signal.
     await this.resume().catch(() => {});
     const { stopSignal = 'SIGTERM', stopTimeoutMs = STOP_TIMEOUT_MS } = this.#options;
     if (this.#handle && withAll) this.endWithAll(this.#handle);
@@ -244,7 +244,7 @@ export abstract class ServerProcess implements SeenMember {
     return how;
   }
 
-  /** Call this after the last `stop`. */
+  /** Closes the log file. Call this after the last `stop`. */
   closeLog(): Promise<void> {
     return this.#log.close();
   }

@@ -9,7 +9,7 @@ export interface TraceReceiverAddresses {
   receiverAt(host: string): Promise<string>;
 }
 
-/** Passes on the user's resource attributes, such as the deployment environment. */
+/** Returns the variables for a service's name and for the user's own resource attributes, such as the deployment environment. */
 function identityOf(service: string): Readonly<Record<string, string>> {
   const attributes = process.env['OTEL_RESOURCE_ATTRIBUTES'];
   return { OTEL_SERVICE_NAME: service, ...(attributes !== undefined && { OTEL_RESOURCE_ATTRIBUTES: attributes }) };
@@ -57,8 +57,8 @@ export function withMemberName<Variables extends Readonly<Record<string, string 
 }
 
 /**
- * Variables that would override the harness's, or keep spans from its receiver. They include headers, which hold the credentials
- * of another collector.
+ * Matches inherited OTEL_ variables that would override the harness's, or keep spans from reaching its receiver. Header variables
+ * match too, because they hold the credentials of another collector.
  */
 const MISDIRECTING =
   /^OTEL_(SDK_DISABLED$|(EXPERIMENTAL_)?CONFIG_FILE$|PROPAGATORS$|TRACES_|BSP_|EXPORTER_(JAEGER|ZIPKIN|OTLP(?!_METRICS_|_LOGS_))_)/;

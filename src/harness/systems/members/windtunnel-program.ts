@@ -3,7 +3,10 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LaunchError } from '../running-system.ts';
 
-/** Path of our bin/windtunnel.js. Sources and dist/ lie at different depths. @throws LaunchError */
+/**
+ * Returns the path of bin/windtunnel.js. It searches upwards, because src/ and dist/ have different depths.
+ * @throws LaunchError
+ */
 export function windtunnelProgram(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, 'bin', 'windtunnel.js'))) {

@@ -1,4 +1,4 @@
-// Host names that only the run and its members know.
+// Adds host names that only the run and its members see, by mounting over /etc/hosts in the run's mount namespace.
 
 import { readFileSync, rmSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
@@ -28,7 +28,7 @@ export async function addHosts(hosts: readonly Host[]): Promise<() => Promise<vo
   return async () => void (await runTool([tool('umount'), '-n', '--lazy', HOSTS]));
 }
 
-/** The copy is stored in its own tmpfs, which disappears with the namespace. */
+/** Shell script that mounts the copy of /etc/hosts. The copy is in its own tmpfs, which disappears with the namespace. */
 const MOUNT = `mount -n -t tmpfs tmpfs "$1"
 trap 'umount -n "$1"' EXIT
 cat > "$1/hosts"

@@ -67,7 +67,7 @@ export interface Trial {
   readonly problem: string | undefined;
 }
 
-/** Tries `NAMESPACES`, and if they work, the others. */
+/** Tests the mechanism `NAMESPACES` first. Only if that works, tests the `others` too. */
 export async function tryMechanisms(others: readonly Mechanism[]): Promise<Trial[]> {
   const tryOne = async (mechanism: Mechanism): Promise<Trial> => ({ mechanism, problem: await mechanism.probe() });
   const first = await tryOne(NAMESPACES);
@@ -76,6 +76,7 @@ export async function tryMechanisms(others: readonly Mechanism[]): Promise<Trial
 }
 
 /**
+ * Tests kernel features and tools, and throws if any is missing.
  * @param who the subject of the error message, such as 'the scenario failover'
  * @throws ConfigurationError with each remedy
  */

@@ -22,11 +22,12 @@ export function isInside(need: Need): boolean {
   return own !== undefined && (process.env[INSIDE] ?? '').split(' ').includes(own);
 }
 
-/** Ids of the other processes in this one's namespaces. None if it is outside. */
+/** Returns the PIDs of the other processes in the run's mount namespace. Empty if this process is not in such a namespace. */
 export function othersInside(): number[] {
   if (!isInside('mounts')) return [];
   const own = readlinkSync(FILES.mounts);
-  // The caller kills these processes, so the variable alone is not trusted. Only the machine's namespace maps all users.
+  // Make sure that this is not the machine's own namespace: the caller kills these processes, so the environment variable alone
+  // is not trusted. Only the machine's user namespace maps all 4294967295 user IDs.
   const isMachine = isRoot()
     ? (attempt(() => readlinkSync('/proc/1/ns/mnt')) ?? own) === own
     : readFileSync('/proc/self/uid_map', 'latin1').includes('4294967295');
@@ -72,8 +73,8 @@ function keepsFilesInSharedMemory(args: readonly string[]): boolean {
 }
 
 /**
- * Returns the arguments to put before a member's program, so that it cannot change the namespaces. The program is
- * also killed with this process, even if the guard is gone.
+ * Returns the arguments to put before a member's program, so that it cannot change the namespaces. The program is also killed
+ * with this process, even if the guard process is gone.
  * @param user default: that of this process
  */
 export function withoutCapabilities(user: SystemUser | undefined): string[] {

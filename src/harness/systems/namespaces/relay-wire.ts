@@ -11,11 +11,11 @@ export interface Outside {
 
 export type RelayRequest = Outside &
   (
-    | /** Passes connections to the run's socket of this name, until this connection ends. */
+    | /** Listen at the address, and forward connections to the run's Unix socket `socket`, until this connection ends. */
       { readonly kind: 'listen'; readonly socket: string }
-    /** The rest of this connection goes to the address. */
+    /** Forward the rest of this connection to the address, over TCP. */
     | { readonly kind: 'tcp' }
-    /** Each further line is a datagram in base64. */
+    /** Send each further line, decoded from base64, to the address as a UDP datagram. */
     | { readonly kind: 'udp' }
   );
 

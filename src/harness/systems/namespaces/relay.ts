@@ -1,5 +1,5 @@
-// The only way between a private network and that of the machine: for the live page, the metrics
-// port and the export of traces and metrics. Members cannot use it.
+// The relay forwards traffic between a run's private network and the machine's network. It is the only route for the live page,
+// the metrics port and the export of traces and metrics. Members cannot use it.
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ import {
 } from './relay-wire.ts';
 import { runTool } from './run-tool.ts';
 
-/** Folder of the relay's sockets. */
+/** Environment variable that holds the folder of the relay's sockets. */
 const RELAY = 'WINDTUNNEL_RELAY';
 /** The address to which the name of an outside host resolves inside the namespaces. */
 const STAND_IN = '127.77.0.1';
@@ -38,7 +38,7 @@ const STAND_IN = '127.77.0.1';
 export async function startRelay(): Promise<Record<string, string>> {
   const folder = makeTemporaryFolder('relay');
   const program = fileURLToPath(entryPoint(new URL('./relay-program.ts', import.meta.url), import.meta.url));
-  // Detached, because it must serve the run's last page after Ctrl-C.
+  // The relay is detached, because it must still forward the run's last live page after Ctrl-C.
   const { child, ended } = startProgram([process.execPath, program, folder, String(process.pid)], {
     stdio: ['ignore', 'pipe', 'ignore'],
     detached: true,
@@ -62,7 +62,7 @@ export class Relay {
     this.#pathOf = socketsIn(folder);
   }
 
-  /** Returns undefined if no relay was started for this process, and on every call after the first. */
+  /** Returns the relay's client. Undefined if no relay was started for this process, and on every call after the first. */
   static find(): Relay | undefined {
     const folder = process.env[RELAY];
     delete process.env[RELAY];

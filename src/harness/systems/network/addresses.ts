@@ -5,12 +5,12 @@
 // transit, so the member sees only its normal address.
 
 export const LOAD_ADDRESS = '10.77.0.1';
-/** Where `ready`, `role` and scrapes come from, and where members send their spans. */
+/** Source address of `ready`, `role` and scrapes. Members also send their spans to it. */
 export const HARNESS_ADDRESS = '10.77.1.1';
 const FIRST_MEMBER = 11;
 export const MAX_MEMBERS = 200;
 
-/** @param index of the member among all members of the system */
+/** Returns a member's IP address. @param index position of the member among all members of the system */
 export function addressAt(index: number): string {
   return `10.77.0.${FIRST_MEMBER + index}`;
 }

@@ -1,10 +1,10 @@
-// The TCP connections between the ends of a network: which are open, and how many were reset.
+// Tracks the TCP connections among the members and the load: which are open, and how many were reset.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import type { End, Path, RunCommand } from './packet-ends.ts';
 import { type Connection, connectionsOf, destroyConnections } from './packet-sockets.ts';
 
-/** Returns the keys of the connections that carry a path. */
+/** Returns the keys of the TCP connections between a path's sender and receiver. */
 export type Listing = (path: Path) => ReadonlySet<string>;
 
 /** Maximum age of a cached listing, because a connection can also end without a packet when TCP gives up. */
@@ -43,9 +43,9 @@ export class PacketConnections {
   }
 
   /**
-   * Destroys the sockets at both ends, because another fault may drop the reset that the first one
-   * sends. Members go first, so the load gets that reset.
-   * @param which `dialled` spares the end that accepted a connection
+   * Destroys the TCP connections of these paths. Both sockets are destroyed, because another fault may drop the RST packet from
+   * the first. Members' sockets go first, so that the load receives that RST.
+   * @param which `dialled` destroys only the socket that opened a connection
    */
   async destroy(paths: readonly Path[], which: 'all' | 'dialled'): Promise<Listing> {
     const at = async (end: End) => {
@@ -58,7 +58,9 @@ export class PacketConnections {
     return listingOf([...ofMembers, ofLoad]);
   }
 
-  /** Counts each broken connection once, for the first of the paths that it carries. Returns the number of connections. */
+  /**
+   * Adds broken connections to the reset counts, and returns their number. Each counts only for the first path that it serves.
+   */
   countResets(paths: readonly Path[], broken: Listing): number {
     const counted = new Set<string>();
     for (const path of paths) {

@@ -20,9 +20,9 @@ export interface PacketControlOptions {
   /** The load's port on the bridge. Faults do not affect other addresses on that port. */
   readonly load: Omit<End, 'id'>;
   readonly clock: Clock;
-  /** Seed for jitter. The kernel draws the lost packets, without a seed. */
+  /** Seed for jitter. Packet loss is not seeded, because the kernel chooses the lost packets. */
   readonly seed: number;
-  /** Default: the bridge is in the network namespace of this process. */
+  /** Runs commands in the bridge's network namespace. Default: the namespace of this process. */
   readonly run?: RunCommand;
 }
 
@@ -50,7 +50,7 @@ export class PacketControl implements NetworkControl {
   readonly #connections: PacketConnections;
   readonly #layers = new Set<Layer>();
   readonly #timers = new Map<Layer, Map<number, Cancel>>();
-  /** Bytes that had passed when a path got its queue, which counts from then on. */
+  /** For each path with a bandwidth queue: the bytes that had passed before the queue existed. The queue counts from then on. */
   readonly #beforeQueue = new Map<Path, number>();
   readonly #splitting = new Set<End>();
   #relay: PacketRelay | undefined;
@@ -143,7 +143,10 @@ export class PacketControl implements NetworkControl {
     });
   }
 
-  /** @param address where the sender reaches the receiver. Default: the receiver's first */
+  /**
+   * Measures the latency of a direction.
+   * @param address where the sender reaches the receiver. Default: the receiver's first address
+   */
   async probe(direction: Direction, messages: number, timeoutMs: number, address?: string): Promise<readonly number[]> {
     this.#assertOpen();
     const path = this.#path(direction);
@@ -151,7 +154,7 @@ export class PacketControl implements NetworkControl {
     return to === undefined ? [] : this.#probes.probe(path, to, messages, timeoutMs);
   }
 
-  /** Moves ends to other addresses or namespaces. Their rules and counters are kept. */
+  /** Gives members new addresses or network namespaces, as after a container restart. Their rules and counters are kept. */
   async move(places: ReadonlyMap<End, Pick<End, 'addresses' | 'namespace'>>): Promise<void> {
     await this.#inTurn(async () => {
       for (const [end, place] of places) {
@@ -165,7 +168,7 @@ export class PacketControl implements NetworkControl {
     });
   }
 
-  /** Starts what a delay needs, so that the first one does not begin late. */
+  /** Starts the delay relay and the probe sockets in advance, so that the first latency fault does not begin late. */
   async prepareDelay(): Promise<void> {
     await this.#inTurn(async () => {
       const relay = async () => (this.#relay ??= await PacketRelay.start(this.#run, this.#ends, this.#seed));
@@ -173,7 +176,7 @@ export class PacketControl implements NetworkControl {
     });
   }
 
-  /** The paths on which nothing may pass now. */
+  /** Returns the paths that a fault blocks now. */
   blocked(): Path[] {
     return [...this.#paths.values()].filter((path) => this.#ruleOf(path).block !== undefined);
   }
@@ -190,7 +193,7 @@ export class PacketControl implements NetworkControl {
 
   async #add(layer: Layer): Promise<void> {
     const cut = layer.filter(([, { block }]) => block === 'cut').map(([path]) => path);
-    // A cut breaks busy connections before ss finds them, so they are listed before and after.
+    // Count the connections that a cut breaks by listing them before and after. Busy ones break before `ss --kill` finds them.
     const before = cut.length === 0 ? undefined : await this.#connections.list();
     this.#layers.add(layer);
     await this.#enforce(layer);
@@ -208,7 +211,10 @@ export class PacketControl implements NetworkControl {
     }
   }
 
-  /** Applies the combined rules of all layers to the kernel, for the paths of the layer that was added or removed. */
+  /**
+   * Updates the kernel after one fault's rules (`changed`) were added or removed. Each of its paths gets the combination of all
+   * active rules.
+   */
   async #enforce(changed: Layer): Promise<void> {
     const rules = changed.map(([path]) => [path, this.#ruleOf(path)] as const);
     const sets = (...names: (keyof LinkRule)[]) => changed.some(([, rule]) => names.some((name) => rule[name]));
@@ -239,7 +245,7 @@ export class PacketControl implements NetworkControl {
     return this.#ends.map((end) => refusalRules(end, cut));
   }
 
-  /** TCP hands a virtual device up to 64 KiB as one packet. Loss needs them split into packets of normal size. */
+  /** Makes senders under packet loss send packets of normal size. TCP would otherwise pass up to 64 KiB as one packet. */
   async #splitPackets(): Promise<void> {
     const lossy = new Set([...this.#layers].flat().flatMap(([{ sender }, rule]) => (rule.lossProbability ? [sender] : [])));
     const changed = this.#ends.filter((end) => lossy.has(end) !== this.#splitting.has(end));
@@ -289,7 +295,7 @@ export class PacketControl implements NetworkControl {
     throw new LaunchError(`the network does not carry ${directionKey(direction)}; its ends are ${ends}`);
   }
 
-  /** Runs changes one at a time, because each is computed from the current layers. */
+  /** Runs changes one at a time, because each is computed from the rules that are active when it starts. */
   async #inTurn<T>(change: () => Promise<T>): Promise<T> {
     this.#assertOpen();
     const done = this.#lastChange.then(change);

@@ -1,4 +1,4 @@
-// The ends of a network of packets, and how commands reach them.
+// Types for the parties on a bridged network (members and the load), and helpers that run commands in their namespaces.
 
 import { assert } from '../../../runtime/assert.ts';
 import { type Direction, directionKey } from '../links/rule.ts';
@@ -10,15 +10,15 @@ export interface End {
   readonly id: string;
   /** The bridge's side of its veth pair. */
   readonly device: string;
-  /** The end's own side of the veth pair. */
+  /** The member's or the load's side of the veth pair. */
   readonly ownDevice: string;
-  /** IPv4 addresses. A container has one in each of its networks, and may get others at a start. */
+  /** IPv4 addresses. A container has one in each of its networks, and they may change when it restarts. */
   addresses: readonly string[];
   /** Path of its network namespace. Default: that of the bridge. */
   namespace?: string | undefined;
 }
 
-/** The packets from one end to another. */
+/** One direction of traffic on the bridge: the packets from `sender` to `receiver`. */
 export interface Path extends Direction {
   readonly sender: End;
   readonly receiver: End;
@@ -26,7 +26,7 @@ export interface Path extends Direction {
   readonly number: number;
 }
 
-/** Every ordered pair of ends, by `directionKey`. */
+/** Returns a path for every ordered pair of members and the load, keyed by `directionKey`. */
 export function pathsBetween(ends: readonly End[]): ReadonlyMap<string, Path> {
   const pairs = ends.flatMap((sender) =>
     ends.filter((end) => end !== sender).map((receiver) => ({ from: sender.id, to: receiver.id, sender, receiver })),
@@ -37,7 +37,7 @@ export function pathsBetween(ends: readonly End[]): ReadonlyMap<string, Path> {
 export interface Command {
   readonly args: readonly [string, ...string[]];
   readonly input?: string;
-  /** Default: the network namespace of the bridge. */
+  /** Path of the network namespace to run the command in. Default: that of the bridge. */
   readonly namespace?: string | undefined;
 }
 
@@ -52,7 +52,7 @@ export function buildCommandLine({ args: [program, ...rest], namespace }: Comman
 /** Runs commands for a bridge in the network namespace of this process. */
 export const runHere: RunCommand = (command) => {
   assert(isInside('network'), "the machine's own network is never changed");
-  // Node feeds a program through a socket, which nft may refuse to read as /dev/stdin.
+  // Pass the input through `cat`. Node provides stdin as a socket, which nft may refuse to read as /dev/stdin.
   const pipe = command.input === undefined ? [] : ['/bin/sh', '-c', 'cat | "$@"', 'sh'];
   return runTool([...pipe, ...buildCommandLine(command)], command.input);
 };

@@ -1,4 +1,5 @@
-// Scripts for nftables. Each path has a chain, which a map finds with one lookup. Without a fault, the chain only counts.
+// Builds nftables scripts. Each path (one direction between two members) has a chain, which a map finds with one lookup. Without
+// a fault, the chain only counts packets.
 
 import type { LinkRule } from '../links/rule.ts';
 import type { Command, End, Path } from './packet-ends.ts';
@@ -9,12 +10,12 @@ export const PORT_TABLE = 'netdev windtunnel';
 
 /** UDP port at both ends of a probe. Linux assigns no ephemeral port above 60999 by default. */
 export const PROBE_PORT = 61_999;
-/** Packets with this mark are routed through the relay. */
+/** Packets with this mark are routed through the relay process that delays them. */
 export const DELAY_MARK = 0x77;
 
-/** Without root, a transaction must fit into a socket's buffer, which is often 208 KiB. */
+/** Maximum number of lines in one nft transaction. Without root, it must fit into a socket's buffer, often 208 KiB. */
 const MAX_LINES = 800;
-/** The protocol is given by number, because nft reads the name from a file that a container may lack. */
+/** IP protocol number of IGMP. The name is not used, because nft looks it up in a file that a container may lack. */
 export const IGMP = 2;
 const CHANCES = 1_000_000_000;
 const PROBE = `udp sport ${PROBE_PORT} udp dport ${PROBE_PORT}`;
@@ -55,7 +56,7 @@ export function openFilter(paths: readonly Path[]): Command[] {
   ]);
 }
 
-/** Returns the commands that map the ends' current addresses to their paths, and drop all older mappings. */
+/** Returns the commands that map the members' current addresses to their paths' chains, and drop all older mappings. */
 export function readdressedFilter(paths: readonly Path[]): string[] {
   return [`flush map ${TABLE} unicast`, `flush map ${TABLE} copies`, ...paths.flatMap(pathElements)];
 }
@@ -71,7 +72,7 @@ export function closeFilter(hasPortTable: boolean): Command {
   return nft([`delete table ${TABLE}`, ...(hasPortTable ? [`add table ${PORT_TABLE}`, `delete table ${PORT_TABLE}`] : [])]);
 }
 
-/** Replaces the rules of a path. Its counters are kept. */
+/** Returns the nft commands that replace the rules of a path. Its counters are kept. */
 export function pathRules({ number }: Path, { block, lossProbability, delayMs, jitterMs, closeDelayMs }: LinkRule): string[] {
   const counters: string[] = [];
   const count = (counter: Counter) => {
@@ -96,8 +97,8 @@ export function pathRules({ number }: Path, { block, lossProbability, delayMs, j
 }
 
 /**
- * Replaces the rules that reject an end's TCP packets with a reset. A connection needs both directions, so a cut refuses it no
- * matter which end opens it.
+ * Returns the nft commands that reject a member's TCP packets with a reset. A connection needs both directions, so a cut refuses
+ * it no matter which side opens it.
  * @param cut all paths that are cut
  */
 export function refusalRules(end: End, cut: readonly Path[]): string[] {

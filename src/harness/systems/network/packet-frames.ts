@@ -2,7 +2,7 @@
 
 const [TCP, UDP] = [6, 17];
 const FIN_OR_RST = 0b101;
-/** The flag "more fragments" and the offset. */
+/** Mask of the IPv4 flag "more fragments" and the fragment offset. */
 const FRAGMENT = 0x3f_ff;
 
 /** Whether the packet ends a TCP connection. */

@@ -11,7 +11,7 @@ export class Helper {
 
   constructor(name: string, command: CommandLine) {
     this.#name = name;
-    // Detached, so that Ctrl-C leaves it to the run to end the faults in order.
+    // Detached, so that Ctrl-C does not kill the helper before the run has undone its faults.
     const program = startProgram(command, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'], detached: true });
     this.process = program.child;
     this.ended = program.ended.then((end) => program.stderrTail() || describeEnd(end));

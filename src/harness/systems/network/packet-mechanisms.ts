@@ -11,7 +11,10 @@ const MEMBER: End = { id: 'member', addresses: ['10.0.0.2'], device: 'one', ownD
 const ENDS = [MEMBER, { id: CLIENT, addresses: ['10.0.0.1'], device: 'other', ownDevice: 'one' }];
 const PATHS = [...pathsBetween(ENDS).values()];
 
-/** @param steps each a command, and its input */
+/**
+ * Runs commands in a new network namespace. Resolves with the problem if one fails.
+ * @param steps each a command, and its input
+ */
 function tryCommands(...steps: (readonly [command: string, input: string | undefined])[]): Promise<string | undefined> {
   const script = steps.map(([command], at) => `printf '%s\\n' "$${at + 1}" | ${command}`);
   const inputs = steps.map(([, input = '']) => input);

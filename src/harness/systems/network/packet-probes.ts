@@ -1,5 +1,5 @@
-// Measures the time from one end to another with UDP. This process holds a socket in each end's
-// namespace, so one clock sees a message leave and arrive.
+// Measures the latency between two members with UDP. This process holds a socket in each one's network namespace, so one clock
+// sees a message leave and arrive.
 
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import { type End, type Path, buildCommandLine } from './packet-ends.ts';
 import { PROBE_PORT } from './packet-filter.ts';
 import { Helper } from './packet-helper.ts';
 
-/** A message that has not arrived by then is sent again, because a fault may have dropped it. */
+/** Time after which a probe message is sent again, because a fault may have dropped it. */
 const RESEND_MS = 200;
 
 const HAND_OVER = `
@@ -19,7 +19,7 @@ const HAND_OVER = `
 export class PacketProbes {
   readonly #clock: Clock;
   readonly #sockets = new Map<End, Promise<Socket>>();
-  /** Sockets in namespaces that their ends have left. A probe may still use one. */
+  /** Sockets in the old namespaces of restarted containers. They stay open, because a probe may still use one. */
   readonly #former: Promise<Socket>[] = [];
   /** Callbacks for the probes in transit, by the text of their messages. */
   readonly #awaited = new Map<string, () => void>();
@@ -30,7 +30,10 @@ export class PacketProbes {
     this.#clock = clock;
   }
 
-  /** See `NetworkControl.probe`. @param address an address of the receiver that the sender can reach */
+  /**
+   * Measures the latency of a path. See `NetworkControl.probe`.
+   * @param address an address of the receiver that the sender can reach
+   */
   async probe({ sender, receiver }: Path, address: string, messages: number, timeoutMs: number): Promise<number[]> {
     const [socket] = await Promise.all([this.#socketAt(sender), this.#socketAt(receiver)]);
     const untilMs = this.#clock.now() + timeoutMs;
@@ -43,12 +46,12 @@ export class PacketProbes {
     return samplesMs;
   }
 
-  /** Opens the ends' sockets now, which starts a program for each. */
+  /** Opens the probe sockets in advance, because that starts a program for each member. */
   async prepare(ends: readonly End[]): Promise<void> {
     await Promise.all(ends.map((end) => this.#socketAt(end)));
   }
 
-  /** Call this when an end has moved to another namespace. */
+  /** Stops using a member's probe socket. Call this when the member has moved to another network namespace. */
   forget(end: End): void {
     const socket = this.#sockets.get(end);
     if (socket !== undefined) this.#former.push(socket);

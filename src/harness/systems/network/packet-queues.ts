@@ -1,21 +1,21 @@
-// Limits bandwidth with tc. A limited path has a token bucket at its receiver's port.
+// Limits bandwidth with tc. Each limited direction has a token bucket on the bridge port of its receiver.
 
 import type { End, Path, RunCommand } from './packet-ends.ts';
 
-/** An Ethernet frame. The bucket must hold one, and splits larger packets. */
+/** Size of an Ethernet frame. The token bucket must hold at least one, and splits larger packets. */
 const FRAME_BYTES = 1_514;
-/** A timer that is late by less than this costs no bandwidth. */
+/** The token bucket holds the traffic of this much time, so that a slightly late timer costs no bandwidth. */
 const BURST_MS = 10;
-/** The queue holds the traffic of this time, and at least what TCP sends at once. */
+/** A queue holds the traffic of this much time, but at least MIN_QUEUE_BYTES, which is what TCP sends at once. */
 const QUEUE_MS = 250;
 const MIN_QUEUE_BYTES = 128 * 1_024;
 /** Rate that stands for no limit: 100 Gbit/s, in bytes per second. */
 const UNLIMITED = 12_500_000_000;
-/** Handle of each port's root, in hex. It only sorts packets into the paths' buckets. */
+/** Handle of each port's root qdisc, in hex. That qdisc only sorts packets into the token buckets. */
 const ROOT = 'fff0';
 
 export interface QueueCounts {
-  /** Number of bytes, including Ethernet headers. */
+  /** Number of bytes sent, including Ethernet headers. */
   readonly bytes: number;
   /** Times that a packet had to wait. */
   readonly overlimits: number;
@@ -64,7 +64,7 @@ export class PacketQueues {
     for (const [path] of needed) this.#paths.add(path);
   }
 
-  /** Sorts packets by the ends' present addresses. */
+  /** Rebuilds the tc filters with the members' current addresses. */
   async readdress(): Promise<void> {
     if (this.#ports.size === 0) return;
     const lines = [
@@ -74,7 +74,7 @@ export class PacketQueues {
     await this.#run({ args: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
   }
 
-  /** Bytes that may pass at once after a pause. 0 without a limit. */
+  /** Returns the number of bytes that may pass at once after an idle period. 0 if the path has no bandwidth limit. */
   burstOf(path: Path): number {
     return this.#bursts.get(path) ?? 0;
   }
@@ -96,7 +96,10 @@ export function rootCommand({ device }: End): string {
   return `qdisc replace dev ${device} root handle ${ROOT}: htb`;
 }
 
-/** @param isToLoad the load shares its port with the harness, whose traffic is never limited */
+/**
+ * Returns the tc commands that limit a path.
+ * @param isToLoad whether the receiver is the load. It shares its port with the harness, whose traffic is never limited
+ */
 export function queueCommands(path: Path, bytesPerSecond: number, isToLoad: boolean): string[] {
   const [port, flow] = classOf(path);
   return [

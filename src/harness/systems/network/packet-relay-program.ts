@@ -23,7 +23,7 @@ interface Waiting {
 interface Lane {
   rule: LinkRule;
   readonly random: Random;
-  /** Oldest first. No packet overtakes another, as on links. */
+  /** The delayed frames, oldest first. No packet overtakes another. */
   readonly waiting: Waiting[];
 }
 

@@ -21,7 +21,7 @@ export class PacketRelay {
   readonly #ends: readonly End[];
   readonly #helper: Helper;
 
-  /** @throws LaunchError */
+  /** Starts the relay process, and connects it to the bridge's ports. @throws LaunchError */
   static async start(run: RunCommand, ends: readonly End[], seed: number): Promise<PacketRelay> {
     const relay = new PacketRelay(run, ends, seed);
     try {
@@ -57,7 +57,7 @@ export class PacketRelay {
     return Number(String(table).trim().split(/\s+/).at(-1));
   }
 
-  /** Never rejects. */
+  /** Deletes the relay's devices, and stops its process. Never rejects. */
   async stop(): Promise<void> {
     const devices = [DEVICE, ...tunnelsOf(this.#ends).map(({ tunnel }) => tunnel)];
     const input = devices.map((device) => `link delete ${device}\n`).join('');
@@ -75,7 +75,7 @@ export class PacketRelay {
   }
 }
 
-/** Each port has a VXLAN device, whose identifier tells the relay who receives a packet. */
+/** Returns the VXLAN device for each bridge port. Its identifier tells the relay who receives a packet. */
 function tunnelsOf(ends: readonly End[]): { device: string; id: number; tunnel: string }[] {
   return ends.map(({ device }, at) => ({ device, id: at + 1, tunnel: `${DEVICE}${at + 1}` }));
 }
@@ -87,7 +87,7 @@ export function relayDevices(ends: readonly End[], pid: number | 'self'): string
     `link add ${DEVICE} mtu 65535 type veth peer name eth0 mtu 65535${pid === 'self' ? '' : ` netns ${pid}`}`,
     `address add ${NEAR}/30 dev ${DEVICE}`,
     `link set ${DEVICE} up`,
-    // The relay cannot split what TCP hands to its device in one piece, so the kernel must.
+    // `gso_max_segs 1` makes the kernel split large TCP writes into packets, which the relay could not do.
     ...tunnelsOf(ends).map(({ id, tunnel }) => `link add ${tunnel} up gso_max_segs 1 type vxlan id ${id} ${vxlan}`),
   ];
 }
@@ -98,7 +98,7 @@ export function relayRules(ends: readonly End[]): Command {
     ...tunnelsOf(ends).flatMap(({ device, id, tunnel }) => [
       `add chain ${PORT_TABLE} away${id} { type filter hook egress device "${device}" priority 0; }`,
       `add rule ${PORT_TABLE} away${id} meta mark ${DELAY_MARK} fwd to "${tunnel}"`,
-      // A packet that comes back has no mark.
+      // A packet that returns from the relay has lost its mark, so it is not delayed again.
       `add chain ${PORT_TABLE} back${id} { type filter hook ingress device "${tunnel}" priority 0; }`,
       `add rule ${PORT_TABLE} back${id} fwd to "${device}"`,
     ]),

@@ -1,4 +1,4 @@
-// Lists and destroys the TCP sockets of an end, with ss.
+// Lists and destroys the TCP sockets of a member or the load, with the program `ss`.
 
 import type { End, RunCommand } from './packet-ends.ts';
 
@@ -11,7 +11,7 @@ export interface Connection {
 
 const OPEN = ['established', 'close-wait', 'fin-wait-1', 'fin-wait-2'].flatMap((state) => ['state', state]);
 
-/** The connections that an end has at its addresses. */
+/** Returns the open TCP connections of a member or the load, at its own addresses. */
 export async function connectionsOf(run: RunCommand, end: End): Promise<Connection[]> {
   return end.addresses.length === 0 ? [] : sockets(run, end, [...OPEN, anyOf('src', end.addresses)]);
 }
@@ -21,8 +21,8 @@ function anyOf(side: 'src' | 'dst', addresses: readonly string[]): string {
 }
 
 /**
- * Destroys an end's sockets to some others. The kernel sends each other side a reset.
- * @param which `dialled` spares the sockets that the end has accepted
+ * Destroys the TCP sockets from `end` to `others`. The kernel sends each peer a reset.
+ * @param which `dialled` spares the sockets that `end` has accepted
  */
 export async function destroyConnections(
   run: RunCommand,

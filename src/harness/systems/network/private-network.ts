@@ -41,20 +41,20 @@ export const REWRITING: Mechanism = {
 /** A member on the private network. Its id is also its host name. */
 export interface NetworkMember extends End {
   readonly address: string;
-  /** The address at which the harness reaches the member, whatever a fault does to the load. */
+  /** The member's second address, which only the harness uses. Faults that cut off the load do not block it. */
   readonly directAddress: string;
   /** Path of its network namespace, for nsenter. */
   readonly namespace: string;
 }
 
 interface Machine extends NetworkMember {
-  /** Path of the namespace that has its host name. */
+  /** Path of the member's UTS namespace, which holds its host name. */
   readonly names: string;
 }
 
 export class PrivateNetwork {
   readonly bridge = BRIDGE;
-  /** The load has a port of the bridge, as a member has. */
+  /** The load's addresses and devices. It is attached to the bridge like a member. */
   readonly load = { addresses: [LOAD_ADDRESS], device: `${BRIDGE}-load`, ownDevice: OWN_DEVICE };
   readonly #cleanup = new AsyncDisposableStack();
   #machines: readonly Machine[] = [];
@@ -77,7 +77,7 @@ export class PrivateNetwork {
     return this.#machines;
   }
 
-  /** Returns the arguments to put before a program, so that it runs on a member's machine. */
+  /** Returns the arguments to put before a program, so that it runs in a member's network and UTS namespaces. */
   enter(id: string): string[] {
     const { namespace, names } = this.#machine(id);
     return [tool('nsenter'), `--net=${namespace}`, `--uts=${names}`, '--'];
@@ -97,14 +97,14 @@ export class PrivateNetwork {
   }
 
   /**
-   * Discards the connections that a dead member left. The kernel would go on sending their data,
-   * which a machine without power has forgotten. Some kernels cannot, and `ss` ignores that.
+   * Destroys the TCP sockets that a dead member left. Otherwise the kernel would go on sending their data, which a real power
+   * failure would have lost. On kernels that cannot destroy sockets, `ss` silently does nothing.
    */
   async forgetConnections(id: string): Promise<void> {
     await runTool([...this.enter(id), tool('ss'), '--kill', '--tcp', '--numeric']);
   }
 
-  /** Never rejects. */
+  /** Removes the network's devices, rules and host names. Never rejects. */
   async close(): Promise<void> {
     await this.#cleanup.disposeAsync().catch(() => {});
   }

@@ -9,7 +9,7 @@ import { IGMP, nft } from './packet-filter.ts';
 import { bringUp } from './private-network.ts';
 import { ENTRANCE_ADDRESS, type NetworkAddress } from './switch-protocol.ts';
 
-/** The cable's name in the container. */
+/** Name of the extra network device inside the container. */
 const DEVICE = 'windtunnel0';
 /** A separate routing table, so that the output of `ip route` in the container does not change. */
 const ROUTES = 'table 77';
@@ -20,12 +20,12 @@ export function ip(lines: readonly string[], namespace?: string): Promise<string
   return runHere({ args: ['ip', '-batch', '-'], input: `${lines.join('\n')}\n`, namespace });
 }
 
-/** A network namespace, held open. Otherwise the cable would vanish with its container's process. */
+/** Keeps a network namespace open. Otherwise the device that leads to the switch would vanish when its container exits. */
 export class HeldNamespace {
   readonly path: string;
   readonly #file: number;
 
-  /** Returns undefined if the process has ended. */
+  /** Opens the network namespace of a process. Returns undefined if the process has ended. */
   static of(pid: number): HeldNamespace | undefined {
     const file = attempt(() => openSync(`/proc/${pid}/ns/net`, 'r'));
     return file === undefined ? undefined : new HeldNamespace(file);
@@ -47,11 +47,11 @@ export class HeldNamespace {
 
 export class Cable {
   readonly end: End;
-  /** Name of the container's side while it is still in the switch. */
+  /** Name of the container's side of the veth pair until it is moved from the switch into the container. */
   readonly #loose: string;
   #namespace: HeldNamespace | undefined;
   #others: readonly string[] = [];
-  /** The last script for the container's nftables. */
+  /** The nftables script that was last applied in the container. An unchanged script is not applied again. */
   #filter = '';
 
   constructor(id: string, number: number) {
@@ -95,7 +95,7 @@ export class Cable {
         ...gone.map((address) => `route delete throw ${address} ${ROUTES}`),
         ...addresses.map(({ address, subnet }) => own(subnet, address)),
         ...addresses.slice(0, 1).map(({ address }) => own(ENTRANCE_ADDRESS, address)),
-        // Two members may have exchanged their addresses.
+        // Flush the ARP cache, because two restarted members may have swapped addresses.
         `neighbour flush dev ${DEVICE}`,
       ],
       this.#namespace?.path,

@@ -6,7 +6,10 @@ import type { Entrance } from './switch-protocol.ts';
 
 const OPTIONS = { allowHalfOpen: true, noDelay: true };
 
-/** @param addressOf returns the member's address, or undefined while the member is not running */
+/**
+ * Listens on a port of the switch, and forwards connections to a member.
+ * @param addressOf returns the member's address, or undefined while the member is not running
+ */
 export async function openEntrance({ listens, port }: Entrance, addressOf: () => string | undefined): Promise<void> {
   const server = createServer(OPTIONS, (load) => {
     const host = addressOf();
@@ -20,6 +23,6 @@ export async function openEntrance({ listens, port }: Entrance, addressOf: () =>
 
 function pass(from: Socket, to: Socket): void {
   from.pipe(to);
-  // A socket that is being shut down cannot be reset.
+  // Pass an error on as a reset. A socket that is connecting or shutting down cannot be reset, so it is destroyed instead.
   from.on('error', () => (to.connecting || to.destroyed || to.writableEnded ? to.destroy() : to.resetAndDestroy()));
 }

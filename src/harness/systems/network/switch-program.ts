@@ -42,5 +42,5 @@ async function carryOut(request: RequestOf<SwitchCommands>): Promise<unknown> {
 }
 
 await serveRequests<SwitchCommands>(carryOut, process.stdin, process.stdout);
-// The kernel removes the cables with this container.
+// No cleanup is needed: the kernel removes the veth pairs together with this container.
 process.exit();

@@ -3,9 +3,9 @@
 import type { NetworkCommands } from '../links/protocol.ts';
 
 export interface SwitchCommands extends NetworkCommands {
-  /** The first command. It fails if the kernel lacks one of the mechanisms. */
+  /** Sets up the switch. It must be the first command, and fails if the kernel lacks a feature that the faults need. */
   readonly start: { readonly ask: SwitchPlan; readonly answer: null };
-  /** Updates the cables to match the containers that run now. It may be repeated. */
+  /** Connects the containers that run now to the switch, and updates their routes. It may be repeated. */
   readonly wire: { readonly ask: Wiring; readonly answer: null };
 }
 
@@ -28,7 +28,7 @@ export interface Entrance {
 export interface Wiring {
   /** The members that run. */
   readonly running: readonly RunningContainer[];
-  /** Addresses in their subnets that belong to no member, such as gateways. */
+  /** Addresses in the members' subnets that belong to no member, such as gateways. */
   readonly others: readonly string[];
 }
 

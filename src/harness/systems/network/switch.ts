@@ -1,5 +1,5 @@
-// A bridge with a cable to each container of a system, and the faults on its packets. It lives in a
-// container of its own, on the engine's kernel.
+// The switch: a bridge with a veth pair (a "cable") to each container of a system, which applies faults to their packets. It runs
+// in a container of its own, on the Docker engine's kernel.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../links/rule.ts';
@@ -23,7 +23,7 @@ export class Switch {
   #isDelayDue = false;
   #lastChange: Promise<unknown> = Promise.resolve();
 
-  /** @throws LaunchError */
+  /** Tests the kernel's features, creates the bridge, and listens for the load's connections. @throws LaunchError */
   static async start({ members, entrances, mechanisms, seed }: SwitchPlan, clock: Clock): Promise<Switch> {
     await tryKernel(mechanisms);
     const cables = members.map((id, at) => new Cable(id, at + 1));
@@ -60,7 +60,7 @@ export class Switch {
         places.set(cable.end, { addresses, namespace: await cable.plugInto(namespace) });
         plugged.push([cable, container]);
       }
-      // The rules must know an address before its packets come.
+      // Update the fault rules with the new addresses first, before any packet is routed from them.
       await this.control.move(places);
       const addresses = plugged.flatMap(([{ end }]) => end.addresses);
       await ip([
@@ -70,7 +70,7 @@ export class Switch {
       await Promise.all(plugged.map(([cable, container]) => cable.route(container.addresses, others)));
       this.#running = new Map(plugged.map(([, container]) => [container.member, container]));
       await this.#closeOtherWays();
-      // Prepared only before the load. Later, this would delay a member that has restarted.
+      // Start the delay helpers only at the first wiring, before the load. Later, this would delay a member's restart.
       if (this.#isDelayDue) await this.control.prepareDelay();
       this.#isDelayDue = false;
     });
@@ -112,7 +112,7 @@ export class Switch {
   }
 }
 
-/** @throws LaunchError with each remedy */
+/** Tests the named kernel features. @throws LaunchError with a remedy for each that is missing */
 async function tryKernel(names: readonly string[]): Promise<void> {
   const needed = PACKET_MECHANISMS.filter(({ name }) => names.includes(name));
   const problems = await Promise.all(needed.map((mechanism) => mechanism.probe()));

@@ -16,7 +16,7 @@ import { PackagingError } from './installed-packages.ts';
 export interface ImageOptions {
   /** Packages beside Windtunnel's own. Default none. */
   readonly packages?: readonly WantedPackage[];
-  /** Default: a name that changes with the content. */
+  /** Name of the image. Default: a name that changes with the content. */
   readonly tag?: string | undefined;
   /** Image with Node. Default: WINDTUNNEL_BASE_IMAGE, or that of the Dockerfile. */
   readonly base?: string | undefined;
@@ -27,7 +27,7 @@ export interface ImageOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The label that the Dockerfile gives to all our images. */
+/** The label that the Dockerfile gives to all Windtunnel images. */
 const LABEL = 'windtunnel.image';
 
 /** Time for the engine to remove the container of a build that was interrupted. */
@@ -53,7 +53,7 @@ export async function buildImage(builder: ImageBuilder, options: ImageOptions = 
   try {
     await content.write(folder, signal);
     const { isBuilt, log } = await builder.build({ folder, name, base, platform, variables: { BASE_IMAGE: base, APP }, signal });
-    // The engine keeps the image that had this name, and the last step of a failed build.
+    // Find the image that the engine leaves behind: the one that had this name before, or the last step of a failed build.
     const left = isBuilt ? former?.Id : [...log.matchAll(/^ ---> ([0-9a-f]{12})$/gm)].at(-1)?.[1];
     await removeIfNameless(builder, left, signal.aborted ? CANCEL_LIMIT_MS : 0);
     if (isBuilt) return name;

@@ -11,7 +11,7 @@ import { startProgram } from '../../../runtime/program.ts';
 import { PackagingError } from './installed-packages.ts';
 
 export interface Build {
-  /** The context, with a Dockerfile. */
+  /** Folder of the build context, with a Dockerfile. */
   readonly folder: string;
   readonly name: string;
   readonly base: string;
@@ -21,7 +21,7 @@ export interface Build {
   readonly signal: AbortSignal;
 }
 
-/** The parts of the engine's description that we read. */
+/** The fields of `docker image inspect` that the harness reads. */
 export interface ImageFacts {
   readonly Id: string;
   readonly RepoTags?: readonly string[] | null;
@@ -91,7 +91,7 @@ export function engineBuilder(engine: ContainerRuntimeClient): ImageBuilder {
     async build({ folder, name, base, platform, variables, signal }) {
       let log = '';
       try {
-        // Unlike a build, a pull through Testcontainers has the user's logins.
+        // Pull the base image first. A pull through Testcontainers uses the user's registry logins, and a build does not.
         const { ImageName } = await import('testcontainers');
         await engine.image.pull(ImageName.fromString(base), { force: false, platform });
         const options = { t: name, buildargs: variables, forcerm: true, networkmode: 'none', abortSignal: signal };

@@ -16,13 +16,13 @@ import { PackageStore, type StoredPackage } from './package-store.ts';
 export type WantedPackage = InstalledPackage & { readonly specifiers: readonly string[] };
 
 export interface ImageContent {
-  /** Changes with the content. */
+  /** Hash of the image's content. */
   readonly hash: string;
   /** Writes the context of the build, with its Dockerfile, into an empty folder. */
   write(folder: string, signal: AbortSignal): Promise<void>;
 }
 
-/** Folder of Windtunnel, in the context and in the image. */
+/** Folder that holds Windtunnel, in the build context and in the image. */
 export const APP = 'app';
 
 /** This package is left out: it is as large as all others together, and neither agents nor nodes use it. */
@@ -31,7 +31,7 @@ const LEFT_OUT = '@kubernetes/client-node';
 const NEVER_LOADED = /\.(map|d\.[cm]?ts)$|(^|\/)(readme|changelog)\.md$/i;
 const OF_TESTS = /\.test(-d)?\.ts$|(^|\/)(testing|testdata)\//;
 
-/** @throws PackagingError */
+/** Lists the files of an image with Windtunnel and the `wanted` packages. @throws PackagingError */
 export function imageContent(wanted: readonly WantedPackage[]): ImageContent {
   const us = { ...packageAt(ourFolder(), OUR_NAME), place: APP };
   const store = new PackageStore(us);
@@ -42,7 +42,7 @@ export function imageContent(wanted: readonly WantedPackage[]): ImageContent {
   // The scenarios' packages come last, so that a build with other packages finds all other steps in its cache.
   const steps = wanted.length === 0 ? [] : ['COPY node_modules /node_modules', ...addonCheck(wanted, theirs)];
   const dockerfile = [readFileSync(join(us.folder, 'Dockerfile'), 'utf8'), ...steps, ''].join('\n');
-  // The links contain every package version. Hashing the dependencies' files too would delay each run.
+  // Dependencies enter the hash only through their symlink paths, which contain the versions. Hashing their files would be slow.
   const hash = createHash('sha256').update(JSON.stringify([dockerfile, [...store.links]]));
   for (const [path, source] of files) hash.update(`\n${path}\n`).update(readFileSync(source));
   return {

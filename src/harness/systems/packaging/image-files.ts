@@ -5,14 +5,16 @@ import { dirname, join, relative } from 'node:path';
 import { breathe } from '../../../runtime/breathe.ts';
 import type { StoredPackage } from './package-store.ts';
 
-/** Paths on this machine, by their paths in the context. */
+/** Files to copy, each as its path in the build context and its path on this machine. */
 type Files = readonly (readonly [string, string])[];
 
 export function placed({ folder, place }: StoredPackage, paths: readonly string[]): Files {
   return paths.map((path) => [join(place, path), join(folder, path)]);
 }
 
-/** The image's user owns none of the files, so all are readable, whatever the umask is here. */
+/**
+ * Copies files and creates symbolic links below `root`. All files are made world-readable, because the image's user owns none.
+ */
 export async function writeFiles(
   root: string,
   files: Files,

@@ -13,7 +13,7 @@ export class PackagingError extends ExpectedError {
 
 type Ranges = Readonly<Record<string, string>>;
 
-/** The parts of a package.json that say what the package needs and has. */
+/** The fields of a package.json that list the package's files and requirements. */
 export interface Manifest {
   readonly version?: string;
   readonly files?: readonly string[];
@@ -39,10 +39,10 @@ export interface InstalledPackage {
 
 export const OUR_NAME = '@windtunnel/harness';
 
-/** Files that hold credentials. A package has them only by accident. */
+/** Matches files that hold credentials. They are never copied into an image: a package has them only by accident. */
 const PRIVATE = /^(\.env(\..*|rc)?|\.npmrc|\.yarnrc(\.yml)?|\.netrc|\.git)$/;
 
-/** The folder and all above it, from the nearest. */
+/** Returns `folder` and all its ancestors, nearest first. */
 export function foldersUp(folder: string): string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...foldersUp(dirname(folder))];
 }
@@ -55,7 +55,7 @@ export function findPackage(name: string, from: string): InstalledPackage | unde
   return foundAt === undefined ? undefined : packageAt(foundAt, name);
 }
 
-/** @throws PackagingError */
+/** Reads the package that is installed at `foundAt`. @throws PackagingError */
 export function packageAt(foundAt: string, name: string): InstalledPackage {
   const folder = realpathSync(foundAt);
   const manifest = manifestIn(folder);

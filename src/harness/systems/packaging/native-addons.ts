@@ -32,7 +32,7 @@ export function addonCheck(
   return checks.map((check) => `RUN ${JSON.stringify(['node', '/app/bin/check-addons.js', JSON.stringify(check)])}`);
 }
 
-/** Folders of a package and of all that it needs. */
+/** Returns the folders of a package and of its transitive dependencies. */
 function reachedFrom(first: InstalledPackage, isRequiredOnly: boolean): Set<string> {
   const reached = new Map([[first.folder, first]]);
   for (const owner of reached.values()) {

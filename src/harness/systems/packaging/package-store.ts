@@ -24,7 +24,7 @@ export class PackageStore {
   readonly #stored = new Map<string, StoredPackage>();
   readonly #places = new Set<string>();
 
-  /** @param first a package whose place is given */
+  /** @param first a package that already has its folder in the image: Windtunnel itself */
   constructor(first: StoredPackage) {
     this.#stored.set(first.folder, first);
   }
@@ -48,7 +48,7 @@ export class PackageStore {
       return stored.place;
     };
     for (const found of wanted) placeOf(found);
-    // The loop also visits what it appends.
+    // `placeOf` appends to `added` during this loop, so transitive dependencies are visited too.
     for (const owner of added) {
       const beside = owner.place.slice(0, -owner.name.length);
       for (const found of dependenciesOf(owner).filter(({ folder }) => folder !== owner.folder)) {
@@ -60,7 +60,7 @@ export class PackageStore {
     return added;
   }
 
-  /** One version may be installed twice, with different dependencies. */
+  /** Returns an unused folder for a package. One version may need several, if it is installed with different dependencies. */
   #newPlace({ name, version }: InstalledPackage, nodeModules: string): string {
     for (let copy = 1; ; copy++) {
       const place = placeIn(nodeModules, name, copy === 1 ? version : `${version}_${copy}`);

@@ -94,7 +94,7 @@ function filesLike(pattern: string, importer: string): string[] {
     .map((path) => resolve(dirname(importer), path));
 }
 
-/** @param file where the import leads, if that is known */
+/** Returns the installed package that an import refers to, if any. @param file the file that the import resolves to, if known */
 function packageOf(specifier: string, importer: string, file: string | undefined): InstalledPackage | undefined {
   if (file?.startsWith(OUR_FOLDER)) return undefined;
   // An alias such as '#db' has the package's name only in the path that it leads to.

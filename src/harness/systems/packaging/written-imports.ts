@@ -10,11 +10,11 @@ export interface WrittenImport {
   readonly isComputed: boolean;
 }
 
-/** @param code JavaScript, as an ES module or CommonJS @throws SyntaxError */
+/** Parses a module, and returns its imports. @param code JavaScript, as an ES module or CommonJS @throws SyntaxError */
 export function writtenImports(code: string): WrittenImport[] {
   const found: WrittenImport[] = [];
   const pending: unknown[] = [treeOf(code)];
-  // The loop also visits what it appends.
+  // Children are appended to `pending` during this loop, so the whole syntax tree is visited.
   for (const value of pending) {
     if (typeof value !== 'object' || value === null) continue;
     const written = importOf(value as AnyNode);

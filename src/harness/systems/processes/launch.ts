@@ -28,7 +28,7 @@ export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environmen
 /** First port for services that name none. On a private network, every port is free. */
 const FIRST_PRIVATE_PORT = 8_000;
 
-/** Resolves when every member is ready. @throws LaunchError; then nothing is left running */
+/** Starts the members, and resolves when all are ready. @throws LaunchError; everything that was started is then stopped */
 export function launchSystem(options: ProcessesOptions): Promise<ProcessSystem> {
   const { system, dataFolder } = options;
   const places = system.services.flatMap((service) => placesOf(service, dataFolder));

@@ -32,13 +32,16 @@ export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember
   readonly guard: Guard;
   /** The simulated disk. Undefined if the data folder lies on the real disk. */
   readonly disk?: MemberDisk | undefined;
-  /** Options to add to NODE_OPTIONS of the member itself, and not of its steps. */
+  /** Options to add to NODE_OPTIONS of the member's program, but not of `prepare`, `setup`, `join` or `leave`. */
   readonly nodeOptions?: string | undefined;
-  /** Arguments that put a program on the member's machine, on a private network. */
+  /** On a private network: the arguments that run a program in the member's namespaces. */
   readonly enter?: readonly string[] | undefined;
 }
 
-/** Waits for a line before it execs the program, so that the guard learns of the process first. */
+/**
+ * Shell script that waits for a line before it execs the program. The harness sends the line after it has registered the PID with
+ * the guard process, which kills the program if the harness dies.
+ */
 const WHEN_GUARDED = 'read -r _ && exec "$0" "$@" </dev/null';
 
 export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinition> {
@@ -80,7 +83,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     if (!signal.aborted) await this.#options.disk?.ready();
   }
 
-  /** Keeps the folder itself, which may be a mount point. */
+  /** Empties the data folder. The folder itself stays, because it may be a mount point. */
   protected async deleteData(): Promise<void> {
     const { member, disk } = this.#options;
     this.#isPrepared = false;
@@ -110,7 +113,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     }
     if (returned === undefined) return `its \`${name}\` returned`;
     const args = checked(`${this.id}: ${name}`, command, returned);
-    // A program's exit kills all processes with its mark, so the step needs a mark that differs from the member's.
+    // When a program exits, all processes with its `MARK` value are killed. So the step needs another value than the member.
     await this.#runToEnd(args, failure, `${this.#mark}/${name}`);
     return `its \`${name}\` ran ${args[0]}, which succeeded`;
   }
@@ -127,7 +130,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     return { step, how };
   }
 
-  /** @param failure begins the error's message */
+  /** Runs a program, and rejects unless it exits with code 0 in time. @param failure begins the error's message */
   async #runToEnd(args: readonly string[], failure: string, mark: string): Promise<void> {
     const handle = await this.#run(args, mark);
     const printed = new LastLines();

@@ -124,7 +124,7 @@ export type ServiceDefinition = z.output<typeof service>;
 
 export interface ValidProcesses {
   readonly kind: 'processes';
-  /** Undefined means 'links'. */
+  /** The kind of network between the members. Undefined means 'links'. */
   readonly network?: 'links' | 'private' | undefined;
   readonly diskModel?: ProcessesSettings['diskModel'] | undefined;
   /** The services. There is at least one. */

@@ -51,7 +51,7 @@ function serviceOf(command: string, cwd: string, ready: 'tcp' | 'started'): Serv
 
 const shell = (command: string) => ['/bin/sh', '-c', command];
 
-/** @throws ScenarioError */
+/** Parses a Procfile into pairs of process name and command. @throws ScenarioError */
 function linesOf(path: string): (readonly [string, string])[] {
   const all = readLines(path).flatMap((line, at) => {
     if (/^\s*(#|$)/.test(line)) return [];

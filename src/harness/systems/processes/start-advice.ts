@@ -2,7 +2,7 @@ import type { ServiceDefinition } from './options.ts';
 import type { ProcessEnd } from '../members/process-handle.ts';
 
 export interface FailedStart {
-  /** Undefined if the program runs but is not ready. */
+  /** How the program exited. Undefined if it runs but is not ready. */
   readonly end: ProcessEnd | undefined;
   readonly outputTail: string;
   readonly port: number;
@@ -10,7 +10,7 @@ export interface FailedStart {
   readonly service: Pick<ServiceDefinition, 'ready' | 'user'>;
 }
 
-/** A sentence with a leading space, or '' if the output says enough. */
+/** Returns advice on a failed start: a sentence with a leading space, or '' if the program's output says enough. */
 export function adviceFor({ end, outputTail, port, host, service }: FailedStart): string {
   if (end === undefined) {
     if (host !== '127.0.0.1' && service.ready !== 'started')

@@ -17,7 +17,7 @@ export interface ProcessSystemOptions extends LocalSystemOptions {
   readonly folder: string;
   /** Returns the environment variables that the harness sets for a service. */
   readonly environment: (service: string) => Readonly<Record<string, string>>;
-  /** See `LaunchContext`. */
+  /** Returns the NODE_OPTIONS that make a member take CPU profiles. See `LaunchContext`. */
   readonly profiling?: ((member: string) => string) | undefined;
   /** The private network, with a namespace for each member. The system closes it when it stops. */
   readonly privateNetwork?: PrivateNetwork | undefined;

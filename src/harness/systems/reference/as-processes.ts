@@ -16,11 +16,14 @@ export interface ProcessClusterOptions extends NodeClusterOptions {
   readonly firstPort?: number;
   /** Path of the bin/windtunnel.js that starts the nodes. Default: that of this installation. */
   readonly program?: string | undefined;
-  /** See `LaunchContext`. */
+  /** Returns the NODE_OPTIONS that make a node take CPU profiles. See `LaunchContext`. */
   readonly profiling?: ((member: string) => string) | undefined;
 }
 
-/** Resolves when every node listens. @throws LaunchError; then nothing is left running */
+/**
+ * Starts the nodes as processes, and resolves when all listen.
+ * @throws LaunchError; everything that was started is then stopped
+ */
 export async function launchProcesses(options: ProcessClusterOptions): Promise<NodeCluster> {
   checkNode(process.versions.node);
   const { firstPort, nodes, random } = options;

@@ -38,7 +38,7 @@ export class ComposeNode extends NodeProcess {
     this.#options = options;
   }
 
-  /** Reports the role from before the harness attached, unless it changed. @throws LaunchError */
+  /** Fetches the node's role and reports it, unless the node has reported one since the harness attached. @throws LaunchError */
   async sayRole(): Promise<void> {
     const { id, http } = this.#options;
     const status = await this.#status();

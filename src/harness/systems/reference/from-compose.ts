@@ -26,7 +26,7 @@ export interface ComposeClusterOptions {
 
 const PROJECT_LABEL = 'com.docker.compose.project';
 const SERVICE_LABEL = 'com.docker.compose.service';
-/** Every container of our image has this label. */
+/** Every container of the Windtunnel image has this label. */
 const IMAGE_LABEL = 'windtunnel.image';
 
 /**
@@ -78,7 +78,10 @@ class ComposeCluster extends AttachedSystem<ComposeNode> {
   }
 }
 
-/** @throws LaunchError if the nodes do not match the options or do not all run */
+/**
+ * Finds the nodes' containers and published ports.
+ * @throws LaunchError if the nodes do not match the options or do not all run
+ */
 async function findNodes(engine: ContainerRuntimeClient, options: ComposeClusterOptions): Promise<readonly FoundNode[]> {
   const { dockerode } = engine.container;
   const labels = [IMAGE_LABEL, options.project === undefined ? PROJECT_LABEL : `${PROJECT_LABEL}=${options.project}`];

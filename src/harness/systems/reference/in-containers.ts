@@ -22,7 +22,7 @@ import type { NodeHome } from './node-process.ts';
 import type { ProcessHandle } from '../members/process-handle.ts';
 
 export interface DockerClusterOptions extends NodeClusterOptions {
-  /** Default: the image of this Windtunnel, which is built if it is missing. */
+  /** Image of the nodes. Default: the image of this Windtunnel, which is built if it is missing. */
   readonly image?: string | undefined;
   readonly limits: ContainerLimits;
   /** Whether faults may drop packets, which needs the capability NET_ADMIN. */
@@ -36,7 +36,10 @@ export interface DockerClusterOptions extends NodeClusterOptions {
 const FIRST_LINK_PORT = 7_500;
 const LINKS_ALIAS = 'links';
 
-/** Resolves when every node listens. @throws LaunchError; then nothing is left running */
+/**
+ * Starts the nodes in containers, and resolves when all listen.
+ * @throws LaunchError; everything that was started is then stopped
+ */
 export async function launchContainers(options: DockerClusterOptions): Promise<DockerCluster> {
   const { nodes, random, onStep, signal } = options;
   mkdirSync(options.logFolder, { recursive: true });
@@ -56,7 +59,7 @@ interface Means {
   readonly place: EnginePlace;
   readonly image: string;
   readonly controlGroup: string | undefined;
-  /** Ports of the engine's machine. */
+  /** Free ports to publish on the engine's machine, four for each node. */
   readonly ports: readonly number[];
 }
 
@@ -200,7 +203,7 @@ export class DockerCluster extends NodeCluster {
     this.#volumes.push(name);
   }
 
-  /** Resolves with the problem, if any. */
+  /** Removes a volume. Resolves with an error message if that failed. */
   async #deleteVolume(name: string): Promise<string | undefined> {
     try {
       await this.#means.engine.container.dockerode.getVolume(name).remove();

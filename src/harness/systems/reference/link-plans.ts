@@ -31,7 +31,7 @@ export interface Routes {
   clientHttp(node: string): string;
 }
 
-/** The caller must fill in `listen`. */
+/** Returns a plan for every link of the cluster. The caller must fill in `listen`. */
 export function linkPlans(nodes: readonly DirectAddresses[]): LinkPlan[] {
   const peers = nodes.flatMap(({ id: from }) =>
     nodes.filter(({ id }) => id !== from).map(({ id: to, grpc: upstream }) => ({ from, to, listen: '', upstream })),
@@ -42,7 +42,7 @@ export function linkPlans(nodes: readonly DirectAddresses[]): LinkPlan[] {
   return [...peers, ...clients];
 }
 
-/** @param addresses address of each plan's link, in the same order */
+/** Returns the routes that lead through the links. @param addresses address of each plan's link, in the same order */
 export function routesThrough(plans: readonly LinkPlan[], addresses: readonly string[]): Routes {
   const find = (from: string, to: string) => addresses.filter((_, at) => plans[at]?.from === from && plans[at].to === to);
   return {

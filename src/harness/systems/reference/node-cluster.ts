@@ -18,11 +18,11 @@ import { join } from 'node:path';
 export interface NodeClusterOptions extends LocalSystemOptions {
   /** Number of nodes, 1 to 9. */
   readonly nodes: number;
-  /** Returns extra variables for a node. Tests select known-bad variants with them. */
+  /** Returns extra environment variables for a node. Tests use them to select deliberately faulty variants. */
   readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** Whether faults may be injected. Default false: nodes that are only measured refuse them. */
   readonly faultControl?: boolean;
-  /** Default: nothing is traced. */
+  /** Tracing settings of the nodes. Default: nothing is traced. */
   readonly tracing?: MemberTracing | undefined;
   /** Number of initial voters, counting from n1. Others can be added later. Default: all. */
   readonly voters?: number | undefined;
@@ -39,7 +39,7 @@ export abstract class NodeCluster extends LocalSystem<NodeProcess> {
   readonly invariants = () => invariantsOf(this.reports.all);
   readonly clocks = { inject: (node: string, injection: Injection) => this.server(node).inject(injection) };
   readonly disks = this.clocks;
-  /** After its next start, a wiped node does not vote before it has caught up. */
+  /** Deletes a node's data. After its next start, a wiped node does not vote before it has caught up. */
   readonly data: Required<DataControl> = {
     wipe: (node) => this.server(node).wipe(() => this.home(node).deleteData()),
     waitForRejoin: async (node, timeoutMs) => {
@@ -60,13 +60,13 @@ export abstract class NodeCluster extends LocalSystem<NodeProcess> {
 
   protected abstract home(id: string): NodeHome;
 
-  /** Fills in `listen`. */
+  /** Returns the plans with their `listen` addresses filled in. */
   protected abstract placeLinks(plans: readonly LinkPlan[]): readonly LinkPlan[];
 
   /** The address at which callers reach a link that listens at `listens`. */
   protected abstract addressOfLink(plan: LinkPlan, listens: string): string;
 
-  /** @param tracing with addresses that the nodes can reach */
+  /** Opens the links, if any, and starts all nodes. @param tracing with addresses that the nodes can reach */
   protected async startNodes(tracing: MemberTracing | undefined): Promise<void> {
     const { links } = this.#options;
     const routes = links ? await this.#routesThroughLinks(links.seed) : directRoutes(this.#places);
@@ -81,7 +81,7 @@ export abstract class NodeCluster extends LocalSystem<NodeProcess> {
     await this.startServers(this.#options.onFailedStart);
   }
 
-  /** Must come before the nodes, whose arguments contain the links' addresses. */
+  /** Opens the links. This must happen before the nodes start, because their arguments contain the links' addresses. */
   async #routesThroughLinks(seed: number): Promise<Routes> {
     const inside = this.#places.map(({ id, inside: addresses }): DirectAddresses => ({ id, ...addresses }));
     const plans = this.placeLinks(linkPlans(inside));

@@ -12,8 +12,8 @@ import { ServerProcess, type ServerProcessOptions } from '../members/server-proc
 /** The reports that only Windtunnel nodes send. */
 type NodeReport =
   /**
-   * The node has applied everything up to `index`, or nothing if that is 0. `term` belongs to that
-   * entry, and `checksum` covers all up to it. `digest`, a hash of the database, comes at a stop.
+   * The node has applied all log entries up to `index`, or none if that is 0. `term` is that entry's term, and `checksum` covers
+   * all entries up to it. `digest`, a hash of the database, is sent only when the node stops.
    */
   | {
       readonly type: 'applied';
@@ -26,7 +26,7 @@ type NodeReport =
   | { readonly type: 'recovering' }
   /** The node has recovered everything up to `index` after losing its data, and votes again. */
   | { readonly type: 'rejoined'; readonly index: number }
-  /** The node copied the database of `from`, because no log still had all that it lacked. */
+  /** The node copied the database of the node `from`, because the log entries that it lacked were no longer available. */
   | {
       readonly type: 'got-snapshot';
       readonly from: string;
@@ -49,7 +49,7 @@ export interface NodeProcessOptions extends ServerProcessOptions {
 export interface NodeHome {
   /** Starts `windtunnel` with these arguments and the data folder. @throws LaunchError */
   spawn(args: readonly string[]): Promise<ProcessHandle>;
-  /** Call this only while the node does not run. */
+  /** Deletes the node's data. Call this only while the node does not run. */
   deleteData(): Promise<void>;
 }
 
@@ -75,7 +75,7 @@ export class NodeProcess extends ServerProcess {
     this.#options = options;
   }
 
-  /** The node notices the loss of its data at its next start. */
+  /** Kills the node and deletes its data. The node notices the loss at its next start. */
   async wipe(deleteData: () => Promise<void>): Promise<string> {
     const how = await this.kill();
     await deleteData();
@@ -89,7 +89,7 @@ export class NodeProcess extends ServerProcess {
     return !this.#recovering;
   }
 
-  /** See Injector. @throws LaunchError */
+  /** Sends a clock or disk fault to the node. See Injector. @throws LaunchError */
   async inject(injection: Injection): Promise<InjectionReport> {
     const { input } = this;
     if (!input) throw new LaunchError(`node ${this.id} is not running, so nothing can be injected into it`);
@@ -122,7 +122,7 @@ export class NodeProcess extends ServerProcess {
     return spawn(['node', ...args]);
   }
 
-  /** Closes stdin. A signal would first make the node hand over its leadership, to a node that is stopping too. */
+  /** Stops the node by closing stdin. A signal would first make it hand over its leadership, to a node that is stopping too. */
   protected override endWithAll({ stdin }: ProcessHandle): void {
     stdin.end();
   }

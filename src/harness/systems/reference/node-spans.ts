@@ -6,7 +6,7 @@ import { queryService, type WireSpans } from '../../../reference/rpc/contract.ts
 import { type AccessFiles, readAccess } from '../../../reference/rpc/access-files.ts';
 import type { KeptSpans } from '../running-system.ts';
 
-/** No keepalive, because a paused node responds when it resumes. */
+/** The channel has no keepalive pings, because a paused node must keep its connection and respond when it resumes. */
 const CHANNEL_OPTIONS = {
   'grpc.max_receive_message_length': 16 << 20,
   'grpc.initial_reconnect_backoff_ms': 50,
@@ -49,7 +49,7 @@ export class NodeSpans implements KeptSpans {
   }
 }
 
-/** @throws AccessFileError */
+/** Returns a span source for each node, without connecting yet. @throws AccessFileError */
 export async function nodeSpansAt(endpoints: readonly string[], files: AccessFiles = {}): Promise<readonly NodeSpans[]> {
   const access = await readAccess(files);
   return endpoints.map((endpoint) => new NodeSpans(endpoint, access));

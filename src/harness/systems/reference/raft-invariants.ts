@@ -4,7 +4,7 @@
 import type { InvariantVerdict } from '../running-system.ts';
 import type { ClusterEvent } from './node-process.ts';
 
-/** Each node's reports are sorted by time. The time is used only in explanations. */
+/** An event that the invariant check reads. Each node's events are sorted by time, which is used only in explanations. */
 export type NodeEvent = Exclude<ClusterEvent, { type: 'traces' | 'got-snapshot' | 'log-cut' }>;
 
 type Applied = NodeEvent & { readonly type: 'applied' };
@@ -33,7 +33,7 @@ export function checkRaftInvariants(events: readonly NodeEvent[]): InvariantVerd
   return { checker: 'raft-invariants', counts, verdict: 'valid' };
 }
 
-/** The part `invariants` of a cluster. */
+/** Checks Raft's invariants on a cluster's reports. Implements `RunningSystem.invariants`. */
 export function invariantsOf(reports: readonly ClusterEvent[]): InvariantVerdict & { readonly operations: number } {
   const events = reports.filter((event) => event.type !== 'traces' && event.type !== 'got-snapshot' && event.type !== 'log-cut');
   return { ...checkRaftInvariants(events), operations: events.length };
@@ -49,7 +49,7 @@ class InvariantCheck {
   readonly #nodes = new Set<string>();
   readonly #leaders = new Map<number, RoleChange>();
   readonly #latestRole = new Map<string, RoleChange>();
-  /** Latest event of each node since its last start. */
+  /** Each node's latest 'applied' event since its last start. */
   readonly #latestApplied = new Map<string, Applied>();
   readonly #byIndex = new Map<number, Applied>();
   readonly #digested = new Map<number, Applied>();

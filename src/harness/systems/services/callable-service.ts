@@ -1,14 +1,18 @@
-// Lets programs of earlier releases call a service's functions with a member that they wrote by hand.
+// Keeps code compiling that was written for earlier releases, and calls a service's functions with a hand-written member.
 
 import type { Released } from '../../result/options/released.ts';
 
 /** Fields of a member that earlier releases did not have. */
 type Added = 'endpoints' | 'host' | 'onStop';
 
-/** `Service`, whose functions get the full type of a member, and can be called with one that lacks what was added. */
+/**
+ * `Service`, changed so that its functions also accept a member without the `Added` fields. Inside the functions, the member
+ * still has its full type.
+ */
 export type CallableService<Service> = { [Each in keyof Service]: Callable<Service[Each]> };
 
-// Inside the function, `Key` is 'full'. A call cannot infer it, so it is `any` there, which selects the index signature.
+// Changes one function of a service. Inside the function, `Key` is 'full', which selects the full member type. At a call, `Key`
+// cannot be inferred and is `any`, which selects the index signature and so also accepts the older type.
 type Callable<Value> = Value extends (member: infer Full) => infer Result
   ? // oxlint-disable-next-line typescript/no-explicit-any, typescript/no-unnecessary-type-parameters -- see above.
     <Key extends 'full' = any>(member: { full: Full; [other: string]: Full | Released<Full, keyof Full & Added> }[Key]) => Result

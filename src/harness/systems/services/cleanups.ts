@@ -22,11 +22,11 @@ export class Cleanups {
   }
 
   add(member: string, cleanUp: () => unknown): void {
-    // Errors of `role` are ignored, so throwing would hide the mistake.
+    // Warn instead of throwing: `onStop` may be called from `role`, whose errors are ignored.
     if (typeof cleanUp !== 'function')
       return this.#warnOnce(`onStop of ${member} takes a function, such as onStop(() => client.close())`);
     this.#waiting.set(cleanUp, member);
-    // A call of `role` may still have been connecting when the system stopped.
+    // If the system has already stopped, clean up at once. This happens if `role` was still connecting at that time.
     if (this.#isOver) void this.run();
   }
 

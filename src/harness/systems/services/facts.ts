@@ -6,13 +6,13 @@ import { type LaunchContext, type Launched, type Offers, type SystemFacts } from
 
 interface ValidSystem {
   readonly kind: string;
-  /** Set to false by `--links off`. */
+  /** Set to false by `--links off`, so that traffic passes through no proxies. */
   readonly links?: false;
   /** The services. There is at least one. */
   readonly services: readonly Pick<ValidService<unknown>, 'name' | 'members' | 'hasRoles' | 'metrics'>[];
 }
 
-/** @param offers in addition to those of every system of services */
+/** Returns the facts of a `processes` or `containers` system. @param offers parts in addition to those that both kinds offer */
 export function serviceFacts({ kind, services, links }: ValidSystem, offers: Offers): Omit<SystemFacts, 'needs'> {
   return {
     name: kind,
@@ -35,12 +35,12 @@ export function withoutLinks<System extends ValidSystem>(system: System): System
 }
 
 export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolder, clock }: LaunchContext) {
-  // Ignores the run's seed: a repeated run must not compete for the ports of the first.
+  // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
   return { systemId, logFolder, clock, random: new Random(freshSeed()), links: links === false ? undefined : { seed } };
 }
 
 export function launchedServices(system: RunningSystem, { services }: ValidSystem): Launched {
-  // Absent members are left out. Clients learn of members that join later from the system, if at all.
+  // Spare members get no load addresses. If they join later, clients can learn of them only from the system itself.
   const present = (members: readonly string[]) =>
     members.filter((member) => !system.membership?.absent().some(({ id }) => id === member));
   const running = (member: string) =>

@@ -1,4 +1,4 @@
-// Checks what a service's functions return for a member, which only a run can show.
+// Validates the values that a service's functions return for a member. This is possible only at run time.
 
 import type { z } from 'zod';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -6,7 +6,10 @@ import { problemsOf } from '../../result/options/options.ts';
 import type { ForMember, Member } from './options.ts';
 import { LaunchError } from '../running-system.ts';
 
-/** @throws LaunchError if the function throws or returns an invalid value */
+/**
+ * Returns an option's value for a member, and calls the option if it is a function.
+ * @throws LaunchError if the function throws or returns an invalid value
+ */
 export function valueFor<T, M extends Member>(option: string, schema: z.ZodType<T>, given: ForMember<T, M>, member: M): T {
   const origin = `${member.name}: ${option}`;
   if (typeof given !== 'function') return given;
@@ -18,7 +21,7 @@ export function valueFor<T, M extends Member>(option: string, schema: z.ZodType<
   }
 }
 
-/** @throws LaunchError if the value does not match the schema */
+/** Validates a value that a service's function returned. @throws LaunchError if the value does not match the schema */
 export function checked<T>(origin: string, schema: z.ZodType<T>, value: unknown): T {
   const parsed = schema.safeParse(value, { reportInput: true });
   if (parsed.success) return parsed.data;

@@ -83,7 +83,7 @@ const NAME = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
 export const serviceName = () => matching(NAME, "a name of lower case letters, digits and '-', such as 'api'");
 const path = () => matching(/^\//, "a path such as '/healthz'");
 
-/** Checks a value now, but what a function returns only when it is called. */
+/** Returns a schema that accepts a value or a function. The function's result is validated later, when it is called. */
 export function forMember<T extends z.ZodType, M = Member>(value: T, message: string) {
   return z.custom<ForMember<z.output<T>, M>>(
     (input) => typeof input === 'function' || value.safeParse(input).success,
@@ -98,7 +98,7 @@ export const environment = z.record(z.string(), z.union([z.string(), z.number(),
 
 const READINESS = "'tcp', 'started', { http: '/healthz' }, { output: 'ready' } or a function";
 
-/** `M` is what the service's functions receive. */
+/** Returns the schemas of the options that all services have. `M` is the member type that the service's functions receive. */
 export function commonOptions<M>() {
   return {
     count: integer(1, 32).default(1),
@@ -151,7 +151,7 @@ function validService<Definition extends Pick<CommonDefinition<never>, 'count' |
   return { name: each, members, hasRoles: one.role !== undefined, metrics: one.metrics, [definition]: one };
 }
 
-/** @param settings options of the whole system */
+/** Returns the schema of a system that consists of named services. @param settings options of the whole system */
 export function servicesSchema<
   const Kind extends string,
   Service extends z.ZodType<CommonDefinition<never>>,
@@ -173,7 +173,7 @@ export function servicesSchema<
   });
 }
 
-/** Faults and links use these names. */
+/** Names that no member may have, because fault targets and links use them. */
 export const RESERVED: readonly string[] = [
   'client',
   'links',

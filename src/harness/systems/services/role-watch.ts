@@ -16,10 +16,10 @@ export interface RoleWatchOptions {
   readonly onEvent: (event: RoleEvent) => void;
 }
 
-/** Polling interval. Elections may appear up to this much longer. */
+/** Polling interval. A measured election may appear up to this much longer than it was. */
 const ASK_EVERY_MS = 100;
 
-/** Polls until it is stopped. Each new leader begins a new term, as most systems report none. */
+/** Polls each member's `role` function until `stop` is called. Each new leader gets a new term, as most systems report none. */
 export class RoleWatch {
   readonly #options: RoleWatchOptions;
   readonly #stop = new AbortController();

@@ -39,7 +39,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     this.#readiness = new Readiness(service.ready, member, clock);
   }
 
-  /** Called after the member has ended. */
+  /** Deletes the member's data. Called after the member has exited. */
   protected abstract deleteData(): void | Promise<void>;
 
   /** Returns advice on a failed start: a sentence with a leading space, or ''. */
@@ -52,7 +52,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     return how;
   }
 
-  /** An undefined value removes a variable. */
+  /** Returns the member's environment variables. An undefined value removes an inherited variable. */
   protected variables(): Readonly<Record<string, string | undefined>> {
     const { member, service, environment: common } = this.#options;
     const own = service.env === undefined ? {} : valueFor('env', environment, service.env, member);
@@ -70,7 +70,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
 
   protected serves(signal: AbortSignal): Promise<void> {
     const { member, service, direct } = this.#options;
-    // Output from before a restart must not count.
+    // Use a new readiness check for each start, so that output from before a restart does not count.
     this.#readiness = new Readiness(service.ready, { ...member, ...direct }, this.clock);
     return this.#readiness.wait(signal);
   }

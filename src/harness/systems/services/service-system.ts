@@ -48,7 +48,7 @@ export abstract class ServiceSystem<
   protected readonly guard = new Guard();
   /** Members that do not belong to the system now, and do not start with it. */
   protected readonly absent = new Set<string>();
-  /** host:port, by `linkKey`. */
+  /** The host:port of each link, by `linkKey`. */
   #links: ReadonlyMap<string, string> = new Map();
   /** For each service, the services that must be ready first. */
   #order = new Map<string, string[]>();
@@ -61,7 +61,7 @@ export abstract class ServiceSystem<
     this.#options = options;
     this.#places = places;
     const serviceOf = (member: string) => places.find(({ name }) => name === member)?.service;
-    // The system under test decides whether it replaces a lost leader.
+    // `elects` is false, because a user's system need not replace a lost leader.
     if (places.some(({ definition }) => definition.role))
       this.roles = reportedRoles(this.log, this.clock, { elects: false, serviceOf });
     this.log.on(({ type, member }) => type === 'exited' && this.#roles?.forget(member));
@@ -109,7 +109,7 @@ export abstract class ServiceSystem<
     this.#watchRoles();
   }
 
-  /** The system may be stopping, because another member failed. */
+  /** Starts a member, unless it is spare, or the system is already stopping because another member failed. */
   async #startMember(member: Server): Promise<void> {
     if (!this.#isStopping && !this.absent.has(member.id)) await member.start();
   }
@@ -123,7 +123,7 @@ export abstract class ServiceSystem<
     await this.guard.close();
   }
 
-  /** Stops asking for roles, and calls the functions of `onStop`. Members should still run then. */
+  /** Stops polling for roles, and calls the functions given to `onStop`. Call this while the members still run. */
   protected async closeClients(): Promise<void> {
     this.#isStopping = true;
     this.#roles?.stop();
@@ -159,7 +159,10 @@ export abstract class ServiceSystem<
     return link === undefined ? this.peerAddress(to, port) : this.linkAddress(link);
   }
 
-  /** @param onAddress receives the service of every requested address */
+  /**
+   * Builds the member object that a service's functions receive.
+   * @param onAddress receives the service of every requested address
+   */
   #member(place: P, onAddress: (service: string) => void = () => {}): M {
     const { name, index, ports } = place;
     const address = (to: P, at: string) => {
@@ -221,7 +224,10 @@ export abstract class ServiceSystem<
     return [...this.#order].flatMap(([other, needed]) => (needed.includes(service) ? [other] : []));
   }
 
-  /** Calls `act` for each service after those in `before`. Rejects with the first failure. */
+  /**
+   * Calls `act` for each service, after it has finished for the services that `before` lists for it. Rejects with the first
+   * failure.
+   */
   async #inOrder(before: ReadonlyMap<string, readonly string[]>, act: (service: string) => Promise<unknown>): Promise<void> {
     const done = new Map<string, Promise<void>>();
     const doneFor = (service: string): Promise<void> => {

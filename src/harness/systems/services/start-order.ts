@@ -1,6 +1,6 @@
 /**
- * Returns for each service those that must be ready first. Services that need one another, directly
- * or through others, start together.
+ * Returns, for each service, the services that must be ready first. Services that need one another, directly or through others,
+ * start together.
  * @param needs by service; a service may need itself, as members of a cluster do
  */
 export function startOrder(needs: ReadonlyMap<string, ReadonlySet<string>>): Map<string, string[]> {

@@ -1,4 +1,4 @@
-// Finds sockets that connect two ends that a fault has separated.
+// Finds connections that bypass a fault: sockets that still connect two members, or the load and a member, that it separates.
 
 import { CLIENT, type Direction } from '../links/rule.ts';
 import { type End, formatEnd, type IpSocket } from './socket-tables.ts';
@@ -13,7 +13,7 @@ export interface OwnedSocket extends IpSocket {
 
 /** A Unix socket connection that `from` opened to `to`. */
 export interface UnixConnection extends Direction {
-  /** Inode of the socket that dialled. */
+  /** Inode of the socket that opened the connection. */
   readonly inode: number;
   readonly path: string;
 }
@@ -34,14 +34,14 @@ export interface Bypass {
   readonly from: string;
   /** Inode of the socket of `from`. */
   readonly inode: number;
-  /** Such as 'b has a TCP connection to a at 127.0.0.1:4000'. */
+  /** Description of the bypass, such as 'b has a TCP connection to a at 127.0.0.1:4000'. */
   readonly text: string;
 }
 
-/** A socket carries both directions, so it is enough that one of them is blocked. */
+/** Returns the sockets that bypass the `blocked` directions. A socket counts even if only one of its directions is blocked. */
 export function bypassesOf(sockets: Sockets, blocked: readonly Direction[], links: readonly LinkPort[]): Bypass[] {
   const pairs = new Set(blocked.flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]));
-  // Members connect to the harness only to send it their spans.
+  // Ignore connections from members to the harness: they only carry spans.
   const areParted = (from: string, to: string) => to !== CLIENT && pairs.has(`${from} ${to}`);
   const byPort = Map.groupBy(sockets.ip, ({ local }) => local.port);
   const openLinks = Map.groupBy(
@@ -59,7 +59,7 @@ export function bypassesOf(sockets: Sockets, blocked: readonly Direction[], link
     const { owner, protocol, remote } = socket;
     const reaches = (other: OwnedSocket) =>
       other.protocol === protocol && other.network === socket.network && areParted(owner, other.owner);
-    // The kernel does not say where an unconnected socket sends to.
+    // The kernel does not say where an unconnected UDP socket sends, so report every UDP server that it could reach.
     if (remote === undefined)
       return udpServers
         .filter(reaches)

@@ -1,5 +1,5 @@
-// Tells the harness's sockets from the load's. The load's threads share a process with the harness, which connects to members
-// directly for `ready`, `role`, metrics and faults.
+// Distinguishes the harness's own sockets from those of the load, so that they are not reported as bypassing a fault. Both are in
+// one process, and the harness connects to members directly for `ready`, `role`, metrics and faults.
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { fstatSync } from 'node:fs';
@@ -10,7 +10,7 @@ const CHANNEL = 'net.client.socket';
 /** Number of closed sockets to remember, because a sample may still contain one that has just been closed. */
 const CLOSED_KEPT = 10_000;
 
-/** The sockets that this thread dials, from now until `close`. */
+/** Records the sockets that this thread opens, from construction until `close`. */
 export class OwnSockets {
   readonly #open = new Set<number>();
   readonly #closed = new Set<number>();
@@ -38,7 +38,7 @@ export class OwnSockets {
       inodes.add(ino);
       this.#open.add(ino);
     };
-    // Node creates the descriptor right after each of these events.
+    // Read the descriptor on the next tick, because Node creates it just after the socket event and each connection attempt.
     process.nextTick(note);
     socket.on('connectionAttempt', () => process.nextTick(note));
     socket.once('close', () => {

@@ -9,14 +9,14 @@ import type { OwnedSocket, Sockets, UnixConnection } from './bypasses.ts';
 import { ipSockets, unixPaths, unixPeers } from './socket-tables.ts';
 
 export interface Owners {
-  /** The members that run. */
+  /** The processes of each running member, by member name. */
   readonly families: Readonly<Record<string, Family>>;
   /** Id of the process that makes the load, if its sockets matter. */
   readonly load: number | undefined;
 }
 
 export interface SocketReading extends Sockets {
-  /** Descriptions of the sockets that could not be read, such as 'the sockets of db, which we may not read'. */
+  /** Descriptions of the sockets that could not be read, such as 'the sockets of db, which this user may not read'. */
   readonly unseen: readonly string[];
 }
 
@@ -67,7 +67,7 @@ export class SocketReader {
     return { ip, unix, ephemeralPorts: ephemeralPorts(), unseen };
   }
 
-  /** Finding a family is slow, so it is repeated only when the machine has a new process. */
+  /** Returns each member's PIDs. Finding them is slow, so they are cached until a new process appears on the machine. */
   #processes(families: Owners['families']): (readonly [string, readonly number[]])[] {
     const now = new Set(readdirSync('/proc'));
     if ([...now].some((pid) => !this.#seenPids.has(pid))) this.#pids.clear();
@@ -93,7 +93,7 @@ function socketsOf(pid: number): number[] {
   });
 }
 
-/** Returns '' if the process has ended, or the kernel has no IPv6. */
+/** Reads a socket table in /proc/PID/net. Returns '' if the process has ended, or the kernel has no IPv6. */
 function tableOf(pid: number, table: string): string {
   try {
     return readFileSync(`/proc/${pid}/net/${table}`, 'utf8');

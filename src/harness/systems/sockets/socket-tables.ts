@@ -4,7 +4,7 @@ import { SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 
 export interface End {
-  /** An IPv4 address that is mapped to IPv6 counts as IPv4. */
+  /** The IP address. An IPv4-mapped IPv6 address is converted to IPv4. */
   readonly host: string;
   readonly port: number;
 }
@@ -13,14 +13,14 @@ export interface IpSocket {
   readonly inode: number;
   readonly protocol: 'TCP' | 'UDP';
   readonly local: End;
-  /** Undefined if the socket listens, or is an unconnected UDP socket. */
+  /** The peer's address. Undefined if the socket listens, or is an unconnected UDP socket. */
   readonly remote: End | undefined;
 }
 
 /** TCP states in which no data can flow: SYN_SENT, TIME_WAIT and CLOSE. */
 const WITHOUT_DATA: readonly string[] = ['02', '06', '07'];
 
-/** @param isWanted receives the inode of each socket */
+/** Parses /proc/net/tcp or /proc/net/udp. @param isWanted receives the inode of each socket */
 export function ipSockets(table: string, protocol: IpSocket['protocol'], isWanted: (inode: number) => boolean): IpSocket[] {
   return rows(table).flatMap((row) => {
     const [, local = '', remote = '', state = '', , , , , , inode] = row.trim().split(/\s+/);
@@ -31,7 +31,7 @@ export function ipSockets(table: string, protocol: IpSocket['protocol'], isWante
   });
 }
 
-/** Paths by inode. An accepted socket has the path of its listener. Abstract ones begin with @. */
+/** Parses /proc/net/unix into inodes and paths. An accepted socket has its listener's path. Abstract paths begin with @. */
 export function unixPaths(table: string): [inode: number, path: string][] {
   return rows(table).flatMap((row) => {
     const [, inode, path] = /^(?:\S+\s+){6}(\d+) (.+)$/.exec(row) ?? [];
@@ -39,7 +39,7 @@ export function unixPaths(table: string): [inode: number, path: string][] {
   });
 }
 
-/** @param listing output of `ss -xaH` */
+/** Returns the inode of each connected Unix socket, and that of its peer. @param listing output of `ss -xaH` */
 export function unixPeers(listing: string): [inode: number, peer: number][] {
   return listing.split('\n').flatMap((row) => {
     const [, inode, peer] = /^(?:\S+\s+){4}\S.*?\s(-?\d+)\s+(?:\*|[/@].*?)\s+(-?\d+)\s*$/.exec(row) ?? [];

@@ -13,14 +13,14 @@ import type { SocketSample, SampleRequest } from './sample-worker.ts';
 import type { OwnSockets } from './own-sockets.ts';
 
 export interface SocketWatchOptions {
-  /** Returns undefined for a member that does not run. */
+  /** Returns a member's processes, or undefined if the member does not run. */
   readonly familyOf: (member: string) => Family | undefined;
   readonly links: readonly LinkPort[];
   readonly own: Pick<OwnSockets, 'has'>;
   readonly clock: Clock;
 }
 
-/** A pause is this many times as long as the sample before it, so that the members keep the CPU. */
+/** The pause after a sample is this many times as long as the sample took, so that sampling takes little CPU from the members. */
 const PAUSE_PER_SAMPLE = 9;
 const SHORTEST_PAUSE_MS = 20;
 const LONGEST_PAUSE_MS = 500;
@@ -36,7 +36,7 @@ export function watchSockets(blocked: readonly Direction[], options: SocketWatch
   };
 }
 
-/** Takes at least one sample. Never rejects. */
+/** Samples the sockets until `signal` is aborted, and at least once. Never rejects. */
 async function sampleUntil(
   signal: AbortSignal,
   blocked: readonly Direction[],
@@ -59,9 +59,9 @@ async function sampleUntil(
       worker.postMessage({ families: Object.fromEntries(running), load, blocked, links } satisfies SampleRequest, []);
       const [sample] = (await once(worker, 'message')) as [SocketSample];
       for (const { from, inode, text } of sample.bypasses) if (from !== CLIENT || !own.has(inode)) bypasses.add(text);
-      // A process that is ending cannot be read either, so only lasting gaps count.
+      // Report sockets as unreadable only if they were so in every sample. A process that is just exiting cannot be read either.
       unseen = (unseen ?? [...new Set(sample.unseen)]).filter((gap) => sample.unseen.includes(gap));
-      // The first sample includes the start of the thread.
+      // Do not scale the pause after the first sample, whose time includes the start of the worker thread.
       const pauseMs = ++samples === 1 ? 0 : PAUSE_PER_SAMPLE * (clock.now() - beganMs);
       await sleep(clock, Math.min(Math.max(pauseMs, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS), signal).catch(() => {});
     } while (!signal.aborted);

@@ -42,7 +42,7 @@ export interface PutRequest {
 
 export type Compare = { readonly key: Uint8Array; readonly result: 'EQUAL' } & (
   | { readonly target: 'VALUE'; readonly value: Uint8Array }
-  /** 0 means that the key does not exist. */
+  /** A `modRevision` of 0 means that the key does not exist. */
   | { readonly target: 'MOD'; readonly modRevision: WireInteger }
 );
 
@@ -60,7 +60,7 @@ export interface TxnResponse {
 export interface StatusResponse {
   readonly header?: Header;
   readonly version?: string;
-  /** Absent if the node knows no leader. */
+  /** Member ID of the leader. Absent if the node knows no leader. */
   readonly leader?: WireInteger;
   readonly raftTerm?: WireInteger;
 }
@@ -83,7 +83,7 @@ const definitions = loadSync(fileURLToPath(new URL('./etcd.proto', import.meta.u
 const requireLeader = new Metadata();
 requireLeader.set('hasleader', 'true');
 
-/** At least 5 s, because etcd closes connections that ping more often. */
+/** Interval of gRPC keepalive pings. It must be at least 5 s, because etcd closes connections that ping more often. */
 const KEEPALIVE_MS = 6_000;
 const KEEPALIVE_TIMEOUT_MS = 4_000;
 
@@ -104,7 +104,7 @@ export class EtcdEndpoint {
       'grpc.enable_http_proxy': 0,
       'grpc.initial_reconnect_backoff_ms': 100,
       'grpc.max_reconnect_backoff_ms': 1_000,
-      // Sets and lists are read in one message.
+      // The limit is large, because checked workloads read a whole set or list in one message.
       'grpc.max_receive_message_length': 64 * 1_024 * 1_024,
       // Each endpoint has its own connection, even if another channel has the same address.
       'grpc.use_local_subchannel_pool': 1,
@@ -116,17 +116,17 @@ export class EtcdEndpoint {
     return this.#client.getChannel().getConnectivityState(true) === connectivityState.READY;
   }
 
-  /** @throws EtcdError */
+  /** Reads a key, or a range of keys. @throws EtcdError */
   range(request: RangeRequest, options: EtcdCallOptions): Promise<RangeResponse> {
     return this.#call('KV', 'Range', request, options);
   }
 
-  /** @throws EtcdError */
+  /** Writes a key. @throws EtcdError */
   async put(request: PutRequest, options: EtcdCallOptions): Promise<void> {
     await this.#call('KV', 'Put', request, options);
   }
 
-  /** @throws EtcdError */
+  /** Runs a transaction. @throws EtcdError */
   txn(request: TxnRequest, options: EtcdCallOptions): Promise<TxnResponse> {
     return this.#call('KV', 'Txn', request, options);
   }

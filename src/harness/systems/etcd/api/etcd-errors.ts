@@ -33,9 +33,9 @@ interface Meaning {
 const meaning = (code: string, certainty: 'definite' | 'maybe', retryable: boolean): Meaning => ({ code, certainty, retryable });
 
 /**
- * Message prefixes after 'etcdserver: ', longest first. After a proposal to Raft, the request
- * may still be committed, so it is `maybe`. A request refused earlier, or by the state machine,
- * changes nothing, so it is `definite`.
+ * Known error messages of etcd, by their prefix after 'etcdserver: ', longest first. A request that was proposed to Raft may
+ * still be committed, so its error is `maybe`. A request refused earlier, or by the state machine, changes nothing, so its error
+ * is `definite`.
  */
 const ETCD_TEXTS: readonly (readonly [text: string, meaning: Meaning])[] = [
   // Refused at once, because the client requires a leader.
@@ -44,7 +44,7 @@ const ETCD_TEXTS: readonly (readonly [text: string, meaning: Meaning])[] = [
   ['too many requests', meaning('too-many-requests', 'definite', true)],
   ['not capable', meaning('not-capable', 'definite', false)],
   ['mvcc: database space exceeded', meaning('no-space', 'definite', false)],
-  // May continue with 'possibly due to previous leader failure' or 'connection lost'.
+  // The message may continue with 'possibly due to previous leader failure' or 'connection lost'.
   ['request timed out', meaning('request-timed-out', 'maybe', false)],
   ['leader changed', meaning('leader-changed', 'maybe', true)],
   ['server stopped', meaning('server-stopped', 'maybe', true)],
@@ -82,7 +82,7 @@ function meaningOf({ code, details }: Pick<ServiceError, 'code' | 'details'>): M
   const text = details.startsWith('etcdserver: ') ? details.slice('etcdserver: '.length) : undefined;
   const known = text === undefined ? undefined : ETCD_TEXTS.find(([begin]) => text.startsWith(begin));
   if (known !== undefined) return known[1];
-  // Nothing was sent. A connection that breaks later has other texts.
+  // These texts mean that the request was never sent. A connection that breaks later has other texts.
   if (code === status.UNAVAILABLE && /^(No connection established|Name resolution failed)/.test(details))
     return meaning('connect-failed', 'definite', true);
   // etcd 3.4 reports this status if it notices the client's deadline before gRPC does.

@@ -51,8 +51,8 @@ export function agentManifests(job: AgentJob): string {
 }
 
 /**
- * Resolves when every agent is ready.
- * @throws KubernetesError, or the reason of the signal; then nothing is left in the cluster
+ * Starts the agents' pods, and resolves when all are ready.
+ * @throws KubernetesError, or the reason of the signal; the job is then removed from the cluster
  */
 export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPods> {
   const { onStep, signal } = options;
@@ -102,7 +102,7 @@ function viewOf(access: ApiAccess, job: string): JobView {
   return {
     pods: async () =>
       (await answered(access, 'list the pods of the agents', core.listNamespacedPod({ namespace, labelSelector }))).items,
-    // Without permission to read events, we do without them.
+    // Errors, such as a missing permission to read events, give an empty list.
     warnings: (name) =>
       core.listNamespacedEvent({ namespace, fieldSelector: `involvedObject.name=${name},type=Warning` }).then(
         ({ items }) => items,
@@ -121,7 +121,7 @@ function lossOf(name: string, pods: readonly V1Pod[]): string | undefined {
     : obstacleTo(pod)?.reason;
 }
 
-/** Waits for the pods to go, so that the next run finds their resources free. Never rejects. */
+/** Deletes the job, and waits until its pods are gone, so that their resources are free for the next run. Never rejects. */
 async function removeJob(access: ApiAccess, view: JobView, { job: { name }, clock, onStep }: AgentPodsOptions): Promise<void> {
   const { config, namespace } = access;
   try {

@@ -17,7 +17,7 @@ export class KubernetesError extends ExpectedError {
 export interface Place {
   /** Name of a context in the kubeconfig. Default: the current one. */
   readonly context?: string | undefined;
-  /** Default: the namespace of the context, or 'default'. */
+  /** Kubernetes namespace. Default: the namespace of the context, or 'default'. */
   readonly namespace?: string | undefined;
 }
 
@@ -64,7 +64,7 @@ class LimitedConfig extends KubeConfig {
     request.setSignal(this.deadline().signal);
   }
 
-  /** WebSockets are opened with these options. */
+  /** Adds a time limit to WebSocket handshakes, which the client opens with these options. */
   override async applyToHTTPSOptions(options: RequestOptions): Promise<void> {
     await super.applyToHTTPSOptions(options);
     Object.assign(options, { handshakeTimeout: ANSWER_MS });
@@ -78,7 +78,7 @@ export interface ApiAccess {
   readonly namespace: string;
 }
 
-/** Context that the client invents if it finds no kubeconfig. */
+/** Name of the placeholder context that the Kubernetes client creates if it finds no kubeconfig. */
 const MADE_UP_CONTEXT = 'loaded-context';
 
 /** Uses the kubeconfig, or the service account of this process's pod. @throws KubernetesError */
@@ -135,7 +135,7 @@ function reasonOf(error: unknown, { config, context, namespace }: ApiAccess): st
   return `the API server of the context '${context}' cannot be reached at ${config.getCurrentCluster()?.server} (${why})`;
 }
 
-/** The body of an error is a Status, as text or parsed. */
+/** Returns the message from an error response's body, which is a Kubernetes Status object, as text or already parsed. */
 function messageIn(body: unknown): string | undefined {
   const status = (typeof body === 'string' ? jsonObjectIn(body) : body) as { readonly message?: unknown } | null | undefined;
   return typeof status?.message === 'string' ? status.message : undefined;

@@ -9,7 +9,7 @@ import type { ApiAccess } from './api-access.ts';
 
 export interface ApiRequest {
   readonly path: string;
-  /** Default GET. */
+  /** HTTP method. Default GET. */
   readonly method?: 'GET' | 'POST' | 'DELETE';
   readonly headers?: Readonly<Record<string, string>>;
   /** Request body, sent as JSON. */

@@ -56,7 +56,7 @@ export class ChaosMesh {
   readonly #clock: Clock;
   readonly #signal: AbortSignal | undefined;
 
-  /** @param signal ends every wait */
+  /** @param signal aborts any wait for Chaos Mesh to apply or undo a disturbance */
   constructor(access: ApiAccess, clock: Clock, signal?: AbortSignal) {
     this.#signal = signal;
     this.#access = access;
@@ -64,7 +64,7 @@ export class ChaosMesh {
     this.#clock = clock;
   }
 
-  /** @throws KubernetesError if the cluster does not have Chaos Mesh */
+  /** Checks that Chaos Mesh is installed. @throws KubernetesError if the cluster does not have Chaos Mesh */
   async find(): Promise<void> {
     const access = this.#access;
     const { namespace } = access;
@@ -78,7 +78,10 @@ export class ChaosMesh {
     );
   }
 
-  /** Resolves when the disturbance is in force. @throws KubernetesError; then nothing is left of it */
+  /**
+   * Partitions or delays a pod's network, and resolves when that is in effect.
+   * @throws KubernetesError; the disturbance is then removed again
+   */
   async disturb(pod: string, disturbance: Disturbance): Promise<Chaos> {
     const { namespace } = this.#access;
     const name = `windtunnel-${randomBytes(4).toString('hex')}`;

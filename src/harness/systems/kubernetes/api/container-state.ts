@@ -3,23 +3,23 @@
 import type { V1Container, V1ContainerStateTerminated, V1ContainerStatus, V1Pod } from '@kubernetes/client-node';
 
 export interface ContainerEnd {
-  /** Undefined if the cluster does not know it. */
+  /** The container's exit code. Undefined if the cluster does not know it. */
   readonly exitCode: number | undefined;
   readonly reason: string | undefined;
 }
 
 export interface ContainerState {
-  /** Number of the latest life, from 0. */
+  /** Restart count of the container, from 0. It numbers the container's runs ("lives") in this pod. */
   readonly life: number;
-  /** The runtime's id of that life, without its prefix. */
+  /** The container runtime's ID for the latest run, without a prefix such as 'containerd://'. */
   readonly id: string | undefined;
   readonly isRunning: boolean;
   readonly isReady: boolean;
   /** Wall-clock time at which the container started, if it is running. */
   readonly startedMs: number | undefined;
-  /** Set if the latest life has ended. */
+  /** How the container's latest run ended. Undefined if it has not ended. */
   readonly end: ContainerEnd | undefined;
-  /** How the previous life ended, if the status still reports it. */
+  /** How the container's previous run ended, if the status still reports it. */
   readonly previousEnd: ContainerEnd | undefined;
 }
 

@@ -23,7 +23,7 @@ export interface AgentJob {
   readonly tolerations: readonly V1Toleration[];
   /** Names of secrets in the namespace, with logins for the image's registry. */
   readonly pullSecrets: readonly string[];
-  /** Undefined: the namespace's default account, without its token. */
+  /** Service account of the pods. If undefined, they use the namespace's default account, without its token. */
   readonly serviceAccount: string | undefined;
   /** Annotations of the pods. */
   readonly annotations: Readonly<Record<string, string>>;
@@ -128,7 +128,10 @@ function containerOf({ image, cpu, memory, startLimitMs }: AgentJob): V1Containe
   };
 }
 
-/** @param jobUid the cluster deletes the secret with this job; undefined if there is none yet */
+/**
+ * Returns the secret with the agents' token.
+ * @param jobUid the cluster deletes the secret with this job; undefined if there is none yet
+ */
 export function secretOf({ name, namespace, token }: AgentJob, jobUid: string | undefined): V1Secret {
   const owner = jobUid !== undefined && { apiVersion: 'batch/v1', kind: 'Job', name, uid: jobUid };
   return {

@@ -13,7 +13,7 @@ import { type ApiAccess, answered, KubernetesError } from './api-access.ts';
 import { deletePod } from './pod-deletion.ts';
 import { nameOf } from './pod-watch.ts';
 
-/** The source of the killer's `sh`. */
+/** Where the killer pod gets its `sh` from: the image, or folders of the node. */
 export interface Shell {
   readonly image: string;
   /** Folders of the node that are mounted read-only, for an image without a shell. */
@@ -26,9 +26,9 @@ export interface KillerPlan extends Shell {
 }
 
 /**
- * Reads lines 'SIGNAL CONTAINER', and answers each with the number of processes that got the signal.
- * It uses nothing but the shell. The processes are stopped first, so that none sees another one end.
- * CRI-O's monitor, conmon, has the container's id in its cgroup too.
+ * The killer pod's script. It reads lines 'SIGNAL CONTAINER', and prints for each the number of processes that got the signal. It
+ * uses only shell built-ins. The processes are stopped first, so that none sees another one end. CRI-O's monitor, conmon, is
+ * skipped: it has the container's id in its cgroup too.
  */
 const SCRIPT = `while read -r signal id; do
   pids= count=0
@@ -47,7 +47,7 @@ const START_MS = 60_000;
 const POLL_INTERVAL_MS = 200;
 /** Keep-alive interval, because load balancers close idle connections. */
 const KEEP_ALIVE_MS = 20_000;
-/** Deadline for a pod whose run was killed before it connected. Any other pod ends when its input closes. */
+/** Maximum lifetime of a killer pod, in case the run dies before it connects. Otherwise the pod ends when its input closes. */
 const LONGEST_LIFE_SECONDS = 3_600;
 
 export function killerPodOf({ node, image, ofNode, pullSecrets }: KillerPlan): V1Pod {
@@ -107,7 +107,7 @@ export class NodeKiller {
     this.#pod = pod;
   }
 
-  /** @throws KubernetesError; then its pod is removed */
+  /** Starts a killer pod on the node, and connects to it. @throws KubernetesError; the pod is then removed */
   static async start(access: ApiAccess, plan: KillerPlan, clock: Clock, signal: AbortSignal): Promise<NodeKiller> {
     const made = access.config
       .makeApiClient(CoreV1Api)
@@ -128,16 +128,17 @@ export class NodeKiller {
   }
 
   /**
-   * Resolves with the number of the container's processes that got the signal. Signal '0' only tests that they can be reached.
-   * @throws KubernetesError; then the signal may have been sent
+   * Sends a signal to all processes of a container, and resolves with their number. Signal '0' only tests that they can be
+   * reached.
+   * @throws KubernetesError; the signal may have been sent even so
    */
   signal(signal: 'KILL' | '0', containerId: string): Promise<number> {
-    // A part of an id would match other containers.
+    // The script matches the ID as a substring, so a shortened ID could match other containers.
     assert(/^[\da-f]{32,}$/.test(containerId), `a container's id is long and hexadecimal: ${containerId}`);
     return this.#ask(`${signal} ${containerId}`);
   }
 
-  /** @throws KubernetesError */
+  /** Deletes the killer pod. @throws KubernetesError */
   async remove(): Promise<void> {
     this.#disconnect?.();
     // No grace period is needed: a shell that has lost its input has nothing to finish.

@@ -31,6 +31,7 @@ export async function lackOfPermissions(access: ApiAccess, wanted: readonly Perm
 }
 
 /**
+ * Checks that the user has the `wanted` permissions.
  * @param guide the page in docs/guides that shows the Role
  * @throws KubernetesError that names all missing permissions
  */

@@ -3,15 +3,15 @@
 import type { V1ContainerStateTerminated, V1Pod } from '@kubernetes/client-node';
 
 export interface Obstacle {
-  /** A sentence without its full stop. */
+  /** Why the pod is not ready, as a sentence without a final period. */
   readonly reason: string;
-  /** Whether waiting is useless. */
+  /** Whether the problem is permanent, so that waiting is useless. */
   readonly isFinal: boolean;
 }
 
 /** Image pull problems that may be temporary: a registry is busy, or a push is in progress. */
 const PULL_PROBLEMS = ['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable', 'ImageInspectError'];
-/** Reasons that do not resolve on their own. */
+/** Image problems that do not resolve on their own. */
 const IMAGE_PROBLEMS = ['InvalidImageName', 'ErrImageNeverPull', 'SignatureValidationFailed'];
 const CONFIGURATION_PROBLEMS = ['CreateContainerConfigError', 'CreateContainerError', 'RunContainerError'];
 

@@ -11,6 +11,7 @@ export interface PodTunnel extends Disposable {
 }
 
 /**
+ * Listens on a local port, and forwards its connections to a pod.
  * @param port the port in the pod, which may be bound to its loopback only
  * @param onRefusal receives the reason if the API server refuses to forward a connection
  */
@@ -28,7 +29,7 @@ export async function openTunnel(
     socket.on('close', () => sockets.delete(socket));
     forward.portForward(namespace, pod, [port], socket, null, socket).then(
       (way) => {
-        // The client returns a function only if it reconnects.
+        // `portForward` returns a function instead of a WebSocket only if it is told to reconnect.
         if (typeof way === 'function') return;
         way.on('close', () => socket.destroy());
         socket.on('close', () => way.close());

@@ -19,7 +19,7 @@ export interface PodWatchOptions {
   readonly onProblem: (problem: string) => void;
 }
 
-/** We ask the server to end each watch after this time, so a longer one has lost its connection. */
+/** The server is asked to end each watch after this time. A watch that lasts longer has lost its connection. */
 const WATCH_MS = 20_000;
 const ASK_AGAIN_MS = 500;
 
@@ -31,7 +31,7 @@ export class PodWatch {
   /** Aborts the current watch. */
   #round = new AbortController();
   #refreshed: Promise<void> | undefined;
-  /** Version to watch from. Undefined if changes may have been missed. */
+  /** The `resourceVersion` to resume the watch from. Undefined if changes may have been missed. */
   #since: string | undefined;
 
   constructor(options: PodWatchOptions) {
@@ -42,7 +42,7 @@ export class PodWatch {
     return [...this.#pods.values()];
   }
 
-  /** @throws KubernetesError unless the pods can be both listed and watched */
+  /** Lists the pods, and starts to watch them. @throws KubernetesError unless the pods can be both listed and watched */
   async start(): Promise<void> {
     await this.#list(this.#stopped.signal);
     (await this.#watch(this.#stopped.signal)).destroy();
@@ -59,8 +59,8 @@ export class PodWatch {
   }
 
   /**
-   * Adds the pods that the watch has not reported. Unlike `refresh`, it skips no change of the others,
-   * such as an exit code that is there only just before a pod is gone. Never rejects.
+   * Adds the pods that the watch has not reported yet. Unlike `refresh`, this keeps the watch running, so no change of a known
+   * pod is missed, such as an exit code that appears just before the pod is gone. Never rejects.
    */
   async pollForNewPods(): Promise<void> {
     const list = await this.#fetch(this.#stopped.signal).catch(() => undefined);
@@ -104,7 +104,7 @@ export class PodWatch {
     return answered(access, `watch pods with the labels ${labelSelector}`, answer);
   }
 
-  /** Resolves when the server ends the watch normally. */
+  /** Applies the pod changes of one watch request. Resolves when the server ends the watch normally. */
   async #readChanges(signal: AbortSignal): Promise<void> {
     const answer = await this.#watch(signal);
     const cancel = this.#options.clock.scheduleBackground(WATCH_MS + ANSWER_MS, () => answer.destroy(new Error('it is silent')));

@@ -17,7 +17,7 @@ export interface ReadyOptions {
 
 /** Reads the state of a job from the cluster. */
 export interface JobView {
-  /** @throws KubernetesError */
+  /** Lists the job's pods. @throws KubernetesError */
   readonly pods: () => Promise<readonly V1Pod[]>;
   /** Events of the type Warning, of the job or one of its pods. Never rejects. */
   readonly warnings: (name: string) => Promise<readonly CoreV1Event[]>;
@@ -35,7 +35,7 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
   let state = '';
   const all = await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: job.startLimitMs, signal }, async () => {
     let silence: string | undefined;
-    // The API server may be back in a moment.
+    // If listing fails, keep the last list and try again: the API server may be back in a moment.
     pods = await view.pods().catch((error: Error) => {
       silence = error.message;
       return pods;
@@ -76,7 +76,7 @@ async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: 
   return [obstacle, ...[...latest.values()].filter(isNew)].filter((text) => text !== '').join('; ');
 }
 
-/** Another program's image lacks the command `agent`, or gives it another meaning, so its container exits. */
+/** Returns a hint to check the image if an agent's container has exited. That happens if the image is not Windtunnel's. */
 function imageAdvice(pods: readonly V1Pod[]): string {
   const hasEnded = pods
     .flatMap(({ status }) => status?.containerStatuses ?? [])
