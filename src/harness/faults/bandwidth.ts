@@ -40,8 +40,8 @@ export const bandwidth = defineNetworkFault({
 
 function withinLimit(readings: readonly DirectionReading[], bytesPerSecond: number): Evidence {
   const rates = readings.map(({ direction, inForce, last }) => {
-    // Bytes between the rule and the first reading do not count, so the limit of links is exact.
-    // The kernel also lets one burst pass after a pause, and takes time to be read.
+    // Only bytes after the first counter reading count, so a link keeps the limit exactly. The kernel needs two allowances: it
+    // lets one burst pass after a pause, and reading its counters takes time.
     const bytes = Math.max(0, last.bytesForwarded - inForce.bytesForwarded - (last.packets?.burstBytes ?? 0));
     const ms = Math.max(1, last.atMs - inForce.atMs + (inForce.packets?.readingMs ?? 0));
     return { name: directionKey(direction), perSecond: (bytes / ms) * 1_000 };

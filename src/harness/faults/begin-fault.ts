@@ -27,7 +27,7 @@ export interface ActiveFault {
   proof(): Promise<FaultProof>;
 }
 
-/** Begins a fault of any kind. If it rejects, the fault has been undone. */
+/** Begins a fault of any kind. If the promise rejects, the fault has already been undone. */
 export async function beginFault(fault: UntimedFault, whole: FaultSurroundings): Promise<ActiveFault> {
   const obstacle = obstacleTo(fault, whole);
   if (obstacle !== undefined) throw new LaunchError(obstacle);

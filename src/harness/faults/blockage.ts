@@ -1,5 +1,5 @@
-// Blocks directions. The proof is traffic before, none during, attempts to get through, no other
-// way between the sides, and a new leader if the old one lost its majority.
+// Blocks traffic in some directions, for the faults `partition` and `hold`. The proof requires traffic before the fault, none
+// during it, attempts to send, no socket that bypasses the block, and a new leader if the old one lost its majority.
 
 import { plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';

@@ -1,5 +1,5 @@
-// A member that exits by itself, or fails to restart, is a finding about the system. The run is INVALID instead only if the
-// harness or the machine may be the cause.
+// Finds casualties: members that exited by themselves or failed to restart. A casualty is a finding about the system under test.
+// The run is INVALID instead only if the harness or the machine may be the cause.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import type { Casualty, FaultWindow } from '../result/schema.ts';
@@ -15,7 +15,7 @@ type Cause = Pick<FaultWindow, 'kind' | 'nodes' | 'startMs' | 'endMs'> & {
 /** Another program of this machine may take the port of a member that is down. */
 const PORT_TAKEN = /EADDRINUSE|address already in use/i;
 
-/** Picks the casualties from a system's events. `others` has all other events. */
+/** Picks the casualties (unexpected exits and failed restarts) from a system's events. `others` has all other events. */
 export function casualtiesOf(
   events: readonly SystemEvent[],
   faults: readonly Cause[],
@@ -39,7 +39,7 @@ export function casualtiesOf(
   return { casualties, others };
 }
 
-/** No member is blamed in a run whose simulated disk or links broke. */
+/** Whether the harness's own simulated disk or link proxy broke. No member is blamed in such a run. */
 function isOurFailure(event: SystemEvent): boolean {
   return event.type === 'disk-failed' || (event.type === 'exited' && event.isOurs === true);
 }
@@ -51,6 +51,8 @@ function isDownfall(event: SystemEvent, isAfterFault: boolean): event is Exit {
 }
 
 /**
+ * Describes an exit as a casualty, and names the fault that most likely caused it. Returns undefined for a slow restart that an
+ * overlapping fault may explain.
  * @param earlier the faults that had begun, in order
  * @param wipedMs when the member's data was last deleted
  */
@@ -58,7 +60,7 @@ function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs
   const { member, failedStart, outputTail } = exit;
   const what = failedStart === undefined ? 'ended' : 'not-started';
   const own = earlier.filter(({ nodes }) => nodes.includes(member));
-  // Damage to the data outlasts other faults.
+  // A fault that damaged the member's data can still excuse an exit after later faults, until the data is wiped.
   const excuse = own.findLast(({ excuses, startMs }) => excuses !== undefined && startMs > wipedMs);
   const excused = excuse?.excuses?.includes(what) === true;
   const starter = failedStart === undefined ? undefined : own.findLast(({ restarts }) => restarts === true);
@@ -68,7 +70,7 @@ function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs
   return { member, what, atMs, reason: reasonOf(exit, atMs, cause), lastLines: outputTail?.split('\n') ?? [], excused };
 }
 
-/** Returns a fault that was in force, preferably one on the member itself, or else the one that ended last. */
+/** Returns a fault that was active at `atMs`, preferably one on the member itself, or else the fault that ended last. */
 function nearestFault(earlier: readonly Cause[], member: string, atMs: number): Cause | undefined {
   const inForce = earlier.filter(({ endMs }) => atMs <= endMs);
   const byEnd = earlier.toSorted((a, b) => a.endMs - b.endMs);

@@ -18,7 +18,7 @@ interface Compared {
 }
 
 const MAX_OFFSET_MS = 24 * 3_600_000;
-/** Tolerance for a corrected clock: the response time of a busy machine. */
+/** Largest offset at which a clock counts as correct again. It allows for the response time of a busy machine. */
 const RIGHT_MS = 1_000;
 
 export const clockSkew = defineFault({
@@ -78,7 +78,10 @@ export const clockSkew = defineFault({
   },
 });
 
-/** Without drift, the offset must last to the end. A drift may add to it or take it away. */
+/**
+ * Evidence that the clock jumped by at least half of `offset`. Without drift, the offset must also last until the fault ends.
+ * With drift this is not required, because the drift may cancel the offset.
+ */
 function offsetSeen(member: string, first: Compared, last: Compared, { offset, drift }: Skew): Evidence {
   const far = (aheadMs: number) => Math.sign(aheadMs) === Math.sign(offset) && Math.abs(aheadMs) >= Math.abs(offset) / 2;
   return {
@@ -87,7 +90,7 @@ function offsetSeen(member: string, first: Compared, last: Compared, { offset, d
   };
 }
 
-/** Half of the drift is enough, because both readings are delayed by the response time. */
+/** Evidence that the clock ran at the wrong speed. Half of the drift is enough, because response times distort both readings. */
 function driftSeen(member: string, first: Compared, last: Compared, { drift }: Skew): Evidence {
   const rate = (last.monotonicMs - first.monotonicMs) / Math.max(1, last.oursMs - first.oursMs);
   return {

@@ -12,8 +12,8 @@ const OUTCOME_TEXTS = {
 } as const;
 
 /**
- * Starts members again at the same time. A member that does not become ready counts against the system, not
- * against the fault.
+ * Restarts members in parallel after a fault, and records the outcome of each restart. If a member does not become ready, that is
+ * a finding about the system, and the fault is still proven.
  */
 export class Comeback {
   readonly #processes: ProcessControl;
@@ -24,7 +24,7 @@ export class Comeback {
     this.#processes = processes;
   }
 
-  /** Rejects if a member's program could not even be run. */
+  /** Restarts the members. Rejects only if a member's program could not be run at all, not if it failed to become ready. */
   start(members: readonly string[]): Promise<void> {
     return forAll(members, async (member) => {
       try {

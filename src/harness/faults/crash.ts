@@ -19,7 +19,7 @@ export const crash = defineFault({
       (member) => processes.restart(member),
     );
     const comeback = new Comeback(processes);
-    // These lists may still grow while the members restart.
+    // Observations of each member's exit. The system may still add to these lists while the members restart.
     const seen = members.map((member) => processes.seenOfEnd?.(member) ?? []);
     return {
       end: () => comeback.start(members),

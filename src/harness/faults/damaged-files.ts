@@ -21,8 +21,8 @@ const ZEROS = Buffer.alloc(BLOCK_BYTES);
 const MAX_OFFSETS = 5;
 
 /**
- * Follows no link, so nothing outside `folder` changes. `done` has a sentence for each damaged
- * file, and `all` the paths of all files.
+ * Damages files in `folder`. Symbolic links are not followed, so nothing outside it changes. In the result, `done` has a sentence
+ * for each damaged file, and `all` has the paths of all files.
  */
 export async function damageFiles(
   folder: string,
@@ -78,7 +78,7 @@ async function blockAt(file: FileHandle, position: number): Promise<Buffer> {
   return buffer.subarray(0, bytesRead);
 }
 
-/** Flips no byte twice, which could undo the damage. */
+/** Flips one bit in each of up to `bytes` non-zero bytes. No byte is chosen twice, because that could undo the damage. */
 async function flip(file: FileHandle, blocks: readonly number[], bytes: number, random: Random): Promise<string> {
   const offsets: number[] = [];
   const chosen = random.shuffle(blocks).slice(0, bytes);

@@ -12,7 +12,7 @@ import {
 import { type Evidence, evidence } from './evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
-/** Counters of one direction: before the rules, when they took effect, and at their end. */
+/** Traffic counters of one direction, read three times: before the fault, once its rules took effect, and at its end. */
 export interface DirectionReading {
   readonly direction: Direction;
   readonly before: DirectionCounters;
@@ -21,9 +21,9 @@ export interface DirectionReading {
 }
 
 export interface Disturbance {
-  /** Reads the counters, then lifts the rules. Resolves when they have no effect any more. */
+  /** Reads the traffic counters, then removes the fault's network rules. Resolves when the rules have no effect any more. */
   end(): Promise<void>;
-  /** Requires that `end` has finished. */
+  /** Returns the traffic counters of each affected direction. Call it after `end` has finished. */
   readings(): readonly DirectionReading[];
 }
 
@@ -80,7 +80,10 @@ export function totalBefore(readings: readonly DirectionReading[], name: Counter
   return sum(readings, ({ before }) => before[name]);
 }
 
-/** Total growth of a counter. 'before' includes what happened while the rules took effect. */
+/**
+ * Returns how much a counter grew, summed over all directions. With `since` 'before', this includes the time in which the fault's
+ * rules were being applied.
+ */
 export function rise(readings: readonly DirectionReading[], name: CounterName, since: 'before' | 'inForce'): number {
   return sum(readings, (reading) => reading.last[name] - reading[since][name]);
 }

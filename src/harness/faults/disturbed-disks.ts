@@ -16,7 +16,7 @@ export function mayStop(): z.ZodDefault<z.ZodBoolean> {
 
 export interface DisturbedDisks {
   end(): Promise<void>;
-  /** How much a count rose during the fault. 0 before its end. */
+  /** Returns how much a counter of the member's disk grew during the fault. Returns 0 until the fault has ended. */
   rise(member: string, counter: keyof DiskCounts): number;
   wasEverWritten(member: string): boolean;
 }

@@ -14,7 +14,7 @@ import { type OLD_NEEDS, type OldNames, partNamed } from './old-names.ts';
 import type { FaultSurroundings } from './surroundings.ts';
 import type { LinkScope } from './traffic.ts';
 
-/** The scope of a fault. If omitted, it affects the whole system and has no `target` option. */
+/** What a fault acts on. If `befalls` is omitted, the fault affects the whole system and has no `target` option. */
 export type Befalls =
   /** One or more members, chosen by the option `target`. */
   | 'members'
@@ -24,7 +24,7 @@ export type Befalls =
   | 'links';
 
 type Needs = readonly (Part | keyof typeof OLD_NEEDS)[];
-/** The parts named in a literal `needs` list. A list of unknown length guarantees none. */
+/** The system parts that a literal `needs` list names. If the list's length is unknown, no part is guaranteed to exist. */
 type Needed<N extends Needs> = number extends N['length'] ? never : N[number] & Part;
 
 export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has extends Part = never> extends Omit<
@@ -41,7 +41,7 @@ export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has e
   readonly address: (member: string, port?: string) => string;
   /** The traffic that a link fault affects, with both directions of each pair. */
   readonly directions: readonly Direction[];
-  /** Names for the two sides of that traffic. */
+  /** Display names of the two sides of the traffic in `directions`. */
   readonly sides: readonly [string, string];
   readonly leaders: Leaders;
 }
@@ -57,8 +57,8 @@ export interface BegunFault {
 
 export interface Hunted {
   /**
-   * Sets of options to choose from, as in a scenario. The hunt adds `target`, unless the fault has
-   * no `befalls`, and leaves out sets that do not fit the system. Default: no options.
+   * Returns the sets of fault options that `windtunnel hunt` chooses from, written as in a scenario. The hunt adds `target` if
+   * the fault has `befalls`, and leaves out sets that do not fit the system. Default: no options.
    */
   options?(everybody: readonly Member[]): readonly Readonly<Record<string, unknown>>[];
   /** How often the hunt chooses this kind, relative to other kinds. Default 1. */
@@ -89,13 +89,13 @@ export interface FaultDefinition<
    * other kinds can act on them. `slower`: only slowed, so any other kind can still be proven. Default 'disturbed'.
    */
   readonly impact?: 'out' | 'disturbed' | 'slower';
-  /** Default of the option `links`. Default 'peers'. */
+  /** Which traffic a link fault affects if the scenario omits the option `links`. Default 'peers'. */
   readonly links?: LinkScope;
   /** Returns error messages for conflicting options. `path` is for example 'faults[0]'. */
   problems?(path: string, options: z.output<z.ZodObject<Shape>>, everybody: readonly Member[]): string[];
   /** Names the target, as in the scenario. Default: `target`, or both sides of `between`. */
   subject?(options: z.output<z.ZodObject<Shape>>): string;
-  /** Selectors that `begin` uses. Default: `target`, or both sides of `between`. */
+  /** Returns the member selectors, such as 'leader', that `begin` uses. Default: `target`, or both sides of `between`. */
   selectors?(options: z.output<z.ZodObject<Shape>>): readonly string[];
   /**
    * Returns what a member may do after this fault without failing the run: exit by itself, or fail to restart. Default: neither.
@@ -109,7 +109,7 @@ export interface FaultDefinition<
   begin(context: FaultContext<z.output<z.ZodObject<Shape>>, Needed<N>>): Promise<BegunFault>;
 }
 
-/** A descriptor with defaults. FaultInput needs the last two parameters. */
+/** A fault definition with its defaults filled in. `FaultInput` reads the type parameters `Shape` and `B` from it. */
 export interface FaultKind<
   Kind extends string = string,
   Shape extends z.ZodRawShape = z.ZodRawShape,

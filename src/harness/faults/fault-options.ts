@@ -16,7 +16,7 @@ export const fault = anyKind(TIMES).transform(
 /** A fault that a nemesis may choose. */
 export const faultTemplate = anyKind(WEIGHT).transform((input) => input as UntimedFault & { readonly weight: number });
 
-/** @param common options that all kinds have */
+/** Returns a schema that accepts a fault of any registered kind. @param common options that all kinds have */
 function anyKind(common: z.ZodRawShape) {
   return faultKinds.schema(
     'kind',

@@ -9,7 +9,7 @@ import { without } from './leaders.ts';
 /** Matches the exit code and reason of a member that ran out of space for its log. */
 const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
 
-/** A Windtunnel node must exit, and removes the unfinished write at its next start. */
+/** On a full disk, a Windtunnel node must exit. It removes the unfinished write at its next start. */
 export const fullDisk = defineFault({
   kind: 'full-disk',
   summary: 'writes that need more room fail with ENOSPC. A member that ends is started again afterwards, with room on its disk',
@@ -41,7 +41,7 @@ export const fullDisk = defineFault({
     await toEach(
       members,
       async (member) => {
-        // The member's exit is watched first, because the disk may be written at once.
+        // Watch for the member's exit before filling its disk, because the member may write and exit at once.
         void processes.ended(member).then((how) => endings.set(member, how));
         await disks.inject(member, { inject: 'full-disk' }).catch((error: unknown) => {
           // The member may exit before it responds.

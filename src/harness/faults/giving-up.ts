@@ -11,7 +11,7 @@ const PATIENCE_MS = 5_000;
 /** The member is still starting, but the run no longer waits for it. */
 export class AbandonedStartError extends LaunchError {}
 
-/** Returns a part whose `restart` rejects with AbandonedStartError soon after `interrupted`. */
+/** Wraps `processes`, so that `restart` rejects with AbandonedStartError soon after `interrupted` is aborted. */
 export function givingUp(processes: ProcessControl, interrupted: AbortSignal, clock: Clock): ProcessControl {
   const giveUp = async (member: string, signal: AbortSignal): Promise<never> => {
     if (!interrupted.aborted) await once(interrupted, 'abort', { signal });

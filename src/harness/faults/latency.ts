@@ -10,7 +10,7 @@ import { delayedPackets, isOnPackets } from './packet-evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
 const PROBES = 3;
-/** Time for a probe on a machine that is busy with the load. */
+/** Time limit for a probe message. It is long, because the machine is busy with the load. */
 const PROBE_PATIENCE_MS = 5_000;
 
 const NOTHING_MEASURED: Evidence = {
@@ -99,7 +99,7 @@ function delayedChunks(readings: readonly DirectionReading[]): Evidence {
   );
 }
 
-/** Returns the shortest time of a few probes for each direction. The slower probes are noise. */
+/** Sends a few probe messages in each direction, and returns the shortest transit time. Slower probes are noise. */
 function fastest(network: NetworkControl, directions: readonly Direction[], timeoutMs: number): Promise<(number | undefined)[]> {
   return Promise.all(
     directions.map(async (direction) => {

@@ -44,8 +44,9 @@ export function leadersBefore(surroundings: FaultSurroundings): Leaders {
 }
 
 /**
- * Call this before a fault begins. The returned function takes the members that the fault hit. It returns all members of each
- * service whose leader was hit or lost its majority. `everybody` includes the members that may still join.
+ * Finds the members that may become leader because of a fault. Call this before the fault begins. The returned function takes the
+ * members that the fault hit. It returns all members of each service whose leader was hit or lost its majority. `everybody`
+ * includes the members that may still join.
  */
 export function successorsBefore(present: FaultSurroundings, { everybody } = present): (hit: readonly string[]) => string[] {
   const led = ledServices(present);

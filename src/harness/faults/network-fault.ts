@@ -1,5 +1,5 @@
-// Descriptors of the built-in network faults. Their `begin` applies the same rules to links and to
-// packets. `onPackets` adds what must be known before a run on packets starts.
+// Types and helpers that define the built-in network faults. A fault's `begin` applies the same rules whether traffic passes
+// through links (user-space proxies) or is filtered as packets in the kernel. `onPackets` describes what the second case needs.
 
 import type { z } from 'zod';
 import { known } from '../../runtime/assert.ts';
@@ -8,7 +8,7 @@ import { forAll, toEach } from './each-member.ts';
 import { type Befalls, defineFault, type FaultDefinition, type FaultKind } from './fault-kind.ts';
 
 export interface OnPackets<Options = Readonly<Record<string, unknown>>> {
-  /** Returns the kernel features that the fault uses. They are tried before the run. */
+  /** Returns the kernel features that the fault uses. The harness tests them before the run. */
   mechanisms(options: Options): readonly Mechanism[];
   /** Returns error messages for options that work only on links. `path` is for example 'faults[0]'. */
   problems?(path: string, options: Options): string[];
@@ -36,7 +36,7 @@ export function defineNetworkFault<
   return { ...defineFault<Kind, Shape, B, ['network']>({ ...definition, needs: ['network'] }), onPackets: definition.onPackets };
 }
 
-/** Returns false for the faults that scenarios define, even if they need `network`. */
+/** Whether `kind` is a built-in network fault. False for faults that scenarios define, even if they need `network`. */
 export function isNetworkFault(kind: FaultKind): kind is NetworkFaultKind {
   return 'onPackets' in kind;
 }
@@ -58,13 +58,16 @@ export function defineAlias<
 }
 
 export interface MemberRules<Observation> {
-  /** Observes each member's rule once more, and then lifts it. */
+  /** Ends the fault. For each member, calls `observe` on its network rule (a packet filter or delay), then removes the rule. */
   readonly end: () => Promise<void>;
-  /** The observation for each member. Empty until `end` is called. */
+  /** The result of `observe` for each member, such as the number of dropped packets. Empty until `end` is called. */
   readonly observed: ReadonlyMap<string, Observation>;
 }
 
-/** Applies a rule inside each member. If that fails for one, lifts the other rules and rethrows. */
+/**
+ * Applies a network rule, such as a packet filter, inside each member. If that fails for one member, removes the rules from the
+ * others and rethrows.
+ */
 export async function applyInMembers<Rule extends { lift(): Promise<void> }, Observation>(
   members: readonly string[],
   apply: (member: string) => Promise<Rule>,

@@ -43,7 +43,7 @@ export interface OldNames extends ProcessControl, PauseControl, Required<DataCon
   ): Promise<{ readonly before: State; readonly after: State }>;
 }
 
-/** Returns the system's parts, and the old names for them. These reject if their part is missing. */
+/** Returns the system's parts, plus the property names of earlier releases. An old method rejects if its part is missing. */
 export function withOldNames(system: FaultSurroundings['system']): Parts & OldNames {
   const { members, roles, network, disconnecting, packetFilter, packetDelay, unavailable } = system;
   const need = <P extends Part>(part: P): NonNullable<Parts[P]> => {

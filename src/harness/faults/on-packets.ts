@@ -1,4 +1,4 @@
-// Collects from the descriptors what a scenario's faults need when they act on packets.
+// Collects the kernel features and option errors of a scenario's faults, for runs in which network faults act on packets.
 
 import type { Mechanism } from '../systems/namespaces/mechanisms.ts';
 import { PACKET_FILTER, PACKET_MECHANISMS } from '../systems/network/packet-mechanisms.ts';
@@ -14,7 +14,10 @@ export function packetMechanismsOf(fault: UntimedFault): readonly Mechanism[] {
   return kind.needs.includes('network') ? PACKET_MECHANISMS : [];
 }
 
-/** Returns undefined if no fault acts on the network. @param mix the faults of the nemesis */
+/**
+ * Returns the kernel features and option errors of all faults. Undefined if no fault acts on the network.
+ * @param mix the faults of the nemesis
+ */
 export function packetFaultsOf(faults: readonly UntimedFault[], mix: readonly UntimedFault[]): PacketFaults | undefined {
   const mechanisms = [...faults, ...mix].flatMap(packetMechanismsOf);
   if (mechanisms.length === 0) return undefined;

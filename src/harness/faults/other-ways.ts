@@ -6,7 +6,10 @@ import type { Evidence } from './evidence.ts';
 
 const MAX_NAMED = 3;
 
-/** @param findings undefined if the system's sockets cannot be seen */
+/**
+ * Returns evidence that no socket bypassed the blocked traffic.
+ * @param findings undefined if the system's sockets cannot be inspected
+ */
 export function noOtherWay(findings: SocketFindings | undefined): Evidence[] {
   if (findings === undefined)
     return [

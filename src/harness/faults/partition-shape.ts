@@ -37,7 +37,7 @@ export interface PartitionPlan {
   readonly blocked: readonly Direction[];
 }
 
-/** Throws AssertionError if the shape needs a leader and there is none. */
+/** Decides which directions a partition blocks. Throws AssertionError if the shape needs a leader and there is none. */
 export function planPartition(request: PartitionRequest): PartitionPlan {
   switch (request.shape) {
     case 'halves':
@@ -96,7 +96,7 @@ function bridge({ members, random }: PartitionRequest): PartitionPlan {
   };
 }
 
-/** Each member reaches only as many neighbours on either side of a circle as a majority needs. */
+/** Plans the shape `majorities-ring`. The members form a circle, and each reaches just enough neighbours for a majority. */
 function ring({ members, random }: PartitionRequest): PartitionPlan {
   const circle = random.shuffle(members);
   const reach = Math.ceil((majorityOf(circle.length) - 1) / 2);

@@ -28,7 +28,8 @@ export const powerFailure = defineFault({
   async begin({ options: { torn }, members, everybody, system, leaders, random }) {
     const victims = members.map((member) => ({ member, tornSeed: torn ? random.uint32() : undefined }));
     let endSilence: (() => Promise<void>) | undefined;
-    // The disks stop first. Otherwise a member that receives no more requests would soon have synced everything.
+    // `cutPower` calls this after the disks have stopped. In the opposite order, a member that receives no more requests would
+    // have time to sync everything.
     const goSilent = async (): Promise<void> => {
       endSilence = await silence(members, [...everybody.map(({ id }) => id), CLIENT], system);
     };
@@ -58,8 +59,8 @@ export const powerFailure = defineFault({
 });
 
 /**
- * A killed process closes its connections, but a machine without power sends nothing. Resolves with the function
- * that ends the silence, or with undefined if nothing carries the traffic.
+ * Blocks all traffic of `members`. This is needed because a killed process closes its connections, while a machine without power
+ * sends nothing. Resolves with a function that unblocks the traffic, or with undefined if the system cannot block it.
  */
 async function silence(
   members: readonly string[],

@@ -1,4 +1,4 @@
-// A line in BUILT_IN adds a kind. Types, messages, lists and documents follow from it.
+// The built-in fault kinds. To add one, list it here: types, messages, lists and documents are derived from this list.
 
 import { Kinds } from '../result/options/options.ts';
 import { bandwidth } from './bandwidth.ts';

@@ -20,16 +20,16 @@ export interface PlannedFault {
 
 export interface FaultScheduleOptions {
   readonly faults: readonly PlannedFault[];
-  /** Returns the reason if the system cannot have a fault. */
+  /** Returns a reason if the system does not support this fault, and otherwise undefined. */
   readonly impossible: (fault: ValidFault) => string | undefined;
   /** Returns the members that are down although no active fault stopped them. Default: none. */
   readonly fallen?: () => readonly string[];
-  /** Each fault has random numbers of its own, so that a skipped one changes nothing for others. */
+  /** The context that faults run in. Each fault forks its own random stream, so skipping one does not change the others. */
   readonly surroundings: Omit<FaultSurroundings, 'signal'>;
   readonly clock: Clock;
   /** `clock.now()` at the start of the scenario. */
   readonly originMs: number;
-  /** `atMs` counts from the start of the scenario, here and below. */
+  /** Called just before a fault begins. In all callbacks, `atMs` counts from the start of the scenario. */
   readonly onStart: (atMs: number, fault: ScheduledFault) => void;
   /** Called with the object that `onStart` received, when the fault is in effect, unless it failed. */
   readonly onCarriedOut: (atMs: number, fault: ScheduledFault, threat: ThreatToLeaders) => void;
@@ -46,17 +46,17 @@ export interface ScheduledFault {
   readonly target: string;
 }
 
-/** Tells which elections a fault can explain. */
+/** Describes which leader elections a fault may have caused. */
 export interface ThreatToLeaders {
-  /** All members of the services whose leader the fault may have taken. See `successorsBefore`. */
+  /** All members of the services whose leader the fault may have removed. See `successorsBefore`. */
   readonly successors: readonly string[];
-  /** Grows with the impact of the fault's kind. Of overlapping faults, those with the greatest force explain an election. */
+  /** Rank of the fault's `impact`, 0 to 2. If faults overlap, an election is attributed to those with the highest rank. */
   readonly force: number;
 }
 
 /** A fault without the figures that come from the load's measurements. */
 export type FaultRecord = Pick<FaultWindow, 'kind' | 'target' | 'nodes' | 'startMs' | 'endMs' | 'proof'> & {
-  /** See `FaultDefinition.excuses`. */
+  /** What a member may do after this fault without failing the run. See `FaultDefinition.excuses`. */
   readonly excuses?: readonly Casualty['what'][];
   /** Set if the fault restarts its members when it ends. */
   readonly restarts?: true;
@@ -68,13 +68,12 @@ export interface FaultsOutcome {
 }
 
 /**
- * Carries out all faults, and resolves when they have ended. Skips those that the system cannot
- * have, and those whose members have ended for good. Optional faults and those of the nemesis are
- * also skipped if they meet another fault or need a missing leader. A fault that fails otherwise
- * has no proof.
+ * Runs all faults, and resolves when they have ended. Skips faults that the system does not support, and faults whose members are
+ * down permanently. Optional faults and those of the nemesis are also skipped if they conflict with an active fault, or need a
+ * leader while there is none. A fault that fails for another reason is recorded as not proven.
  */
 export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOutcome> {
-  /** The faults in force, with the members that each acts on. */
+  /** The active faults, with the members that each acts on. */
   const lasting = new Map<ValidFault, readonly string[]>();
   const skipped: SkippedFault[] = [];
   const records = await Promise.all(
@@ -82,7 +81,7 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
       if (!(await waitUntil(fault.atMs, options))) return undefined;
       const { surroundings, signal } = options;
       const own = { ...surroundings, signal, random: surroundings.random.fork(String(at)) };
-      // The same random numbers choose the same members when the fault begins.
+      // Predict the fault's members. An identical fork of the random stream makes the same choice when the fault begins.
       const victims = victimsOf(fault, { ...own, random: surroundings.random.fork(String(at)) });
       const fallen = options.fallen?.() ?? [];
       const reason =
@@ -136,7 +135,7 @@ function inTheWay(
   return other && `the ${other.kind} of ${subjectOf(other)} had not ended yet`;
 }
 
-/** Returns a reason to skip a fault whose members are all down for good. A wipe still runs, because it may revive them. */
+/** Returns a reason to skip a fault whose members are all down permanently. A wipe still runs, because it may revive them. */
 function goneAlready(fault: ValidFault, victims: readonly string[], fallen: readonly string[]): string | undefined {
   const isGone = victims.length > 0 && victims.every((member) => fallen.includes(member));
   return isGone && !deletesData(fault) ? `${victims.join(', ')} had not come back` : undefined;
@@ -149,7 +148,7 @@ function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen
 }
 
 const FORCES = { slower: 0, disturbed: 1, out: 2 };
-/** Network rules take effect much sooner than this, unless the machine is overloaded. */
+/** A network fault that takes longer than this to begin may get a warning. Only an overloaded machine is this slow. */
 const SLOW_BEGINNING_MS = 1_000;
 
 async function runFault(fault: ValidFault, surroundings: FaultSurroundings, options: FaultScheduleOptions): Promise<FaultRecord> {
@@ -200,7 +199,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
 }
 
 /**
- * The proof of a fault on the network covers only the time after its rules were in force.
+ * Returns a warning if a network fault was slow to begin, because its proof covers only the time after its rules took effect.
  * @param beginningMs counts from the planned start, because a fault that starts late still ends on time
  */
 function doubtAbout({ kind, durationMs }: ValidFault, beginningMs: number): string | undefined {
@@ -208,7 +207,7 @@ function doubtAbout({ kind, durationMs }: ValidFault, beginningMs: number): stri
   return `the fault took ${formatDuration(beginningMs)} to begin, so requests in that time may not have been affected`;
 }
 
-/** Returns false if the signal was aborted first. */
+/** Sleeps until `atMs` after the start of the scenario. Returns false if the signal was aborted first. */
 async function waitUntil(atMs: number, { clock, originMs, signal }: FaultScheduleOptions): Promise<boolean> {
   try {
     await sleep(clock, Math.max(0, originMs + atMs - clock.now()), signal);

@@ -12,13 +12,13 @@ type Role = (typeof ROLES)[number];
 export type Selector = Role | `${Role} of ${string}` | (string & {});
 
 interface Parsed {
-  /** Undefined if the whole `pool` is selected. */
+  /** The role to choose from `pool`. Undefined if the whole pool is selected. */
   readonly role: Role | undefined;
-  /** Candidates. Undefined if the scenario must name a service. */
+  /** The members that the selector chooses from. Undefined if the selector is ambiguous because it names no service. */
   readonly pool: readonly Member[] | undefined;
 }
 
-/** Returns undefined if the selector matches no member. */
+/** Parses a selector into a role and its candidate members. Returns undefined if the selector matches no member. */
 function parse(selector: string, everybody: readonly Member[]): Parsed | undefined {
   const named = everybody.filter(({ id }) => id === selector);
   const pool = named.length > 0 ? named : everybody.filter(({ service }) => service === selector);
@@ -31,13 +31,13 @@ function parse(selector: string, everybody: readonly Member[]): Parsed | undefin
   return members.length === 0 ? undefined : { role, pool: members };
 }
 
-/** Candidates for a role without a service. */
+/** Returns the candidate members for a selector that names a role but no service, such as 'leader'. */
 function poolOf(role: Role, everybody: readonly Member[]): readonly Member[] | undefined {
   const meant = everybody.filter(({ isBystander }) => isBystander === undefined);
   return role === 'all' || role === 'random' ? meant : onlyService(meant);
 }
 
-/** Members of the only service, or of the only one with leaders, if there is one. */
+/** Returns the members of the only service, or of the only service that has a leader role. Otherwise returns undefined. */
 export function onlyService(everybody: readonly Member[]): readonly Member[] | undefined {
   const services = servicesOf(everybody);
   const candidates = services.length === 1 ? services : services.filter((service) => withRoles(service, everybody));
@@ -92,7 +92,7 @@ function possible(everybody: readonly Member[]): string[] {
   return [...ROLES, ...several, ...everybody.map(({ id }) => id)];
 }
 
-/** The shortest selector of a role for each service that has leaders. */
+/** Returns a selector of `role` for each service that has a leader: 'leader' for one such service, else 'leader of NAME'. */
 export function roleSelectors(role: 'leader' | 'follower', everybody: readonly Member[]): string[] {
   const led = servicesOf(everybody.filter(({ hasRoles }) => hasRoles));
   return led.length === 1 ? [role] : led.map((service) => `${role} of ${service}`);
@@ -115,9 +115,8 @@ export function meansOne(selector: string, everybody: readonly Member[]): boolea
 }
 
 /**
- * Whether two selectors surely have a member in common, or possibly for a majority or minority.
- * Leaders, followers and random members never conflict with a single member, because they are known
- * only when the fault begins.
+ * Whether two selectors overlap. 'majority' and 'minority' count as all members of their service. 'leader', 'follower' and
+ * 'random' are resolved only when the fault begins, so they overlap only with a selector that covers all their candidates.
  */
 export function mayMeet(one: string, other: string, everybody: readonly Member[]): boolean {
   const [first, second] = [one, other].map((selector) => {

@@ -6,7 +6,7 @@ import { disturb, oneOfEachPair, rise, withRule } from './disturbance.ts';
 import { evidence } from './evidence.ts';
 import { defineNetworkFault } from './network-fault.ts';
 
-/** During the delay, the accepting side has a half-open connection. */
+/** While the close is delayed, the side that accepted the connection has a half-open connection. */
 export const slowClose = defineNetworkFault({
   kind: 'slow-close',
   summary: 'connections break, and the side that accepted them notices `delay` later',

@@ -23,7 +23,7 @@ export const stutter = defineFault({
     const over = new AbortController();
     const stops = new Map(members.map((member) => [member, 0]));
     const running = new Set<string>();
-    /** Returns early when the fault ends. */
+    /** Sleeps for `ms`, or until the fault ends. */
     const wait = (ms: number) => sleep(clock, ms, over.signal).catch(() => {});
     /** Alternates between pausing and resuming. Expects a paused process, and leaves it running. */
     const alternate = async (member: string) => {

@@ -22,6 +22,9 @@ export interface FaultSurroundings {
   readonly random: Random;
   /** Aborted when the run is to end. Anything that takes long should stop then. */
   readonly signal: AbortSignal;
-  /** Aborted by Ctrl-C. Set only for a system that the run removes afterwards, because any other system must be restored. */
+  /**
+   * Aborted by Ctrl-C. Set only for a system that the run removes afterwards. A fault on any other system must be fully undone,
+   * even after Ctrl-C.
+   */
   readonly interrupted?: AbortSignal | undefined;
 }

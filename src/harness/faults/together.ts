@@ -6,12 +6,12 @@ import { mayMeet } from './selector.ts';
 import { slowDisk } from './slow-disk.ts';
 import type { Member } from '../systems/running-system.ts';
 
-/** Whether `lasting` only slows the system down, so that `fault` can still be proven at the same time. */
+/** Whether the active fault `lasting` only slows the system down, so that `fault` can still be proven at the same time. */
 export function isBearable(lasting: UntimedFault, fault: UntimedFault): boolean {
   return (faultKind(lasting.kind).impact === 'slower' && lasting.kind !== fault.kind) || isSlowDiskUnder(lasting, fault);
 }
 
-/** A simulated disk stays slow during a power failure, which then loses more unsynced data. */
+/** Whether `fault` is a power failure during a slow disk. This is allowed: a slow disk has more unsynced data to lose. */
 function isSlowDiskUnder(lasting: UntimedFault, fault: UntimedFault): boolean {
   return lasting.kind === slowDisk.kind && fault.kind === powerFailure.kind;
 }

@@ -7,7 +7,7 @@ import { LOAD } from './traffic.ts';
 const WHOM = "'leader', 'follower', 'random', 'all', 'majority', 'minority' or the name of a member or service such as 'n1'";
 const SIDES = "must be the two sides of the traffic, such as ['load', 'n1'] or ['api-1', 'postgres']";
 
-/** `T` is the type that editors show. */
+/** Returns the schema of an option that selects members. `T` is the type that editors show for the option. */
 export function memberSelector<T extends string>() {
   return text(WHOM) as unknown as z.ZodType<T, T>;
 }

@@ -9,9 +9,9 @@ export const LOAD = 'load';
 
 export interface Traffic {
   readonly members: readonly string[];
-  /** Both directions of each pair, one after the other. */
+  /** The affected directions. Both directions of each pair are listed next to each other. */
   readonly directions: readonly Direction[];
-  /** Names for both sides. */
+  /** Display names of the two sides of the traffic. */
   readonly sides: readonly [string, string];
 }
 
@@ -24,9 +24,12 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: Choice
   return { members, directions: bothWays(members, others), sides: [members.join(', '), OTHERS[scope]] };
 }
 
-/** A member on both sides stays on the first: ['leader', 'all'] is the leader and the others. */
+/**
+ * Returns the traffic between two selectors. A member that matches both belongs to the first side only, so ['leader', 'all']
+ * means the leader and all other members.
+ */
 export function trafficBetween([one, other]: readonly [string, string], surroundings: Choice): Traffic {
-  // Here 'all' includes the bystanders, which that selector otherwise leaves out.
+  // As a side, 'all' means every member. Elsewhere, that selector leaves out members marked `isBystander`.
   const everybody = surroundings.everybody.map(({ id }) => id);
   const membersOf = (side: string) => (side === LOAD ? [CLIENT] : side === 'all' ? everybody : chooseMembers(side, surroundings));
   const first = membersOf(one);
