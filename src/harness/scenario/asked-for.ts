@@ -1,5 +1,5 @@
-// Decides which requests a run may send besides the scheduled ones. The decision uses only the scenario, because probing the
-// system would itself be an unscheduled request.
+// Decides whether a run may send extra requests to the system, in its store protocol or for metrics. The decision uses only the
+// scenario, because probing the system would itself be an extra request.
 
 import { keepsData, type ValidScenario } from './valid-scenario.ts';
 import { factsOf } from '../systems/registry.ts';

@@ -33,7 +33,7 @@ function ofList(path: string, list: unknown, limits: Limits): string[] {
 
 function warnings(path: string, options: unknown, limits: Limits): string[] {
   return Object.entries(limits).flatMap(([name, most]) => {
-    // A range has two numbers.
+    // An option may be a range of two durations, so check both.
     const value = [fieldsOf(options)[name]].flat().find((each) => typeof each === 'number' && each > 0 && each <= most);
     return typeof value === 'number' ? [`${path}${name}: ${secondsAdvice(value)}`] : [];
   });

@@ -3,7 +3,7 @@
 
 import { GRPC_STATUSES } from '../workloads/grpc/status-names.ts';
 
-/** Returns a test for the codes that `tag` means. Case, '-', '_' and blanks do not matter. */
+/** Returns a function that tests whether an error code matches `tag`. Case, '-', '_' and blanks are ignored. */
 export function codesMeantBy(tag: string): (code: string) => boolean {
   const wanted = spelling(tag);
   const statusClass = /^http(\d)xx$/.exec(wanted)?.[1];
@@ -21,7 +21,7 @@ function spelling(code: string): string {
   return /^\d(\d\d|xx)$/.test(letters) ? `http${letters}` : letters;
 }
 
-/** Whether a message names what `tag` means, as in 'Request failed with status code 500'. */
+/** Whether an error message contains a code that matches `tag`, as in 'Request failed with status code 500'. */
 export function mentions(message: string, tag: string): boolean {
   const isMeant = codesMeantBy(tag);
   return message.split(/[^\w-]+/).some((word) => word !== '' && isMeant(word));

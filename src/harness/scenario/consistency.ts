@@ -19,7 +19,7 @@ import { isFlow, operationNames, type ScenarioData, type ValidLoad } from './val
 import { type ValidCheckedWorkload, type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 import { isFaultMetric } from './thresholds.ts';
 
-/** Limits a run's length, because it keeps some data for every second and millisecond. */
+/** Longest allowed run. The limit exists because a run keeps some data in memory for every second and millisecond. */
 const MAX_DURATION_MS = 24 * 3_600_000;
 
 /** Returns all problems, with the paths of their options. */
@@ -65,7 +65,7 @@ function executorProblems(path: string, load: ValidLoad): string[] {
   return [`${path}.workload must be of kind ${known}: ${executor.kind} cannot send '${workload}'`];
 }
 
-/** Loads of a checked kind share their data, such as a bank's accounts, so they must agree on its options. */
+/** Checked workloads of the same kind share their data, such as a bank's accounts, so their loads must agree on its options. */
 function sharedProblems(loads: readonly (readonly [string, ValidLoad])[]): string[] {
   return loads.flatMap(([name, { workload }], at) => {
     const earlier = loads.slice(0, at).find(([, other]) => other.workload.kind === workload.kind);
@@ -107,7 +107,7 @@ function timeProblems(fault: ValidFault, path: string, scenario: ScenarioData): 
   return problems;
 }
 
-/** Returns the problems of a fault other than its timing. `systemProblems` reports faults that the system cannot have. */
+/** Returns the problems of a fault other than its timing. `systemProblems` reports faults that the system does not support. */
 function untimedProblems(fault: UntimedFault, path: string, { system }: ScenarioData): string[] {
   if (impossibleOn(system, fault.kind) !== undefined) return [];
   const { members, network } = factsOf(system);
@@ -126,7 +126,10 @@ function overlapProblems(scenario: ScenarioData): string[] {
   });
 }
 
-/** A system survives one wiped member at a time. The nemesis only checks its own faults. */
+/**
+ * Reports a second fault that deletes data, because a system survives only one wiped member at a time. The nemesis limits the
+ * wipes that it chooses, but does not count those in `faults`.
+ */
 function secondWipeProblems({ faults, nemesis }: ScenarioData): string[] {
   const paths = (all: readonly UntimedFault[], name: string) =>
     all.flatMap((fault, at) => (deletesData(fault) ? [`${name}[${at}]`] : []));
@@ -189,7 +192,7 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
   });
 }
 
-/** Reports a name that nothing in the scenario has. */
+/** Reports a load, operation or fault that a threshold names, but that the scenario does not have. */
 function unknownName(option: string, what: string, name: string | undefined, known: readonly string[]): string[] {
   if (name === undefined || known.includes(name)) return [];
   const there = [...new Set(known)].join(', ');

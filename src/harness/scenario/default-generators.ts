@@ -9,9 +9,9 @@ const VUS_PER_GENERATOR = 16;
 const MAX_DEFAULT_GENERATORS = 8;
 
 /**
- * Default thread count: at most half of the cores, because the service may need the others. Loads
- * on the harness's own tables have one thread, because their operations depend on the count, and a seed must
- * reproduce them on any machine. `cores` is this machine's core count, >= 1.
+ * Default number of generator threads: at most half of the cores, because the service may need the others. A scenario that stores
+ * data through a built-in client gets one thread, because its operations depend on the thread count, and a seed must reproduce
+ * them on any machine. `cores` is this machine's core count, >= 1.
  */
 export function defaultGenerators(loads: readonly ValidLoad[], cores: number): number {
   if (loads.some(({ workload }) => keepsData(workload))) return 1;

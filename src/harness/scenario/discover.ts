@@ -21,10 +21,10 @@ import { validateScenario } from './validate.ts';
 import { hasFunctions, type ValidScenario } from './valid-scenario.ts';
 import { isVariant, varied } from './variant.ts';
 
-/** TypeScript in a checkout, JavaScript in the built package, without declarations and tests. */
+/** Matches scenario modules: TypeScript in a checkout, JavaScript in the built package. Excludes declarations and tests. */
 const MODULE = /^(?!.*\.(?:d|test)\.[cm]?[jt]s$)(.+)\.[jt]s$/;
 
-/** Returns the sorted names in a folder. Throws ScenarioError if the folder cannot be read. */
+/** Returns the sorted names of the scenarios in a folder. Throws ScenarioError if the folder cannot be read. */
 export async function listScenarios(folder: string): Promise<string[]> {
   const files = await filesByName(folder);
   return [...files.keys()].sort();
@@ -104,7 +104,7 @@ export async function checkFiles(scenario: ValidScenario, origin: string): Promi
   if (problems.length > 0) throw new ScenarioError(problems);
 }
 
-/** Returns workloads with functions, by load, from the scenario's module. Throws ScenarioError. */
+/** Imports the scenario's module, and returns the workloads that contain functions, by load name. Throws ScenarioError. */
 export async function workloadsWithFunctions(scenario: ValidScenario): Promise<ReadonlyMap<string, Workload>> {
   const names = Object.entries(scenario.loads).flatMap(([name, { workload }]) => (hasFunctions(workload) ? [name] : []));
   if (names.length === 0) return new Map();
@@ -122,7 +122,7 @@ export async function workloadsWithFunctions(scenario: ValidScenario): Promise<R
   );
 }
 
-/** Returns the scenario as its module has it, with its functions. Throws ScenarioError. */
+/** Imports the scenario's module, and returns the unvalidated scenario with its functions. Throws ScenarioError. */
 export async function writtenScenario({ name, module }: ValidScenario): Promise<Scenario> {
   if (module === undefined) throw new ScenarioError([`${name}: its functions need a scenario that is a module of its own`]);
   return (await importScenario(module, module)).exported as Scenario;

@@ -20,7 +20,7 @@ const MAX_RESULT_BYTES = 16 * 2 ** 20;
 
 export type HookName = 'setup' | 'teardown';
 
-/** `value` is a copy of what `setup` returned. `problem` is a sentence. */
+/** Outcome of a hook. `value` is a copy of what `setup` returned. `problem` is a sentence that says why the hook failed. */
 export interface HookOutcome {
   readonly value?: unknown;
   readonly problem?: string;
@@ -61,13 +61,13 @@ export async function runHook(
     const value = await within({ clock, timeoutMs, giveUp }, async () => call.run(() => hook?.({ ...given, setup })));
     if (use.mistake !== undefined) throw use.mistake;
     if (use.underWay.size > 0) return { problem: `${name} returned before one of its requests had ended: await each request` };
-    // An async function that nothing awaited may have thrown just now.
+    // The hook may have started an async function without awaiting it, and that function may have just thrown.
     call.rejecting();
     await call.verify();
     call.end('succeeded');
     return name === 'setup' ? copyOf(value) : {};
   } catch (thrown) {
-    // An uncaught exception explains why the hook has not ended.
+    // If the hook timed out after an uncaught exception, report the exception, because it is the likely cause.
     const error = thrown instanceof OutOfTime ? (call.error ?? thrown) : thrown;
     if (error instanceof OutOfTime)
       return { problem: `${name} took longer than ${formatDuration(timeoutMs)} (setupTimeout raises the limit)` };
@@ -80,8 +80,8 @@ export async function runHook(
 }
 
 /**
- * Catches unhandled errors of hooks until the drivers close. After the hook has ended, a load with functions counts such errors.
- * Without such a load, they end the run.
+ * Catches unhandled errors from `setup` and `teardown` until the drivers close. If such an error occurs after its hook has ended,
+ * a load that runs user functions counts it as a failure. If there is no such load, the error ends the run.
  */
 function catchErrorsOfHooks(): Closable {
   const rethrow = (error: unknown) => {

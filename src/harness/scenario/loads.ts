@@ -25,7 +25,7 @@ type Own<Executor extends string> =
     ? never
     : { readonly executor: OwnExecutor<Executor>; readonly workload: Workload; readonly [option: string]: unknown };
 
-/** `windtunnel run --list` lists the executors. */
+/** A workload, and the executor that schedules it. `windtunnel run --list` lists the executors. */
 export type Load<Executor extends string = never> = (ExecutorLoad<Workload> | Own<Executor>) & LoadBase;
 
 export interface StepsOptions {

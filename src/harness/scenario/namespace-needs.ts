@@ -19,7 +19,10 @@ export function namespaceNeeds(scenario: Needy): Need[] {
   return [...new Set(mechanismsOf(scenario).map(({ need }) => need))];
 }
 
-/** @throws ConfigurationError if this machine cannot give the scenario its namespaces */
+/**
+ * Tests the kernel features that the scenario needs.
+ * @throws ConfigurationError if this machine cannot give the scenario its namespaces
+ */
 export async function checkMachineFor(scenario: Needy & { readonly name: string }): Promise<void> {
   if (namespaceNeeds(scenario).length > 0) await requireMechanisms(`the scenario ${scenario.name}`, mechanismsOf(scenario));
 }

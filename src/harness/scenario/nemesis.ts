@@ -34,7 +34,8 @@ function draw(scenario: Planned, nemesis: ValidNemesis, random: Random): ValidFa
     const times = { atMs, durationMs: within(nemesis.lasts, random) };
     if (atMs + times.durationMs > untilMs) return drawn;
     const fits = nemesis.mix.filter((template) => hasRoom(template, times, scenario, drawn));
-    // Undefined if the scenario's own faults leave no room. Later choices do not depend on that.
+    // `chosen` is undefined if the scenario's own faults leave no room. A random number is used anyway, so later choices stay the
+    // same.
     const chosen = weighted(fits, random);
     if (chosen === undefined) continue;
     const { weight: _, ...fault } = chosen;
@@ -47,7 +48,10 @@ interface Times {
   readonly durationMs: number;
 }
 
-/** Only one fault may delete or damage data, and none may overlap another or its recovery. */
+/**
+ * Whether the nemesis may choose `template` for these times. It may choose only one fault that deletes or damages data. The fault
+ * must not overlap a scenario's own fault or its recovery, unless that one only slows the system down.
+ */
 function hasRoom(template: UntimedFault, times: Times, { faults, recoveryMs }: Planned, drawn: readonly ValidFault[]): boolean {
   if (harmsSyncedData(template) && drawn.some(harmsSyncedData)) return false;
   return faults.every(

@@ -1,13 +1,13 @@
-// Phases depend only on when faults began and ended, so that they never change afterwards.
+// Divides a run into phases. They depend only on when faults began and ended, so a past phase never changes.
 
 /** Phase names, in the order in which they occur. */
 export const PHASE_NAMES = ['warmup', 'baseline', 'fault', 'recovery', 'after'] as const;
 export type PhaseName = (typeof PHASE_NAMES)[number];
 
-/** Milliseconds from the start of the scenario. */
+/** Start and end of a fault, in milliseconds from the start of the scenario. */
 export interface FaultInterval {
   readonly startMs: number;
-  /** Undefined while the fault lasts. */
+  /** End of the fault. Undefined while it is active. */
   readonly endMs: number | undefined;
 }
 
@@ -43,7 +43,7 @@ export function phaseOfOperation(phaseAt: (ms: number) => PhaseName, dueMs: numb
   const due = phaseAt(dueMs);
   if (due === 'warmup' || due === 'fault') return due;
   const ended = phaseAt(endedMs);
-  // Only `after` follows another phase without a fault in between.
+  // If the phase changed during the operation, a fault began in between. The only exception is from `recovery` to `after`.
   return ended === due || (due === 'recovery' && ended === 'after') ? due : 'fault';
 }
 
@@ -108,7 +108,7 @@ export class PhaseTracker {
   }
 }
 
-/** Returns where phases begin, from 0. */
+/** Returns each phase with its start time, in order. The first phase starts at 0. */
 function segmentsOf({ warmupMs, recoveryMs }: PhaseLengths, faults: readonly FaultInterval[]): Segment[] {
   const firstFaultMs = Math.min(...faults.map((fault) => fault.startMs));
   const phaseAt = (ms: number): PhaseName => {

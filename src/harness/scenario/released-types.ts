@@ -1,5 +1,5 @@
-// Types of earlier releases whose values users may write by hand, for example to test a function.
-// What was added since is optional in them. A function written inside a scenario gets the full type.
+// Types that earlier releases exported, and whose values users may write by hand, for example to test a function. Properties that
+// were added later are optional in these types. A function written inside a scenario gets the full type.
 
 import type { Released } from '../result/options/released.ts';
 import type { ComposeMember as FullComposeMember, ComposeService as FullComposeService } from '../systems/compose/options.ts';
@@ -15,12 +15,15 @@ import type { IterationContext } from '../workloads/inputs.ts';
 type OfUsers = 'state' | 'data' | 'files' | 'setup' | 'token';
 type OfFlows = 'user' | 'http' | 'grpc' | 'check' | 'count' | 'rate' | 'trend';
 
-/** `Workload`, whose function `Key` can be called with a `Context`. */
+/** The type `Workload`, changed so that its function property `Key` can be called with a `Context`. */
 type Calling<Workload, Key extends keyof Workload, Context> = {
   [Each in keyof Workload]: Each extends Key ? Taking<Exclude<Workload[Each], undefined>, Context> : Workload[Each];
 };
 type Taking<Value, Context> = Value extends (context: never) => infer Result ? Method<Context, Result> : Value;
-/** The compiler compares a method's parameters both ways, so a function of the full context is assignable too. */
+/**
+ * A function type declared as a method. TypeScript checks method parameters bivariantly, so a function that takes the full
+ * context is assignable to it too.
+ */
 type Method<Context, Result> = { call(context: Context): Result }['call'];
 
 /** @deprecated Use `IterationContext`, which has the types of all members. */

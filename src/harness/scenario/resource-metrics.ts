@@ -5,7 +5,7 @@ import type { MemberFigure } from '../result/members.ts';
 const OUTSIDE = "/proc, the Docker engine, or the member's process_* metrics";
 const RUNTIME = "the metrics of the member's runtime, which it must serve or send";
 
-/** `from` names the source of a figure. Messages use it when the figure is missing. */
+/** The resource metrics by name. `from` says where a value comes from, for the message that reports a missing value. */
 export const RESOURCE_METRICS = {
   cpu: { figure: 'cpu', from: OUTSIDE },
   memory: { figure: 'memoryBytes', from: OUTSIDE },

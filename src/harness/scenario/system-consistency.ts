@@ -4,7 +4,7 @@ import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { ScenarioData } from './valid-scenario.ts';
 
-/** Returns the reason if a system cannot have a kind of fault. */
+/** Returns a reason if the system does not support this kind of fault, and otherwise undefined. */
 export function impossibleOn(system: SystemData, kind: string): string | undefined {
   const { name, offers } = factsOf(system);
   return faultKind(kind)
@@ -12,7 +12,7 @@ export function impossibleOn(system: SystemData, kind: string): string | undefin
     .find((offer) => offer !== true);
 }
 
-/** Returns all problems with their options' paths. Some fault of a nemesis must be possible. */
+/** Reports the faults that the system does not support. A nemesis is reported only if none of its faults is supported. */
 export function systemProblems({ system, faults, nemesis }: ScenarioData): string[] {
   const problems = [...faults.entries()].flatMap(([at, { kind }]) => {
     const reason = impossibleOn(system, kind);

@@ -43,7 +43,7 @@ const TAG_VALUES = {
 } as const;
 type Tag = keyof typeof TAG_VALUES;
 
-/** All tags must match. Without `phase`, times and rates per second leave out the warm-up. */
+/** The tag filter of a threshold. All tags must match. Without `phase`, times and rates per second leave out the warm-up. */
 export interface ThresholdTags {
   /** The phase in which an operation was due, or a member's metric was read. */
   readonly phase?: PhaseName;
@@ -63,17 +63,17 @@ export interface ThresholdTags {
   readonly name?: string;
   /** Name of the member that reports it, such as `api-1`. For resources, also a service. */
   readonly member?: string;
-  /** Labels of such a metric. */
+  /** Labels that a metric reported by a member must have. */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** Each fault gives one value, and several make up a trend. */
+/** Aggregations and tags of the fault metrics. Each fault gives one value, and the aggregation runs over all faults. */
 const OF_FAULTS = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['fault'] } as const;
 
 const OF_REQUESTS = { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load'] } as const;
 
 const OF_RESOURCES = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['member', 'phase'] } as const;
-/** Shape of the metrics for resources that can leak. `rate` is the growth per second. */
+/** Aggregations and tags of the metrics for resources that can leak. `rate` is the growth per second. */
 const OF_HOLDINGS = { aggregations: ['max', 'min', 'avg', 'med', 'rate'], tags: ['member', 'phase'] } as const;
 
 /** Aggregations and tags of each metric. */
@@ -116,7 +116,7 @@ export const METRICS = {
   knee: { aggregations: ['value'], tags: [] },
   /** Operations that ended in an error: their number, and their share of all that ended. */
   errors: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome', 'code'] },
-  /** Milliseconds from a fault's start to the first new leader, for faults that cost a leader. */
+  /** Milliseconds from a fault's start to the first new leader, for faults that remove a leader. */
   election: OF_FAULTS,
   /** Milliseconds from a fault's start to the first write that was sent and succeeded after it. */
   first_write: OF_FAULTS,
@@ -154,7 +154,7 @@ export const METRICS = {
 } as const satisfies Record<string, { aggregations: readonly string[]; tags: readonly Tag[] }>;
 export type MetricName = keyof typeof METRICS;
 
-/** Metrics that each fault has. */
+/** Names of the metrics that have one value for each fault, such as `election`. */
 export type FaultMetric = { [K in MetricName]: (typeof METRICS)[K] extends typeof OF_FAULTS ? K : never }[MetricName];
 
 export function isFaultMetric(metric: MetricName): metric is FaultMetric {
@@ -241,7 +241,7 @@ function parseTags(body: string, metric: string, name: MetricName): ThresholdTag
       );
     tags[tag] = value;
   }
-  // Each value was compared with its tag's list above.
+  // The cast is safe, because the loop above checked each value against TAG_VALUES.
   return { ...(tags as ThresholdTags), ...(Object.keys(labels).length > 0 && { labels }) };
 }
 
@@ -299,7 +299,7 @@ export function percentileWarning({ aggregation }: ThresholdExpression): string 
   return `p(${percentile}) judges only the lowest ${percentile}% of the values; did you mean p(${Number(`${percentile}e2`)})?`;
 }
 
-/** Returns the reason if a threshold cannot be crossed before the end of a run. */
+/** Returns a reason if a threshold can be judged only after the run, so that it cannot have `abortOnFail`. */
 export function liveProblem({ name }: MetricSelector, { aggregation, operator }: ThresholdExpression): string | undefined {
   if (name === 'operations_lost') return 'what was lost is known only when the run is over';
   if (name === 'metric' || isResourceMetric(name)) return 'the metrics of members are judged only after the run';
@@ -352,7 +352,7 @@ function withUnit(limit: string, unit: keyof typeof UNITS): number | undefined {
     const [, digits, prefix = '', binary] = /^(\d+\.?\d*|\.\d+)(?:([kmgt])(i)?)?b(?:\/s)?$/i.exec(limit) ?? [];
     return digits === undefined ? undefined : Number(digits) * (binary ? 1_024 : 1_000) ** ' kmgt'.indexOf(prefix.toLowerCase());
   }
-  // Dividing would make 0.7% a little less than 0.007.
+  // Parse a percentage with an exponent. Dividing by 100 would make 0.7% a little less than 0.007.
   if (unit === 'share') return /^(\d+\.?\d*|\.\d+)%$/.test(limit) ? Number(limit.replace('%', 'e-2')) : undefined;
   const rate = readRate(limit);
   return rate !== undefined && (unit === 'perSecond' || rate.per === undefined) ? perSecondOf(rate) : undefined;

@@ -24,7 +24,7 @@ export function hasFunctions(workload: ValidWorkload): boolean {
   return workloadKind(workload.kind).hasFunctions(workload);
 }
 
-/** Names of a workload's operations in statistics, without those that are never planned. */
+/** Returns the names under which a workload's operations appear in statistics, except those that it never schedules. */
 export function operationNames(workload: ValidWorkload): string[] {
   return workloadKind(workload.kind).operationNames(workload);
 }
@@ -43,7 +43,7 @@ export function isFlow(workload: ValidWorkload): boolean {
   return workloadKind(workload.kind).isFlow?.(workload) === true;
 }
 
-/** Names of the options of a scenario's workloads whose values results hide. */
+/** Returns the names of workload options that may hold secrets. Their values are hidden in results. */
 export function secretOptions({ loads }: Pick<ScenarioData, 'loads'>): string[] {
   return Object.values(loads).flatMap(({ workload }) => workloadKind(workload.kind).secretOptions);
 }
@@ -53,7 +53,7 @@ export interface ValidLoad extends AnyLoad {
   readonly workload: ValidWorkload;
   /** The options `data` and `files`. Absent if neither is given. */
   readonly inputs?: ValidLoadFiles;
-  /** Number of iterations for which `data` has rows, if they run out. Only generators know it. */
+  /** Number of iterations after which the rows of `data` run out, if they do. Set only in the load generators. */
   readonly rows?: number;
   readonly [option: string]: unknown;
 }
@@ -67,11 +67,11 @@ export interface ValidNemesis {
   readonly mix: readonly (UntimedFault & { readonly weight: number })[];
   readonly every: ValidRange;
   readonly lasts: ValidRange;
-  /** Undefined for the run's seed. */
+  /** Seed of the fault schedule. If undefined, the run's seed is used. */
   readonly seed?: number | undefined;
-  /** Undefined for the end of the warm-up. */
+  /** Start of the period for random faults. If undefined, it starts when the warm-up ends. */
   readonly fromMs?: number | undefined;
-  /** Undefined for `recovery` before the end of the scenario. */
+  /** End of the period for random faults. If undefined, it ends `recovery` before the end of the scenario. */
   readonly untilMs?: number | undefined;
 }
 
@@ -86,7 +86,9 @@ export function needsLinks({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.includes('network');
 }
 
-/** Whether a member causes the fault itself. It must be started with permission for that. */
+/**
+ * Whether the member injects the fault into its own clock or disk. The member must then be started with fault control enabled.
+ */
 export function needsFaultControl({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.some((part) => part === 'clocks' || part === 'disks');
 }

@@ -35,7 +35,7 @@ const DEFAULT_WARMUP_MS = 2_000;
 
 const workload = workloadKinds
   .schema('kind', ({ schema }) => schema, "a workload such as { kind: 'registers' }")
-  // After an unknown option, zod continues without a workload.
+  // If the workload has an unknown option, zod still calls this transform, but with `z.NEVER` as the input.
   .transform((input) =>
     (input as unknown) === z.NEVER ? z.NEVER : (workloadKind(input['kind'] as string).valid(input) as ValidWorkload),
   );
@@ -202,7 +202,7 @@ export function withOverrides(scenario: ValidScenario, overrides: ScenarioOverri
     ]),
   );
   const totalMs = totalDurationMs(loads);
-  // A warm-up that was chosen for another duration must leave half of each load to be measured.
+  // If the duration is overridden, shorten the warm-up, so that at least half of each load is still measured.
   const ownWarmupMs = Math.min(scenario.warmupMs, ...(durationMs === undefined ? [] : Object.values(loads).map(middleMs)));
   const { skipsWarmupPhase: _, ...withGivenWarmup } = scenario;
   return checked(
@@ -261,7 +261,7 @@ function withDuration(load: ValidLoad, durationMs: number): ValidLoad {
 function validLoad(input: z.output<typeof load>): ValidLoad {
   const { executor, startTime: startTimeMs, gracefulStop: gracefulStopMs, workload, ...own } = input as LoadInput;
   const kind = executors.named(executor);
-  // An executor of the user's own may have options with these names.
+  // Separate the options `data` and `files` from the executor's options. A user's executor may define these names itself.
   const { inputs, others = [] } = Object.groupBy(Object.entries(own), ([option]) =>
     option in loadFileOptions && !(option in kind.options) ? 'inputs' : 'others',
   );

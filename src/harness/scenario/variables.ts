@@ -1,4 +1,4 @@
-// Repeating a run may need the environment variables that its scenario reads.
+// Finds the environment variables that a scenario reads, because they are needed to repeat a run.
 
 import { existsSync } from 'node:fs';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
@@ -12,7 +12,7 @@ export function variablesOf({ module, basedOn }: Pick<ScenarioData, 'module' | '
   return [...new Set([basedOn, module].flatMap((file) => (file === undefined ? [] : variablesReadBy(file, process.env))))];
 }
 
-/** Returns the names of variables that are set, in the file's order. Values may be secret. */
+/** Returns the names of the environment variables that `file` reads and that are set. Their values may be secret. */
 export function variablesReadBy(file: string, environment: NodeJS.ProcessEnv): string[] {
   if (!existsSync(file)) return [];
   const source = readSavedTextSync(file);
