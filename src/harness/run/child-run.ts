@@ -68,7 +68,7 @@ export type ChildOutcome<Result> = {
 );
 
 export interface ChildRun<Result> {
-  /** Undefined if the child could not be started. */
+  /** The child's process ID. Undefined if it could not be started. */
   readonly pid: number | undefined;
   /** Resolves when the child has ended and the temporary folder is removed, also if the child failed. */
   readonly outcome: Promise<ChildOutcome<Result>>;
@@ -174,7 +174,10 @@ async function readTail(path: string): Promise<string> {
   }
 }
 
-/** Ignores errors, which must not hide the outcome. `windtunnel doctor --clean` removes what is left. */
+/**
+ * Removes the folder. Errors are ignored, so that they do not hide the run's outcome. `windtunnel doctor --clean` removes what is
+ * left.
+ */
 function removeFolder(folder: string): void {
   attempt(() => rmSync(folder, { recursive: true, force: true }));
 }

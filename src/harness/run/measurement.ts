@@ -48,7 +48,7 @@ export interface ScenarioProgress {
   readonly phase: Phase;
   /** Kind and target of the fault that is active now. */
   readonly fault: string | undefined;
-  /** What the current fault is waiting for, if the system reports it. */
+  /** The member that the current fault is waiting for, if the system reports it. */
   readonly awaited?: string | undefined;
   readonly snapshot: RecorderSnapshot;
   /** Builds a result from everything known so far. This is slow: call it once a second at most. */
@@ -62,7 +62,7 @@ export interface MeasurementOptions {
   readonly signal: AbortSignal;
   /** Called every 100 ms while the load runs. */
   readonly onProgress: (progress: ScenarioProgress) => void;
-  /** Receives the source of the metrics to expose. It keeps its last values after the load. */
+  /** Receives the source of the metrics to expose. The source keeps its last values after the load has ended. */
   readonly onMetrics?: (source: MetricsSource) => void;
   /** Receives every scrape of the harness and of the members. */
   readonly onScrape?: ScraperOptions['onScrape'];
@@ -147,7 +147,8 @@ class Measurement {
     );
     this.#live = new LiveThresholds(scenario.thresholds, this.#recorder);
     this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
-    // Any delay between the two clock readings would shift every root span, so take the tightest of 100 pairs.
+    // Measure the offset between the wall clock and the monotonic clock. A delay between the two readings would shift every root
+    // span, so use the pair with the smallest delay out of 100.
     const wallOffsetMs = Math.max(...Array.from({ length: 100 }, () => clock.wallTime() - clock.now()));
     this.#originMs = clock.now();
     this.#startedWallMs = this.#originMs + wallOffsetMs;
@@ -352,7 +353,7 @@ class Measurement {
       figures: this.#figures(load.durationMs),
       instrument,
       invalid: [
-        // Beyond the saturation point everything is late. There, each step is judged on its own.
+        // In a saturation search, generators are expected to be late under overload, so each rate step is judged separately.
         ...(saturation ? [] : generatorProblems(load.generators, scenario, this.#parts.generators.names, instrument.lag.p99)),
         ...this.#problems(load, { faults, skipped }),
       ],

@@ -122,7 +122,7 @@ export class RunMembers {
     return this.#resources?.families() ?? [];
   }
 
-  /** Must be called when the load has ended. */
+  /** Stops sampling and profiling, and waits for the members' last metrics if a threshold needs them. Call it after the load. */
   async end(): Promise<void> {
     const { clock, signal } = this.#options;
     const toWallMs = clock.wallTime();
@@ -130,7 +130,7 @@ export class RunMembers {
     const fromWallMs = this.#warmWallMs ?? this.#load?.startedWallMs ?? toWallMs;
     if (this.#profiler !== undefined) this.#profiles = this.#profiler.finish({ fromWallMs, toWallMs });
     if (!askedFor(this.#scenario).metrics) return;
-    // A threshold on a counter needs each process's value from after the last request.
+    // Wait for each process to send metrics from after the last request. A threshold on a counter needs the final value.
     const timeoutMs = toWallMs + LAST_METRICS_MS - clock.wallTime();
     await poll(
       clock,
@@ -154,7 +154,7 @@ export class RunMembers {
     return { memberSeries, resources: this.#resourcesOf(memberSeries, times) };
   }
 
-  /** Returns the data so far, for the live page. */
+  /** Returns the members' resource usage so far, for the live page. */
   soFar(times: RunTimes): Pick<ScenarioResult, 'memberResources'> {
     const memberResources = this.#resourcesOf([], times).map(thinned);
     return memberResources.length > 0 ? { memberResources } : {};

@@ -80,10 +80,10 @@ export interface FinishedLoad {
 
 const FINISH_TIMEOUT_MS = 10_000;
 const ABORTED_TIMEOUT_MS = 2_000;
-/** Large, because the kept traces of a run are exported all at once. */
+/** Maximum number of spans that wait for export. It is large, because the kept traces of a run are exported all at once. */
 const MAX_WAITING = 200_000;
 
-/** An operation that has ended, with the data for its own spans. */
+/** A finished operation, offered to the trace collection. It has the data from which the operation's spans are built. */
 class OfferedOperation implements EndedOperation {
   readonly load: string;
   readonly operation: string;
@@ -109,7 +109,7 @@ class OfferedOperation implements EndedOperation {
     this.trace = trace;
   }
 
-  /** Made on demand, because few operations become candidates. */
+  /** The trace ID is computed on demand, because few operations become candidates for a kept trace. */
   get traceId(): string {
     return this.trace.ids.traceIdOf(this.trace.number);
   }
@@ -134,13 +134,13 @@ export class RunTraces {
   readonly #jaeger: JaegerReader | undefined;
   readonly #dropsBefore: number;
   readonly #roundTrips = new RoundTrips();
-  /** The resource of each generator, by the generator's number. */
+  /** The OpenTelemetry resource of each generator, by the generator's number. */
   readonly #resources: Resource[] = [];
   #surroundings: TraceSurroundings | undefined;
   #sources = new SpanSources([], () => {});
   #schedule: FetchSchedule | undefined;
   #cancel: Cancel = () => {};
-  /** The operation ids of each generator. */
+  /** Each generator's source of trace IDs. It tells whether a trace belongs to a sampled operation. */
   #ids: readonly OperationIds[] = [];
   #hasForeignSpans = false;
 
@@ -152,7 +152,10 @@ export class RunTraces {
     this.#dropsBefore = parts.dropsBefore;
   }
 
-  /** @throws ConfigurationError if a port of `receive` is in use, or if the Jaeger at `readFrom` does not respond */
+  /**
+   * Starts to receive spans.
+   * @throws ConfigurationError if a port of `receive` is in use, or if the Jaeger at `readFrom` does not respond
+   */
   static async start(options: RunTracesOptions): Promise<RunTraces> {
     const { random, clock, destination, resource, receive = [], readFrom, onSignal } = options;
     const jaeger = readFrom === undefined ? undefined : new JaegerReader(readFrom);
@@ -181,7 +184,7 @@ export class RunTraces {
     return { destination, sample, resource, sentContext: hasOurNodes ? 'as sampled' : wantsSpans ? 'always sampled' : 'none' };
   }
 
-  /** Call this before the load, so that the members' spans of sampled requests are exported. */
+  /** Registers the generators' trace IDs. Call this before the load, so that members' spans of sampled requests are exported. */
   follow(ids: readonly OperationIds[]): void {
     this.#ids = ids;
   }
@@ -237,7 +240,7 @@ export class RunTraces {
     });
   }
 
-  /** Stores and exports what `gather` chose. Call it when the system has stopped. */
+  /** Stores and exports the traces that `gather` chose. Call it when the system has stopped. */
   async finish(faults: FinishOptions['faults']): Promise<ScenarioTraces> {
     const { folder, scenario, destination } = this.#options;
     const jaeger = this.#jaeger;
@@ -303,7 +306,7 @@ export class RunTraces {
     this.#export?.addOutgoing(outgoingSpans(withoutSecrets(spans.filter(({ traceId }) => this.#isSampled(traceId)))));
   }
 
-  /** Sends the spans that the destination does not have yet. */
+  /** Exports those spans of a kept trace that the destination does not have yet. */
   #exportKept(spans: readonly ReceivedSpan[]): void {
     const jaeger = this.#jaeger;
     this.#hasForeignSpans ||= spans.some(isForeign);

@@ -48,7 +48,7 @@ export interface RunScenarioOptions extends MeasurementOptions {
   readonly onStep: (step: string) => void;
   /** Awaited when system and generators are ready. Delays the start of the scenario. */
   readonly beforeLoad?: () => Promise<void>;
-  /** Returns extra environment variables for a member, to start known-bad variants. */
+  /** Returns extra environment variables for a member. Used to start deliberately faulty variants of a node. */
   readonly environment?: (member: string) => Readonly<Record<string, string>>;
   /** Tracing options. Default: nothing is traced. */
   readonly traces?: TraceOptions | undefined;

@@ -60,7 +60,7 @@ export interface Measured {
   readonly loadSummaries: readonly LoadSummary[];
   /** Whether a threshold with abortOnFail ended the run. */
   readonly aborted: boolean;
-  /** Undefined if there was no warm-up, or if the run did not try to detect its end. */
+  /** Report of the warm-up. Undefined if there was none, or if the run did not try to detect its end. */
   readonly warmUp: WarmUp | undefined;
   readonly medians: ResponseMedians;
   readonly recorder: Recorder;
@@ -87,7 +87,7 @@ export interface ResultParts extends Measured {
   readonly checks: CheckResult[];
   readonly casualties: readonly Casualty[];
   readonly interrupted: boolean;
-  /** Absent if nothing was traced. */
+  /** The kept traces. Absent if nothing was traced. */
   readonly traces?: ScenarioTraces;
   /** Why a generator stopped early. Absent if none did. */
   readonly failure?: string;
@@ -149,7 +149,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
       fast: invalid.length > 0 ? 'invalid' : speed(thresholds),
       correct: answersVerdict(checks, checked),
       ...(nodes !== undefined && { nodes }),
-      // Only a later diagnosis can raise this verdict above 'partial'.
+      // The diagnosis, which runs later, may raise the verdict `explained` above 'partial'.
       explained: 'partial',
       changed: 'unchecked',
     },
@@ -256,7 +256,7 @@ function kneeOf({ outcome, knee = 0 }: Saturation): Knee | undefined {
   return { rate: knee, exact: outcome === 'found' || outcome === 'below-first-step' };
 }
 
-/** Judges speed. Thresholds on failures do not count: few failures do not prove speed. */
+/** Returns the verdict `fast`. Passing only thresholds on failures gives 'unchecked', because few failures do not prove speed. */
 function speed(thresholds: readonly ThresholdResult[]): 'passed' | 'failed' | 'unknown' | 'unchecked' {
   if (thresholds.some(({ passed, undecided }) => !passed && undecided !== true)) return 'failed';
   if (thresholds.some(({ undecided }) => undecided)) return 'unknown';
