@@ -66,7 +66,7 @@ export class ServiceContainer {
       .getById(this.created.Id)
       .inspect()
       .catch((error: unknown) => {
-        throw new LaunchError(`the container of ${this.member} is lost: ${errorMessage(error)}`, { cause: error });
+        throw new LaunchError(`the container of ${this.member} cannot be inspected: ${errorMessage(error)}`, { cause: error });
       });
   }
 

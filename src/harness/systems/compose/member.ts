@@ -114,7 +114,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       await project.startAlone(this.id);
     }
     const running = await (next === 'engine' ? this.#container.restarted(stopping) : this.#container.run(stopping));
-    if (running === undefined) throw new LaunchError(`the engine does not start ${this.id} again`);
+    if (running === undefined) throw new LaunchError(`the Docker engine did not restart the container of ${this.id}`);
     return (this.#handle = new ServiceHandle(this.#container, running));
   }
 
@@ -169,7 +169,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   /** Rejects with the reason why the member is not ready. */
   async #askReady(): Promise<void> {
-    if (this.#handle?.isDown === true) throw new Error('it keeps exiting, and the engine restarts it');
+    if (this.#handle?.isDown === true) throw new Error('its container keeps exiting, and the Docker engine keeps restarting it');
     if (hasHealthCheck(this.#container.created)) {
       const { status, last } = healthOf(await this.#container.inspect());
       // After a fault, an unhealthy member may still recover, for example when a dependency comes back.

@@ -54,7 +54,10 @@ export class ComposeProject {
     // Compose v1 silently drops 'service:NAME' unless that service runs. So the model names the container instead.
     while (left.size > 0) {
       const free = [...left].filter(([, service]) => sharedWith(service).every(({ other }) => !left.has(other)));
-      if (free.length === 0) throw new LaunchError(`${[...left.keys()].join(', ')} share namespaces in a circle`);
+      if (free.length === 0)
+        throw new LaunchError(
+          `the services ${[...left.keys()].join(', ')} cannot be created: their network_mode, pid or ipc options form a cycle`,
+        );
       for (const [name, service] of free) {
         left.delete(name);
         for (const { option, other } of sharedWith(service)) {
@@ -95,12 +98,12 @@ export class ComposeProject {
   async containerOf(service: string): Promise<string> {
     const label = [`com.docker.compose.project=${this.name}`, `com.docker.compose.service=${service}`];
     const [found] = await this.engine.container.dockerode.listContainers({ all: true, filters: { label } });
-    if (found === undefined) throw new LaunchError(`Docker Compose made no container for ${service}`);
+    if (found === undefined) throw new LaunchError(`Docker Compose did not create a container for the service ${service}`);
     return found.Id;
   }
 
   #refuseIfCancelled(): void {
-    if (this.#isCancelled) throw new LaunchError('the system is stopped');
+    if (this.#isCancelled) throw new LaunchError('Docker Compose was not run, because the system is being stopped');
   }
 
   async #create(model: ComposeModel, services: string[]): Promise<void> {

@@ -109,7 +109,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   /** Kills all containers without a grace period: their data is removed anyway, and many containers ignore their stop signal. */
   override async stop(): Promise<void> {
-    this.#stopping.abort(new Error('the system is stopped'));
+    this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
     this.#options.project.cancel();
     await this.closeClients();
     await this.#switchStart?.catch(() => {});

@@ -110,7 +110,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
       packetFaults,
     };
     await expect(launch(services, options, { network: 'packets' })).rejects.toThrow(
-      /packets of containers are not possible.*\/bin\/sh/s,
+      /cannot be applied to the containers' packets.*\/bin\/sh/s,
     );
     const system = await launch(services, options);
     const counters = await system.network?.counters();
@@ -181,7 +181,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
     const api = { image, command: ['sleep', '60'], port: 80, readyWithin: '5s' } as const;
     const launched = launch({ api }, { systemId: 'deaf', logFolder, clock, random: new Random(freshSeed()) });
     await expect(launched.then((system) => system.stop())).rejects.toThrow(
-      'api was not ready after 5.0s: nothing listens on its port 80',
+      "api was not ready after 5.0s: nothing listens on the container's port 80",
     );
   });
 });

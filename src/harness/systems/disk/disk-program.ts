@@ -88,7 +88,7 @@ async function unmount(): Promise<void> {
   // Send a FUSE request to wake the serving thread. It sees the 'stop' message only at its next request, and does not reply.
   const knocked = knockAt(settings.folder).catch(() => {});
   if ((await Promise.race([threadIsDone(), knocked.then(() => 'answered')])) === 'answered')
-    throw new Error('its folder was moved or covered');
+    throw new Error('the mount point was moved, or covered by another mount');
   closeSync(device);
   await knocked;
   await detachMount(settings.folder);

@@ -115,7 +115,7 @@ export class SimulatedDisk {
 
   async #unmount(): Promise<void> {
     this.#onFailure = undefined;
-    this.#fail('it was unmounted');
+    this.#fail('the disk was already unmounted');
     if (this.#process.connected) this.#process.disconnect();
     const cancel = systemClock.schedule(UNMOUNT_TIMEOUT_MS, () => this.#process.kill('SIGKILL'));
     await this.#ended;

@@ -118,7 +118,7 @@ export class ContainerHandle implements ProcessHandle {
       if (!state.Running) await engine.container.getById(id).start();
       return handle;
     } catch (error) {
-      throw new LaunchError(`the container ${id.slice(0, 12)} could not be joined: ${errorMessage(error)}`, {
+      throw new LaunchError(`cannot attach to the container ${id.slice(0, 12)}: ${errorMessage(error)}`, {
         cause: error,
       });
     }

@@ -27,10 +27,10 @@ export async function checkContainerPort(
   try {
     if (own.length > 0) await Promise.any(own.map((address) => accepts(address, clock)));
     // A container that is down has no address.
-    else if (state.Restarting) throw new Error('it is down');
+    else if (state.Restarting) throw new Error('the container is restarting');
     await accepts(endpoint, clock);
   } catch (error) {
     await sleep(clock, ENGINE_PAUSE_MS);
-    throw new Error(`nothing listens on its port ${port}`, { cause: error });
+    throw new Error(`nothing listens on the container's port ${port}`, { cause: error });
   }
 }

@@ -81,7 +81,9 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       return made;
     } catch (error) {
       await made?.stop();
-      throw new LaunchError(`faults on the packets of containers are not possible: ${errorMessage(error)}`, { cause: error });
+      throw new LaunchError(`network faults cannot be applied to the containers' packets: ${errorMessage(error)}`, {
+        cause: error,
+      });
     }
   }
 
@@ -177,7 +179,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       await this.ask('start', plan);
     } catch (error) {
       if (!this.hasEnded) throw error;
-      throw new LaunchError(`the container of the switch ended with ${await this.#ended}`, { cause: error });
+      throw new LaunchError(`the helper container that applies network faults ended with ${await this.#ended}`, { cause: error });
     } finally {
       cancel();
       signal?.removeEventListener('abort', giveUp);
@@ -212,7 +214,10 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
         return;
       } catch (error) {
         if (attempt === MAX_TRIES)
-          throw new LaunchError(`the containers could not be connected to the switch: ${errorMessage(error)}`, { cause: error });
+          throw new LaunchError(
+            `the containers could not be connected to the helper container that applies network faults: ${errorMessage(error)}`,
+            { cause: error },
+          );
         await sleep(clock, TRY_AGAIN_MS);
       }
     }

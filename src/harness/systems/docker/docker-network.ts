@@ -33,7 +33,7 @@ export class ContainerNetwork {
       return new ContainerNetwork(engine, name);
     } catch (error) {
       throw new LaunchError(
-        `the network ${name} could not be made: ${errorMessage(error)}; windtunnel doctor --clean removes what earlier runs left`,
+        `the network ${name} could not be created: ${errorMessage(error)}; windtunnel doctor --clean removes what earlier runs left`,
         { cause: error },
       );
     }

@@ -42,7 +42,9 @@ test('mounts of one place share its copy; what is only read, and devices, stay',
 test('a folder that is too large is refused before it is copied', async () => {
   writeFileSync(join(folder, 'large'), '');
   truncateSync(join(folder, 'large'), 2 ** 31 + 1);
-  await expect(copies.add([{ source: folder, isReadOnly: false }])).rejects.toThrow('it has more than 2 GiB. Mount it read-only');
+  await expect(copies.add([{ source: folder, isReadOnly: false }])).rejects.toThrow(
+    'the mount is larger than 2 GiB. Mount it read-only',
+  );
 });
 
 test('an engine elsewhere gets our files, keeps its own, and never an empty folder in place of either', async () => {

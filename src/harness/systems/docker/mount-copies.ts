@@ -158,8 +158,8 @@ function whyTooLarge(source: string): string | undefined {
     const facts = lstatSync(path, { throwIfNoEntry: false });
     bytes += facts?.size ?? 0;
     if (facts?.isDirectory() === true) for (const name of readdirSync(path)) paths.push(join(path, name));
-    if (bytes > MAX_BYTES) return `it has more than ${MAX_BYTES / 2 ** 30} GiB`;
-    if (paths.length > MAX_FILES) return `it has more than ${MAX_FILES} files`;
+    if (bytes > MAX_BYTES) return `the mount is larger than ${MAX_BYTES / 2 ** 30} GiB`;
+    if (paths.length > MAX_FILES) return `the mount has more than ${MAX_FILES} files`;
   }
   return undefined;
 }

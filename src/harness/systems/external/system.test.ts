@@ -94,11 +94,13 @@ test('a PID file may have a byte order mark, but must not be older than its proc
   writeFileSync(pidFile, `\uFEFF${pid}\r\n`, 'utf16le');
   await (await attach({ processes: { api: pidFile } })).stop();
   utimesSync(pidFile, 1e9, 1e9);
-  await expect(attach({ processes: { api: pidFile } })).rejects.toThrow(`is older than the process ${pid} that it names`);
+  await expect(attach({ processes: { api: pidFile } })).rejects.toThrow(
+    `is stale: the process ${pid} started after this PID file was written`,
+  );
 });
 
 test('what cannot be found, or had started the run, is refused', async () => {
   await expect(attach({ processes: { api: pidFile } })).rejects.toThrow(`there is no process id in ${pidFile}`);
   await expect(attach({ processes: { api: 2 ** 22 + 1 } })).rejects.toThrow(/there is no process \d+/);
-  await expect(attach({ processes: { api: process.pid } })).rejects.toThrow('has started this run');
+  await expect(attach({ processes: { api: process.pid } })).rejects.toThrow('cannot be a member: it started this run');
 });

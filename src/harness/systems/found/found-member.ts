@@ -135,10 +135,10 @@ export class FoundMember extends ServerProcess {
 
   #firstPid({ process: given }: ProcessControl): number {
     const pid = typeof given === 'number' ? given : pidIn(given);
-    if (pid === undefined) throw new LaunchError(`${this.id}: there is no process id in ${given}: is it running?`);
+    if (pid === undefined) throw new LaunchError(`${this.id}: there is no process id in ${given}: is the member running?`);
     if (typeof given === 'string' && isNewerThan(given, pid, this.clock))
       throw new LaunchError(
-        `${this.id}: ${given} is older than the process ${pid} that it names, so that is another program: is it running?`,
+        `${this.id}: ${given} is stale: the process ${pid} started after this PID file was written. Is the member running?`,
       );
     return pid;
   }

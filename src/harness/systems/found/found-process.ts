@@ -37,7 +37,9 @@ export class FoundProcess implements ProcessHandle {
     this.#startTime = startTimeOf(pid) ?? 0;
     if (!isRunning(pid, this.#startTime)) throw new LaunchError(`there is no process ${pid}`);
     if (membersOfFamily({ root: pid }).includes(process.pid))
-      throw new LaunchError(`process ${pid} has started this run, which would be killed and paused with it`);
+      throw new LaunchError(
+        `process ${pid} cannot be a member: it started this run, so killing or pausing it would affect the run too`,
+      );
     this.ended = this.#end();
   }
 

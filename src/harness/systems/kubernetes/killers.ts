@@ -47,10 +47,12 @@ export class Killers {
     const lack = await (this.#lack ??= lackOfPermissions(this.#options.access, PERMISSIONS));
     if (lack !== undefined) throw new KubernetesError(lack);
     if (node === undefined || !/^[\da-f]{32,}$/.test(id))
-      throw new KubernetesError('the pod does not name its node and container');
+      throw new KubernetesError("the pod's status lacks its node name or container ID");
     const killer = await this.#killerOn(node, life);
     if ((await killer.signal('0', id)) === 0)
-      throw new KubernetesError(`its processes cannot be signalled from the node ${node}, as in a sandbox such as gVisor`);
+      throw new KubernetesError(
+        `the container's processes cannot be signalled from the node ${node}, as in a sandbox such as gVisor`,
+      );
     return () => killer.signal('KILL', id);
   }
 
@@ -91,7 +93,10 @@ export class Killers {
         failure = error;
       }
     }
-    throw new KubernetesError(`no /bin/sh runs on ${node}: name an image that has one in \`crash.image\``, { cause: failure });
+    throw new KubernetesError(
+      `the pod that sends SIGKILL has no working /bin/sh on ${node}: name an image that has one in \`crash.image\``,
+      { cause: failure },
+    );
   }
 
   /** Returns the shells to try. They default to the target's image, which is already on the node, so nothing is pulled. */

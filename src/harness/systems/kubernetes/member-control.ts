@@ -107,7 +107,7 @@ export class MemberControl {
     await member.told;
     if (isBack()) return;
     if (member.failedStarts > failedStarts) throw new FailedStartError(`${member.id} ended before it was ready`);
-    throw new InterruptedStartError(`${member.id} was ended again before it was ready`);
+    throw new InterruptedStartError(`${member.id} was stopped by another fault before it was ready`);
   }
 
   /** The member's name and a short reason why it is not ready, for the progress line. Undefined unless `restart` is waiting. */
@@ -157,7 +157,9 @@ export class MemberControl {
     const { restartPolicy = 'Always' } = life.pod.spec ?? {};
     if (killers === undefined) this.refuseBarePod(life);
     else if (restartPolicy === 'Never' && isBare(life.pod))
-      throw new LaunchError(`${member.id} is not killed, because its pod has no controller, and the restartPolicy Never`);
+      throw new LaunchError(
+        `${member.id} is not killed, because nothing would restart it: its pod has no controller, and its restartPolicy is Never`,
+      );
     try {
       return killers === undefined ? {} : { kill: await killers.aimAt(life) };
     } catch (error) {

@@ -124,7 +124,8 @@ export class PodService {
     await member.told;
     const pod = member.running?.pod;
     const port = pod && metricsPortOf(pod, this.#containerOf(pod), settings.metricsPort);
-    if (pod === undefined || port === undefined) throw new Error(pod ? 'its pod has no port for metrics' : 'it does not run');
+    if (pod === undefined || port === undefined)
+      throw new Error(pod ? "the member's pod has no port for metrics" : 'the member is not running');
     return getFromPod(access, { pod, port, path: settings.metrics ?? '' }, headers, signal);
   }
 

@@ -322,19 +322,21 @@ describe('over the control connection', () => {
 
   test('what cannot be done is said, and the end of the proxy too', async () => {
     const { links } = connected();
-    await expect(links.reset([{ from: 'n1', to: 'n9' }])).rejects.toThrow('no link carries n1->n9; there are n1->n2, n2->n1');
+    await expect(links.reset([{ from: 'n1', to: 'n9' }])).rejects.toThrow(
+      'no link exists for the direction n1->n9; the known directions are: n1->n2, n2->n1',
+    );
     await expect(
       links.open([{ from: 'n1', to: 'n3', listen: `127.0.0.1:${linkPort}`, upstream: '127.0.0.1:1' }]),
     ).rejects.toThrow(/the link n1->n3 cannot listen on 127.0.0.1:\d+: .*EADDRINUSE/);
     await expect(links.open([{ from: 'n1', to: 'n3', listen: 'nowhere', upstream: '127.0.0.1:1' }])).rejects.toThrow(
-      "'nowhere' is not host:port",
+      "the link address 'nowhere' must have the form host:port",
     );
     const silent = new PassThrough();
     const gone = new RemoteLinks(silent, new PassThrough());
     const asked = gone.counters();
     silent.end();
-    await expect(asked).rejects.toThrow('the process of the links has ended');
-    await expect(gone.counters()).rejects.toThrow('the process of the links has ended');
+    await expect(asked).rejects.toThrow('the link proxy process has ended');
+    await expect(gone.counters()).rejects.toThrow('the link proxy process has ended');
   });
 });
 

@@ -140,13 +140,15 @@ export class LinkTable {
     const key = directionKey(direction);
     const state = this.#directions.get(key);
     if (state === undefined)
-      throw new LinkError(`no link carries ${key}; there are ${[...this.#directions.keys()].join(', ') || 'none'}`);
+      throw new LinkError(
+        `no link exists for the direction ${key}; the known directions are: ${[...this.#directions.keys()].join(', ') || 'none'}`,
+      );
     return state;
   }
 }
 
 function addressOf(text: string): Address {
   const [, host, port] = /^(.+):(\d+)$/.exec(text) ?? [];
-  if (host === undefined || port === undefined) throw new LinkError(`'${text}' is not host:port`);
+  if (host === undefined || port === undefined) throw new LinkError(`the link address '${text}' must have the form host:port`);
   return { host, port: Number(port) };
 }

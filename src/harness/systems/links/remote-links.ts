@@ -24,7 +24,7 @@ export class RemoteNetwork<More extends Commands<More>> {
    * @param output stream to the other process
    * @param name name of that process in messages
    */
-  constructor(input: Readable, output: Writable, name = 'the process of the links') {
+  constructor(input: Readable, output: Writable, name = 'the link proxy process') {
     this.#output = output;
     output.on('error', (error) => this.#end(error.message));
     createInterface({ input })

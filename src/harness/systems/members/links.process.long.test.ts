@@ -169,7 +169,7 @@ describe('the process of the links', () => {
     killedHandle.kill('SIGKILL');
     await until(() => deaths.length > 0, 'the news of its death');
     expect(deaths).toEqual(['SIGKILL']);
-    await expect(killed.control.counters()).rejects.toThrow('the process of the links has ended');
+    await expect(killed.control.counters()).rejects.toThrow('the link proxy process has ended');
     await killed.stop();
   });
 });

@@ -84,5 +84,5 @@ export async function requireMechanisms(who: string, mechanisms: readonly Mechan
   const missing = (await tryMechanisms(mechanisms)).filter(({ problem }) => problem !== undefined);
   if (missing.length === 0) return;
   const lines = missing.map(({ mechanism: { name, remedy }, problem }) => `  ${name}: ${problem}\n    remedy: ${remedy}`);
-  throw new ConfigurationError([`${who} needs what this machine does not offer:`, ...lines].join('\n'));
+  throw new ConfigurationError([`${who} needs kernel features or tools that this machine lacks:`, ...lines].join('\n'));
 }

@@ -18,7 +18,7 @@ test.runIf(onLinux('a namespace of mounts'))('mounts of its own give a process n
 });
 
 test('outside the namespaces, no network is made', async () => {
-  await expect(PrivateNetwork.open(['a'])).rejects.toThrow(/needs the namespaces/);
+  await expect(PrivateNetwork.open(['a'])).rejects.toThrow(/requires Linux namespaces/);
 });
 
 test('results in /dev/shm are not hidden by a new one', () => {

@@ -276,7 +276,7 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
 
   test('an unknown end is refused, and no rule is left', async () => {
     const rules = ['b', 'nobody'].map((to) => ({ from: 'a', to, rule: { block: 'hold' as const } }));
-    await expect(lab.apply(rules)).rejects.toThrow('the network does not carry a->nobody; its ends are a, b, c, client');
+    await expect(lab.apply(rules)).rejects.toThrow('the network has no direction a->nobody; it connects only a, b, c, client');
     expect(await ping('a', 'b', 1)).toHaveLength(1);
   });
 });

@@ -77,7 +77,7 @@ export class PacketControl implements NetworkControl {
   async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
     const layer: Layer = rules.map(({ rule, ...direction }) => [this.#path(direction), rule]);
     if (rules.some(({ rule: { retransmitMs = DEFAULT_RETRANSMIT_MS } }) => retransmitMs !== DEFAULT_RETRANSMIT_MS))
-      throw new LaunchError('retransmitMs has no meaning on packets, where TCP decides when it sends one again');
+      throw new LaunchError('retransmitMs cannot be set when faults act on packets, because TCP decides when to retransmit');
     const lift = () =>
       this.#inTurn(async () => {
         for (const cancel of this.#timers.get(layer)?.values() ?? []) cancel();
@@ -292,7 +292,7 @@ export class PacketControl implements NetworkControl {
     const path = this.#paths.get(directionKey(direction));
     if (path !== undefined) return path;
     const ends = this.#ends.map(({ id }) => id).join(', ');
-    throw new LaunchError(`the network does not carry ${directionKey(direction)}; its ends are ${ends}`);
+    throw new LaunchError(`the network has no direction ${directionKey(direction)}; it connects only ${ends}`);
   }
 
   /** Runs changes one at a time, because each is computed from the rules that are active when it starts. */
@@ -304,6 +304,6 @@ export class PacketControl implements NetworkControl {
   }
 
   #assertOpen(): void {
-    if (this.#isClosed) throw new LaunchError('the network is closed');
+    if (this.#isClosed) throw new LaunchError('network faults cannot be applied, because the network has been shut down');
   }
 }

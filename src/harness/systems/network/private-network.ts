@@ -62,7 +62,7 @@ export class PrivateNetwork {
   /** Creates the network. A namespace can hold only one at a time. @throws LaunchError; then nothing is left */
   static async open(ids: readonly string[]): Promise<PrivateNetwork> {
     if (!isInside('network'))
-      throw new LaunchError("network: 'private' needs the namespaces that the commands run and gate enter by themselves");
+      throw new LaunchError("network: 'private' requires Linux namespaces, which only the commands run and gate set up");
     const network = new PrivateNetwork();
     try {
       await network.#build(ids);
@@ -156,7 +156,10 @@ export class PrivateNetwork {
         holder.child.stdout?.once('data', () => resolve(undefined));
         void holder.ended.then(resolve);
       });
-      if (earlyEnd !== undefined) throw new LaunchError(`${id} got no network: ${holder.stderrTail() || describeEnd(earlyEnd)}`);
+      if (earlyEnd !== undefined)
+        throw new LaunchError(
+          `the private network of ${id} could not be set up: ${holder.stderrTail() || describeEnd(earlyEnd)}`,
+        );
       const hold = (kind: string): string => {
         const file = openSync(`/proc/${holder.child.pid}/ns/${kind}`, 'r');
         this.#cleanup.defer(() => closeSync(file));

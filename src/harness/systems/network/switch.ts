@@ -119,5 +119,6 @@ async function tryKernel(names: readonly string[]): Promise<void> {
   const lines = needed.flatMap(({ name, remedy }, at) =>
     problems[at] === undefined ? [] : [`  ${name}: ${problems[at]}\n    remedy: ${remedy}`],
   );
-  if (lines.length > 0) throw new LaunchError(["the engine's machine does not offer:", ...lines].join('\n'));
+  if (lines.length > 0)
+    throw new LaunchError(["the Docker engine's machine lacks these kernel features or tools:", ...lines].join('\n'));
 }

@@ -121,10 +121,10 @@ describe('a system of programs', () => {
     expect(await problem({ command: talker, ready: { output: /all \d+ shards/g } })).toBe('it started');
     await system?.stop();
     const never = { command: talker, readyWithin: '600ms' };
-    expect(await problem({ ...never, ready: { output: 'all 4' } })).toContain("it has not printed 'all 4'");
-    expect(await problem({ ...never, ready: () => false })).toContain('its function `ready` returns false');
+    expect(await problem({ ...never, ready: { output: 'all 4' } })).toContain("the program has not printed 'all 4'");
+    expect(await problem({ ...never, ready: () => false })).toContain("the service's `ready` function returns false");
     const http = { command, readyWithin: '2s', ready: { http: '/nothing', status: 200 } } as const;
-    expect(await problem({ ...http })).toMatch(/GET http:\S+\/nothing answers 500, not 200/);
+    expect(await problem({ ...http })).toMatch(/GET http:\S+\/nothing responds with 500, not 200/);
   });
 
   test.each([

@@ -106,7 +106,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     let returned: unknown;
     try {
       returned = await withTimeout<unknown>(this.clock, service.readyWithin, step(member), () => {
-        throw new Error(`it took longer than ${formatDuration(service.readyWithin)}`);
+        throw new Error(`the function took longer than ${formatDuration(service.readyWithin)}`);
       });
     } catch (error) {
       throw new LaunchError(`${failure}: ${errorMessage(error)}`, { cause: error });

@@ -15,7 +15,7 @@ export function membershipOf({ places, absent, server }: MembershipOptions): Mem
   return {
     absent: () => places.filter(({ name }) => absent.has(name)).map(({ name, service }) => ({ id: name, service })),
     async join(member) {
-      if (!absent.has(member)) throw new LaunchError(`${member} belongs to the system already`);
+      if (!absent.has(member)) throw new LaunchError(`${member} cannot join, because it belongs to the system already`);
       await server(member).start();
       // The member counts as present from here on, even if the step fails.
       absent.delete(member);
@@ -25,7 +25,7 @@ export function membershipOf({ places, absent, server }: MembershipOptions): Mem
       if (!server(member).isRunning) throw new LaunchError(`${member} does not run, so it cannot leave`);
       const service = places.find(({ name }) => name === member)?.service;
       if (!places.some((other) => other.service === service && other.name !== member && !absent.has(other.name)))
-        throw new LaunchError(`${member} is the last member of ${service}`);
+        throw new LaunchError(`${member} cannot leave, because it is the last member of ${service}`);
       const departure = await server(member).leave();
       absent.add(member);
       return departure;

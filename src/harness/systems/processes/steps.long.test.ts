@@ -30,7 +30,7 @@ test('setup runs once, after all services have started, and its member lives on'
 test.each([
   [() => ['sh', '-c', 'echo too few nodes; exit 1'], 30_000, /db: setup failed: sh ended with exit code 1.*too few nodes/s],
   [() => Promise.reject(new Error('refused')), 30_000, 'db: setup failed: refused'],
-  [() => new Promise<void>(() => {}), 1_000, 'db: setup failed: it took longer than 1.0s'],
+  [() => new Promise<void>(() => {}), 1_000, 'db: setup failed: the function took longer than 1.0s'],
   [() => 'redis-cli' as never, 30_000, /db: setup: it must return/],
 ])('a setup that fails says why: %#', async (setup, readyWithin, message) => {
   await expect(launchPrograms({ db: { command: ['sleep', '600'], ready: 'started', readyWithin, setup } })).rejects.toThrow(
@@ -58,7 +58,7 @@ test('a spare member joins, another leaves, and faults choose among those that a
   };
   expect([addresses.names, addresses.services?.['db']?.length]).toEqual([['db-1'], 1]);
   await expect(run({ kind: 'crash', target: 'db-2' })).rejects.toThrow('db-2 has not joined, or has left');
-  await expect(run({ kind: 'leave', target: 'db-1' })).rejects.toThrow('db-1 is the last member of db');
+  await expect(run({ kind: 'leave', target: 'db-1' })).rejects.toThrow('db-1 cannot leave, because it is the last member of db');
   expect(await run({ kind: 'join', target: 'db' })).toEqual(['db-2']);
   await expect(run({ kind: 'join', target: 'db' })).rejects.toThrow('db has no member that could join');
   await expect(run({ kind: 'leave', target: 'db-2' })).rejects.toThrow('db-2: leave failed: false ended with exit code 1');

@@ -99,11 +99,11 @@ async function findNodes(engine: ContainerRuntimeClient, options: ComposeCluster
   const [project, another] = projects;
   if (project === undefined)
     throw new LaunchError(
-      `no compose project${options.project === undefined ? '' : ` '${options.project}'`} has nodes here: start one with 'docker compose up -d'`,
+      `no compose project${options.project === undefined ? '' : ` '${options.project}'`} has Windtunnel nodes in this Docker engine: start one with 'docker compose up -d'`,
     );
   if (another !== undefined)
     throw new LaunchError(
-      `several compose projects have nodes here: say which with --target compose=NAME, of ${projects.join(', ')}`,
+      `several compose projects have Windtunnel nodes: choose one with --target compose=NAME, from ${projects.join(', ')}`,
     );
   const own = nodes.filter((node) => node.project === project);
   if (own.length !== options.nodes)

@@ -26,6 +26,6 @@ test('a function that throws, hangs or is none gives a warning, and the others r
   expect(warnings).toEqual([
     'onStop of db-1 takes a function, such as onStop(() => client.close())',
     'a function given to onStop of db-2 failed: Unexpected end of JSON input',
-    'a function given to onStop of db-3 failed: it did not end within 5.0s',
+    'a function given to onStop of db-3 failed: the function did not return within 5.0s',
   ]);
 });

@@ -41,7 +41,7 @@ export class Cleanups {
   async #runOne(member: string, cleanUp: () => unknown): Promise<void> {
     try {
       await withTimeout(this.#clock, CLEANUP_TIMEOUT_MS, cleanUp(), () => {
-        throw new Error(`it did not end within ${formatDuration(CLEANUP_TIMEOUT_MS)}`);
+        throw new Error(`the function did not return within ${formatDuration(CLEANUP_TIMEOUT_MS)}`);
       });
     } catch (error) {
       this.#warnOnce(`a function given to onStop of ${member} failed: ${errorMessage(error)}`);

@@ -55,10 +55,10 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
     if (ready === 'started') return;
     if (ready === 'tcp') return accepts(endpoint, this.#clock);
     if (typeof ready === 'function') {
-      if ((await ready(this.#member)) === false) throw new Error('its function `ready` returns false');
+      if ((await ready(this.#member)) === false) throw new Error("the service's `ready` function returns false");
     } else if ('output' in ready) {
       if (!this.#hasPrinted)
-        throw new Error(`it has not printed ${ready.output instanceof RegExp ? ready.output : `'${ready.output}'`}`);
+        throw new Error(`the program has not printed ${ready.output instanceof RegExp ? ready.output : `'${ready.output}'`}`);
     } else {
       await answers(`http://${endpoint}${ready.http}`, ready.status, signal, this.#clock);
     }
@@ -73,7 +73,7 @@ export function accepts(address: string, clock: Clock): Promise<void> {
   const colon = address.lastIndexOf(':');
   return new Promise((resolve, reject) => {
     const socket = connect(Number(address.slice(colon + 1)), address.slice(0, colon).replace(/^\[(.*)\]$/, '$1'));
-    let cancel = clock.schedule(ANSWER_TIMEOUT_MS, () => socket.destroy(new Error('no answer')));
+    let cancel = clock.schedule(ANSWER_TIMEOUT_MS, () => socket.destroy(new Error(`no response from ${address}`)));
     const accept = () => {
       resolve();
       socket.destroy();
@@ -103,7 +103,7 @@ async function answers(url: string, status: number | undefined, signal: AbortSig
     );
     await response.body?.cancel();
     const isExpected = status === undefined ? response.ok : response.status === status;
-    if (!isExpected) throw new Error(`GET ${url} answers ${response.status}, not ${status ?? '200 to 299'}`);
+    if (!isExpected) throw new Error(`GET ${url} responds with ${response.status}, not ${status ?? '200 to 299'}`);
   } finally {
     cancel();
   }

@@ -169,7 +169,7 @@ export abstract class ServiceSystem<
       if (to.ports[at] === undefined)
         throw new LaunchError(
           at === MAIN_PORT
-            ? `${to.service} has no port: give it the one that it listens on`
+            ? `${to.service} has no port: set its option \`port\` to the port that it listens on`
             : `${to.service} has no port '${at}': it has ${named(to).join(', ') || 'none with a name'}`,
         );
       onAddress(to.service);

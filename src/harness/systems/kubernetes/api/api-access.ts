@@ -101,7 +101,9 @@ export function apiAccess({ context: wanted, namespace }: Place, patience: Patie
   }
   config.setCurrentContext(context);
   if (config.getCurrentCluster() === null)
-    throw new KubernetesError(`the kubeconfig has no cluster '${found.cluster}', which its context '${context}' names`);
+    throw new KubernetesError(
+      `the kubeconfig's context '${context}' refers to the cluster '${found.cluster}', which is not defined`,
+    );
   return { config, context, namespace: namespace ?? found.namespace ?? 'default' };
 }
 
@@ -125,7 +127,7 @@ export function isNotFound(error: unknown): boolean {
 function reasonOf(error: unknown, { config, context, namespace }: ApiAccess): string {
   const { code, body, cause, message } = error as Partial<ApiException<unknown>> & Error;
   if (typeof code === 'number') {
-    const said = messageIn(body) ?? `the API server answered ${code}`;
+    const said = messageIn(body) ?? `the API server responded with status ${code}`;
     if (code === 401) return `the cluster does not accept the credentials of the context '${context}': sign in again`;
     if (code === 403) return `${said}. docs/guides/kubernetes.md and agents.md list the permissions that a run needs`;
     return said.startsWith('namespaces "') ? `${said}: kubectl create namespace ${namespace}` : said;

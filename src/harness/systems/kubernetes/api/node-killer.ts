@@ -152,13 +152,14 @@ export class NodeKiller {
       const { status } = await answered(access, `ask for the pod ${name}`, read);
       const { running, terminated, waiting } = status?.containerStatuses?.find((each) => each.name === CONTAINER)?.state ?? {};
       if (running !== undefined) return true;
-      if (terminated !== undefined) throw new NoShellError(`neither the image nor its node has a /bin/sh that runs`);
+      if (terminated !== undefined)
+        throw new NoShellError(`the pod that sends SIGKILL found no working /bin/sh in its image or on its node`);
       if (status?.phase === 'Failed') throw new KubernetesError(`the pod ${name} failed: ${status.message}`);
       if (/Err|BackOff|Invalid/.test(waiting?.reason ?? ''))
         throw new KubernetesError(`the pod ${name} cannot start: ${waiting?.message}`);
       return false;
     });
-    if (!isRunning) throw new KubernetesError(`the pod ${name} does not run after ${formatDuration(START_MS)}`);
+    if (!isRunning) throw new KubernetesError(`the pod ${name} is still not running after ${formatDuration(START_MS)}`);
   }
 
   async #connect(clock: Clock): Promise<void> {

@@ -107,12 +107,15 @@ export class PodWatch {
   /** Applies the pod changes of one watch request. Resolves when the server ends the watch normally. */
   async #readChanges(signal: AbortSignal): Promise<void> {
     const answer = await this.#watch(signal);
-    const cancel = this.#options.clock.scheduleBackground(WATCH_MS + ANSWER_MS, () => answer.destroy(new Error('it is silent')));
+    const cancel = this.#options.clock.scheduleBackground(WATCH_MS + ANSWER_MS, () =>
+      answer.destroy(new Error('the API server stopped sending pod changes')),
+    );
     try {
       for await (const line of createInterface(answer)) {
         const { type, object } = JSON.parse(line) as { readonly type: string; readonly object: V1Pod };
         signal.throwIfAborted();
-        if (type === 'ERROR') throw new Error('the server has forgotten the version');
+        if (type === 'ERROR')
+          throw new Error('the API server ended the pod watch with an error, such as an expired resourceVersion');
         this.#since = object.metadata?.resourceVersion;
         this.#changed(object, type === 'DELETED');
       }
