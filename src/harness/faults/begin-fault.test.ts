@@ -9,7 +9,7 @@ import { world } from './testing/world.ts';
 
 test.each<[string, () => Evidence[], boolean, string]>([
   ['holds', () => [{ holds: true, text: 'it was seen' }], true, 'it was seen'],
-  ['is-empty', () => [], false, 'its proof is empty: it does not say what it did'],
+  ['is-empty', () => [], false, "the fault's proof() returned no evidence"],
   [
     'holds-in-part',
     () => [

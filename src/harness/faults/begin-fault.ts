@@ -76,7 +76,7 @@ function victimsOf({ befalls }: FaultKind, fault: UntimedFault, surroundings: Fa
 async function effectOf(begun: BegunFault): Promise<readonly Evidence[]> {
   try {
     const found = await begun.proof();
-    return found.length > 0 ? found : [{ holds: false, text: 'its proof is empty: it does not say what it did' }];
+    return found.length > 0 ? found : [{ holds: false, text: "the fault's proof() returned no evidence" }];
   } catch (error) {
     return [{ holds: false, text: `its proof failed: ${errorMessage(error)}` }];
   }

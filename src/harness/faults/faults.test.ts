@@ -128,7 +128,7 @@ describe('which nodes', () => {
       expect(new Set(chosen).size).toBe(majority);
       expect(chosen).toContain(leader);
       for (const node of chosen) drawn.add(node);
-      if (minority === undefined) expect(() => chooseMembers('minority', context)).toThrow(/no minority/);
+      if (minority === undefined) expect(() => chooseMembers('minority', context)).toThrow(/too few for the target 'minority'/);
       else expect(new Set(chooseMembers('minority', context)).size).toBe(minority);
       expect(chooseMembers('follower', world({ leader: 'n1', nodes: 3 }).context)).not.toContain('n1');
     }

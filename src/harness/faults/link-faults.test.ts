@@ -270,8 +270,8 @@ describe('a reset', () => {
 
   test('that fails leaves no rule behind', async () => {
     const { context, links } = world();
-    links.reset = () => Promise.reject(new Error('the process of the links has ended'));
-    await expect(beginFault({ kind: 'reset', ...onLinks }, context)).rejects.toThrow('the process of the links has ended');
+    links.reset = () => Promise.reject(new Error('the link proxy process has ended'));
+    await expect(beginFault({ kind: 'reset', ...onLinks }, context)).rejects.toThrow('the link proxy process has ended');
     expect(links.calls.at(-1)).toBe('lift');
   });
 });

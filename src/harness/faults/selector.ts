@@ -161,7 +161,7 @@ export function chooseMembers(selector: string, { system, everybody, random }: C
         names.filter((name) => name === leader()),
       );
     case 'minority':
-      assert(names.length > 2, `${names.length} members have no minority that they could do without`);
+      assert(names.length > 2, `${names.length} members are too few for the target 'minority', which needs at least 3`);
       return some(names.length - majorityOf(names.length), []);
     case 'random':
       return [random.pick(names)];
