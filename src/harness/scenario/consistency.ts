@@ -76,7 +76,7 @@ function sharedProblems(loads: readonly (readonly [string, ValidLoad])[]): strin
       .filter((option) => options[option] !== same[option])
       .map(
         (option) =>
-          `loads.${name}.workload.${option} must be that of loads.${first} (${String(same[option])}), not ${String(options[option])}: there is one ${workload.kind}`,
+          `loads.${name}.workload.${option} must be that of loads.${first} (${String(same[option])}), not ${String(options[option])}: all ${workload.kind} loads share their data`,
       );
   });
 }

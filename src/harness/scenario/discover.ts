@@ -110,7 +110,7 @@ export async function workloadsWithFunctions(scenario: ValidScenario): Promise<R
   if (names.length === 0) return new Map();
   const { module } = scenario;
   if (module === undefined)
-    throw new ScenarioError([`${scenario.name}: a workload with functions needs a scenario that is a module of its own`]);
+    throw new ScenarioError([`${scenario.name}: a workload with functions requires a scenario that is loaded from a file`]);
   const { loads } = await scenarioIn(module);
   return new Map(
     names.map((name) => {
@@ -124,7 +124,7 @@ export async function workloadsWithFunctions(scenario: ValidScenario): Promise<R
 
 /** Imports the scenario's module, and returns the unvalidated scenario with its functions. Throws ScenarioError. */
 export async function writtenScenario({ name, module }: ValidScenario): Promise<Scenario> {
-  if (module === undefined) throw new ScenarioError([`${name}: its functions need a scenario that is a module of its own`]);
+  if (module === undefined) throw new ScenarioError([`${name}: a scenario with functions must be loaded from a file`]);
   return (await importScenario(module, module)).exported as Scenario;
 }
 
@@ -139,7 +139,7 @@ export async function systemIn(path: string): Promise<SystemData> {
 /** Returns the scenario's own checks from its module. Throws ScenarioError. */
 export async function checksOf({ name, module, checks }: ValidScenario): Promise<Readonly<Record<string, Check>>> {
   if (Object.keys(checks).length === 0) return {};
-  if (module === undefined) throw new ScenarioError([`${name}: checks need a scenario that is a module of its own`]);
+  if (module === undefined) throw new ScenarioError([`${name}: checks require a scenario that is loaded from a file`]);
   return (await scenarioIn(module)).checks ?? {};
 }
 
@@ -147,7 +147,7 @@ export async function checksOf({ name, module, checks }: ValidScenario): Promise
 export async function loadOwnKinds({ name, module, loads }: ValidScenario): Promise<void> {
   if (Object.values(loads).every(({ executor, workload }) => executors.has(executor) && workloadKinds.has(workload.kind))) return;
   if (module === undefined)
-    throw new ScenarioError([`${name}: an executor or workload of its own needs a scenario that is a module of its own`]);
+    throw new ScenarioError([`${name}: a custom executor or workload requires a scenario that is loaded from a file`]);
   await scenarioIn(module);
 }
 

@@ -49,7 +49,7 @@ export interface StepsOptions {
  */
 export function steps({ from, to, by, duration }: StepsOptions): Stage[] {
   if (!(from > 0 && by > 0 && to >= from && Number.isFinite(to)))
-    throw new RangeError(`steps go up from a rate > 0 by a rate > 0, not from ${from} to ${to} by ${by}`);
+    throw new RangeError(`steps() requires from > 0, by > 0 and a finite to >= from, not from ${from} to ${to} by ${by}`);
   // The tolerance is for floating-point error: 0.1 + 2 x 0.1 is 0.30000000000000004.
   const count = Math.floor((to - from) / by + 1e-9) + 1;
   return Array.from({ length: count }, (_, at) => from + at * by).flatMap((target) => [

@@ -193,9 +193,11 @@ export function parseMetric(text: string): MetricSelector {
     );
   const tags = match[2] === undefined ? {} : parseTags(match[2], text, name);
   if (name === 'metric' && tags.name === undefined)
-    throw new ThresholdError(`'${text}' must say which metric is meant: write for example 'metric{name:pg_pool_waiting}'`);
+    throw new ThresholdError(
+      `'${text}' needs the tag 'name' to select a metric: write for example 'metric{name:pg_pool_waiting}'`,
+    );
   if ((name === 'counter' || name === 'rate' || name === 'trend') && tags.name === undefined)
-    throw new ThresholdError(`'${text}' must say which ${name} is meant: write for example '${name}{name:orders}'`);
+    throw new ThresholdError(`'${text}' needs the tag 'name' to select a ${name}: write for example '${name}{name:orders}'`);
   if (name === 'errors' && tags.outcome === 'ok')
     throw new ThresholdError(`'${text}' can never match: the outcome of an error is fail or info`);
   return { name, tags };
@@ -233,7 +235,7 @@ function parseTags(body: string, metric: string, name: MetricName): ThresholdTag
       throw new ThresholdError(
         `'${metric}' cannot be filtered by '${tag}'${didYouMean(tag, allowed) || `; it has ${list(allowed) || 'no tags'}`}`,
       );
-    if (tags[tag] !== undefined) throw new ThresholdError(`'${metric}' names the tag '${tag}' twice`);
+    if (tags[tag] !== undefined) throw new ThresholdError(`the metric '${metric}' has the tag '${tag}' twice: remove one`);
     const values: readonly string[] | undefined = TAG_VALUES[tag];
     if (values !== undefined && !values.includes(value))
       throw new ThresholdError(
@@ -321,7 +323,7 @@ function parseAggregation(name: string, argument: string | undefined, text: stri
       throw new ThresholdError(`'${text}': a percentile is a number from 0 to 100, as in p(99.9), not '${argument ?? ''}'`);
     return { kind: 'percentile', percentile };
   }
-  if (argument !== undefined) throw new ThresholdError(`'${text}': ${name} takes no argument`);
+  if (argument !== undefined) throw new ThresholdError(`'${text}': the aggregation ${name} takes no argument`);
   return { kind: name };
 }
 

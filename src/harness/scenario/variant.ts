@@ -25,7 +25,7 @@ export function varied(base: Scenario<string, string>, variant: Variant<string>,
   const refuse = (problem: string): never => {
     throw new ScenarioError([`${origin}: ${problem}`]);
   };
-  if (!isObject(base) || !isObject(base.loads)) refuse(`basedOn must name a scenario with loads, and ${basedOn} is none`);
+  if (!isObject(base) || !isObject(base.loads)) refuse(`basedOn must name a scenario with loads, but ${basedOn} has no loads`);
   const system = ['system', 'target', 'cluster'].find((option) => option in own);
   if (system !== undefined) refuse(`${system} cannot be combined with basedOn: the system is that of ${basedOn}`);
   if (loads !== undefined && !isObject(loads)) refuse('loads must be an object with a name for each load');
