@@ -264,7 +264,7 @@ class Measurement {
       signal: this.#stop,
     });
     // The load has ended early, so the faults must end too.
-    if (generators.failures.length > 0) this.#failed.abort(new Error('a generator failed'));
+    if (generators.failures.length > 0) this.#failed.abort(new Error('a load generator failed'));
     return report;
   }
 
