@@ -59,7 +59,8 @@ export async function prepareFiles(reports: readonly Report[]): Promise<void> {
     if (file === undefined || file === '-') continue;
     try {
       // Writing replaces the file, so a link or a device would be lost.
-      if ((await lstat(file).catch(() => undefined))?.isFile() === false) throw new Error('it is a folder, a link or a device');
+      if ((await lstat(file).catch(() => undefined))?.isFile() === false)
+        throw new Error('the path is a folder, a link or a device');
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, '');
       await rm(file);

@@ -15,7 +15,10 @@ export function allowRestart(): void {
  * @throws ConfigurationError if the process is not the CLI
  */
 export function ownCommand(): string[] {
-  if (!isAllowed) throw new ConfigurationError('only the command line can enter namespaces: start bin/windtunnel.js');
+  if (!isAllowed)
+    throw new ConfigurationError(
+      'the scenario needs Linux namespaces, which only the command line can enter: start bin/windtunnel.js',
+    );
   return [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
 }
 
@@ -24,6 +27,9 @@ export function ownCommand(): string[] {
  * @param variables added to the environment
  */
 export function restartAs(args: readonly [string, ...string[]], variables: Readonly<Record<string, string>>): never {
-  if (process.execve === undefined) throw new ConfigurationError('this Node cannot replace its process: use 22.19 or newer');
+  if (process.execve === undefined)
+    throw new ConfigurationError(
+      'this version of Node lacks process.execve, which is needed to enter Linux namespaces: use 22.19 or newer',
+    );
   return process.execve(args[0], [...args], { ...process.env, ...variables });
 }

@@ -79,7 +79,7 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     [['bench', 'steady'], /bench takes no arguments, not 'steady'/],
     [['bench', '--seed', '-1'], /--seed needs a value; one that begins with '-' is written --seed=-/],
     [['bench', '--seed=-1'], /--seed takes a whole number from 0 to \d+, not '-1'/],
-    [['run'], /run takes a scenario; there are (.+, )?leader-crash, .*steady/],
+    [['run'], /run takes a scenario: the path of a module, or one of (.+, )?leader-crash, .*steady/],
     [['run', 'steady', '--target', 'ectd'], /--target takes one of process, docker, compose, etcd, external, not 'ectd'/],
     [['run', 'steady', '--cpus', '1'], /--cpus requires --target docker$/m],
     [['run', 'steady', '--target', 'etcd', '--net-admin'], /--net-admin requires --target docker, not etcd/],

@@ -170,7 +170,8 @@ Examples:
     for (const name of ['gates', 'from'])
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} requires --validate`);
     const base = text(invocation, 'base');
-    if (base === undefined || base === '') throw new UsageError('gate needs --base REF, what to compare with: --base main');
+    if (base === undefined || base === '')
+      throw new UsageError('gate needs --base REF, the commit to compare with, such as --base main');
     const format = choice(invocation, 'format', FORMATS, 'text');
     const budget = text(invocation, 'budget');
     const budgetMs = budget === undefined ? undefined : parseDuration(budget);
@@ -240,7 +241,8 @@ async function subjectsOf(invocation: Invocation) {
   const patterns = patternsOf(invocation);
   const isOff = patterns?.includes('off') === true;
   const commands = (invocation.options['command'] ?? []) as readonly string[];
-  if (commands.some((command) => command.trim() === '')) throw new UsageError('--command takes a shell command, and it is empty');
+  if (commands.some((command) => command.trim() === ''))
+    throw new UsageError('--command takes a shell command, not an empty string');
   if (commands.length > 0 && text(invocation, 'inject') !== undefined)
     throw new UsageError('--inject cannot slow down the benchmarks of a --command');
   if (isOff && commands.length === 0) {
@@ -249,7 +251,7 @@ async function subjectsOf(invocation: Invocation) {
   }
   const scenarios = await scenariosOf(invocation);
   if (isOff && scenarios.length + commands.length === 0)
-    throw new UsageError('--benchmarks off needs --scenarios or --command: nothing else is left');
+    throw new UsageError('--benchmarks off needs --scenarios or --command: without them, the gate has nothing to measure');
   return { patterns: isOff ? [] : patterns, scenarios, commands };
 }
 
@@ -294,7 +296,9 @@ function injectionOf(invocation: Invocation): Injection | undefined {
   const kind = INJECTION_KINDS.find((known) => known === kindText);
   const share = Number(percent) / 100;
   if (kind === undefined || percent === '' || share <= 0 || share > 1)
-    throw new UsageError(`--inject takes a share such as 20% or ${INJECTION_KINDS.join(':20%, ')}:20%, not '${value}'`);
+    throw new UsageError(
+      `--inject takes a share such as 20% or KIND:20% (KIND is one of ${INJECTION_KINDS.join(', ')}), not '${value}'`,
+    );
   return { kind, share };
 }
 

@@ -83,7 +83,7 @@ describe('what there is nothing of', () => {
     expect(await windtunnelHere('history', '--results', root, '-m', 'nonsense')).toEqual({
       code: 1,
       out: '',
-      err: "windtunnel: no metric of 13 results has 'nonsense' in its name\n",
+      err: "windtunnel: none of the 13 results has a metric with 'nonsense' in its name\n",
     });
   });
 });

@@ -58,7 +58,7 @@ Examples:
     const current = withCurrentIds(runs, (note) => process.stderr.write(`windtunnel: ${note}\n`));
     const trends = trendsOf(current, { refused, ...(metric !== undefined && { metric }) });
     if (trends.series.length === 0 && metric !== undefined)
-      throw new UsageError(`no metric of ${runs.length} results has '${metric}' in its name`);
+      throw new UsageError(`none of the ${runs.length} results has a metric with '${metric}' in its name`);
     const out = process.stdout;
     const html = text(invocation, 'html');
     if (html !== undefined || flag(invocation, 'open')) {

@@ -69,7 +69,9 @@ function namedPackage(name: string): WantedPackage {
   const found = packageNameOf(name) === name ? findPackage(name, process.cwd()) : undefined;
   if (found === undefined) throw new UsageError(`--package takes the name of a package that is installed here, not '${name}'`);
   if (found.isLinked)
-    throw new UsageError(`${name} is a link to ${found.folder}, whose modules a run sends itself: import it by its name`);
+    throw new UsageError(
+      `${name} is a link to ${found.folder}, so the image does not need it: import it by its name, and each run sends it to the agents`,
+    );
   return { ...found, specifiers: [] };
 }
 

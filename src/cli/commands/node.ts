@@ -126,7 +126,7 @@ export const node: CommandDefinition = {
     // A disk or statement that never finishes must not keep the process alive. Killing it is like a
     // crash, which loses nothing.
     const cancelKill = systemClock.schedule(STOP_TIMEOUT_MS, () => {
-      say({ event: 'stopped', reason: `it did not end within ${STOP_TIMEOUT_MS} ms, so it was killed` });
+      say({ event: 'stopped', reason: `the node did not end within ${STOP_TIMEOUT_MS} ms, so it was killed` });
       process.kill(process.pid, 'SIGKILL');
     });
     await restart;

@@ -81,7 +81,7 @@ Examples:
       return EXIT.passed;
     }
     if (invocation.positionals.length === 0) {
-      throw new UsageError(`run takes a scenario; there are ${(await listScenarios(folder)).join(', ')}, and a path works too`);
+      throw new UsageError(`run takes a scenario: the path of a module, or one of ${(await listScenarios(folder)).join(', ')}`);
     }
     const [duration, warmup] = [text(invocation, 'duration'), text(invocation, 'warmup')];
     const overrides = {

@@ -55,7 +55,9 @@ Examples:
     const isWriting = action === 'up' || action === 'write';
     if (more.length > 0) throw new UsageError(`stack takes one folder, not also '${more.join("', '")}'`);
     if (!isWriting && (folder !== undefined || first !== undefined))
-      throw new UsageError(`stack ${action} takes neither a folder nor --port: it means the stack that was written last`);
+      throw new UsageError(
+        `stack ${action} takes neither a folder nor --port: it acts on the stack of the last 'stack up' or 'stack write'`,
+      );
     const note = stackNotePath(process.env);
     if (note === undefined) throw new UsageError('WINDTUNNEL_STACK is off, so no run would find a stack: unset it');
     const known = await readStackNote(note);

@@ -36,7 +36,8 @@ export async function initFromHar(har: string, { options, positionals }: Invocat
 async function contentOf(har: string): Promise<string> {
   let bytes: Buffer;
   try {
-    if ((await stat(har)).size > MAX_BYTES) throw new Error(`it has more than ${MAX_BYTES >> 20} MiB; record a shorter visit`);
+    if ((await stat(har)).size > MAX_BYTES)
+      throw new Error(`the file is larger than ${MAX_BYTES >> 20} MiB; record a shorter visit`);
     bytes = await readFile(har);
   } catch (error) {
     throw new UsageError(`cannot read ${har}: ${errorMessage(error)}`);

@@ -19,7 +19,9 @@ function fileOf(path: string): Promise<string> {
   return readSavedText(path).catch((error: unknown) => {
     // The message does not quote the argument, because it may be the value of a cookie.
     const why = (error as NodeJS.ErrnoException).code ?? errorMessage(error);
-    throw new UsageError(`-b takes NAME=VALUE or a file of cookies, and this is neither (${why}); for a body, write --data`);
+    throw new UsageError(
+      `-b takes NAME=VALUE or a file of cookies, but its value has no '=' and cannot be read as a file (${why}); for a body, write --data`,
+    );
   });
 }
 

@@ -30,7 +30,7 @@ test('--dry-run prints the manifests with every option, and asks no cluster', as
 
 test.each([
   ['--on docker --agents 2', "--on takes 'kubernetes' or 'kubernetes=CONTEXT', not 'docker'"],
-  ['--on kubernetes', '--on needs --agents, which says how many'],
+  ['--on kubernetes', '--on needs --agents with the number of agents to start'],
   ['--on kubernetes --agents 2', '--on needs --agent-image'],
   ['--on kubernetes --agents 10.0.0.1:7480', "--agents takes a whole number from 1 to 1000, not '10.0.0.1:7480'"],
   ['--agent-toleration spot', '--agent-toleration requires --on kubernetes'],

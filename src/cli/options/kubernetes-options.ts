@@ -107,7 +107,7 @@ function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespac
   if (on === undefined || !/^kubernetes(=.+)?$/.test(on))
     throw new UsageError(`--on takes 'kubernetes' or 'kubernetes=CONTEXT', not '${on}'`);
   const agents = wholeNumber(invocation, 'agents', 1, MAX_AGENTS);
-  if (agents === undefined) throw new UsageError('--on needs --agents, which says how many: --agents 4');
+  if (agents === undefined) throw new UsageError('--on needs --agents with the number of agents to start, such as --agents 4');
   const image = text(invocation, 'agent-image');
   if (image === undefined)
     throw new UsageError('--on needs --agent-image: `windtunnel image` builds one, and the cluster must be able to pull it');

@@ -74,7 +74,7 @@ export function systemOf(invocation: Invocation): System | undefined {
       throw new UsageError(`--${stray} requires --target ${owner}${kind === undefined ? '' : `, not ${kind}`}`);
   }
   if (detail !== undefined && kind !== 'etcd' && kind !== 'compose')
-    throw new UsageError(`--target ${kind} takes no '=${detail}'; only etcd has a program, and compose a project`);
+    throw new UsageError(`--target ${kind} takes no '=${detail}'; only etcd=PATH and compose=PROJECT take a value`);
   switch (kind) {
     case 'process':
       return reference();

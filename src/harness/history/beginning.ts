@@ -42,7 +42,7 @@ export async function beginningOf(source: HistorySource): Promise<Beginning> {
       if (mentionsHeader(line.text) || mentionsOperation(line.text)) return { firstLines, start: line, before, isEtcdLog };
       // The limit counts only earlier lines, so a single long line reaches its format's reader, which gives a better message.
       if (line.number > MAX_LINES || characters > MAX_CHARACTERS) {
-        const reason = 'not a history: there is no header and no operation in its first 100,000 lines or 16 MiB';
+        const reason = 'the file is not a history: there is no header and no operation in its first 100,000 lines or 16 MiB';
         throw new HistoryFormatError(source.name, line.number, line.text, reason);
       }
       if (line.text !== '') before.add(line);

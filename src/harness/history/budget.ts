@@ -95,13 +95,15 @@ export class Budget {
   #shortage(slack: number): string | undefined {
     const size = (bytes: number) => `${Math.round(bytes / MIB).toLocaleString('en-US')} MiB`;
     if (getHeapStatistics().used_heap_size > this.#mostHeapBytes * slack)
-      return `it fills more than ${size(this.#mostHeapBytes)} of the heap; ${MORE_HEAP}`;
+      return `its operations fill more than ${size(this.#mostHeapBytes)} of the heap; ${MORE_HEAP}`;
     if ((slack === 1 || this.#looks++ % RESIDENT_EVERY === 0) && process.memoryUsage.rss() > MAX_RESIDENT_BYTES * slack)
-      return `it fills more than ${size(MAX_RESIDENT_BYTES)}, which is half of the memory`;
+      return `the process uses more than ${size(MAX_RESIDENT_BYTES)}, which is half of the memory`;
     return undefined;
   }
 
   #expire(): void {
-    this.#timeout.abort(new BudgetError(`the time limit of ${formatDuration(this.#timeLimitMs)} ended while reading`));
+    this.#timeout.abort(
+      new BudgetError(`the time limit of ${formatDuration(this.#timeLimitMs)} ended while reading the history`),
+    );
   }
 }

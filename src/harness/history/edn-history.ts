@@ -90,7 +90,7 @@ class Parser {
     }
     const begin = reader.next();
     if (begin === undefined) return undefined;
-    if (this.#ended) throw new EdnError('something follows the history', begin);
+    if (this.#ended) throw new EdnError("unexpected text follows the history's closing bracket", begin);
     if (this.#close === undefined || !reader.leave(this.#close)) return begin;
     this.#ended = true;
     return this.#next(reader);

@@ -94,7 +94,7 @@ export class EdnReader {
   /** The value at the current position. @throws EdnError */
   read(): unknown {
     // Increase the depth before skipping, because skipping reads discarded values (#_), which may be nested too.
-    if (++this.#depth > MAX_DEPTH) throw new EdnError(`nested deeper than ${MAX_DEPTH}`, this.#at);
+    if (++this.#depth > MAX_DEPTH) throw new EdnError(`a value is nested deeper than ${MAX_DEPTH} levels`, this.#at);
     this.#skip();
     if (this.#at >= this.#text.length) throw new EdnError('a value is missing', this.#at, true);
     const value = this.#readAt(this.#at, this.#text.charCodeAt(this.#at));
@@ -256,7 +256,7 @@ export class EdnReader {
       this.#at = at + 1;
       return { '#object': [this.#text.slice(begin + 2, at)] };
     }
-    throw new EdnError("'#<' does not end", begin, true);
+    throw new EdnError("'#<' has no closing '>'", begin, true);
   }
 
   /** Reads ##Inf and the like as strings, because JSON has no such numbers. */
@@ -293,7 +293,7 @@ export class EdnReader {
       at += length;
       from = at + 1;
     }
-    throw new EdnError('a string does not end', begin, true);
+    throw new EdnError('a string has no closing quotation mark', begin, true);
   }
 
   #escape(at: number): [value: string, length: number] {
@@ -317,7 +317,7 @@ export class EdnReader {
     this.#at++;
     const first = this.#text.codePointAt(this.#at);
     if (first === undefined || first === 0x20 || first === 0x0a)
-      throw new EdnError('a character is missing', begin, first === undefined);
+      throw new EdnError('a backslash has no character after it', begin, first === undefined);
     const single = String.fromCodePoint(first);
     this.#at += single.length;
     // The first character may be a delimiter, as in \( or \;.

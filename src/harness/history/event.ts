@@ -111,7 +111,7 @@ const TYPES: ReadonlySet<unknown> = new Set<EventType>(['invoke', 'ok', 'fail', 
 
 /** Why the value is not an event, or undefined if it is. `index` and `timeNs` are optional. */
 export function whyNotAnEvent(value: unknown): string | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return 'an event is a JSON object';
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return 'an event must be a JSON object';
   if ('windtunnel' in value && !('type' in value)) return MISPLACED_HEADER;
   const event = value as Partial<Record<keyof HistoryEvent, unknown>>;
   if (event.index !== undefined && !(Number.isSafeInteger(event.index) && (event.index as number) >= 0)) {

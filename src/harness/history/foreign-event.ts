@@ -23,7 +23,7 @@ export const NO_INDEX = Number.NaN;
  * @throws NotAnEventError
  */
 export function eventOf(form: unknown): HistoryEvent {
-  if (typeof form !== 'object' || form === null || Array.isArray(form)) throw new NotAnEventError('an operation is a map');
+  if (typeof form !== 'object' || form === null || Array.isArray(form)) throw new NotAnEventError('an operation must be a map');
   const map = form as Record<string, unknown>;
   // The fields are listed one by one for speed, because this runs for every event of a long history.
   if (':type' in map) {
@@ -107,7 +107,7 @@ function functionOf(value: unknown): string {
   const known = FUNCTIONS.get(value as string);
   if (known !== undefined) return known;
   if (value === undefined || value === null) return NO_FUNCTION;
-  if (typeof value !== 'string' || value === '') throw new NotAnEventError('an operation needs :f, a name');
+  if (typeof value !== 'string' || value === '') throw new NotAnEventError('an operation needs :f, the name of its function');
   const name = withoutColon(value);
   if (FUNCTIONS.size < 1_000) FUNCTIONS.set(value, name);
   return name;

@@ -43,7 +43,8 @@ export async function* readJsonObjects(source: HistorySource, last: boolean): As
   /** Checks the text between two objects, and counts its lines. */
   const pass = (to: number, allowed: RegExp) => {
     const between = text.slice(end, to);
-    if (!allowed.test(between)) throw new HistoryFormatError(source.name, number, between.trim(), 'not an operation');
+    if (!allowed.test(between))
+      throw new HistoryFormatError(source.name, number, between.trim(), 'this text is not an operation');
     number += linesIn(between);
   };
   for (const [begin, behind] of objectsIn(text)) {

@@ -26,7 +26,7 @@ export function parseJson(text: string): unknown {
 function isExact(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return value <= Number.MAX_SAFE_INTEGER && value >= Number.MIN_SAFE_INTEGER;
   if (typeof value !== 'object' || value === null) return true;
-  if (depth > MAX_DEPTH) throw new NestingError(`nested deeper than ${MAX_DEPTH}`);
+  if (depth > MAX_DEPTH) throw new NestingError(`a value is nested deeper than ${MAX_DEPTH} levels`);
   let areAll = true;
   if (Array.isArray(value)) {
     for (const part of value) if (!isExact(part, depth + 1)) areAll = false;

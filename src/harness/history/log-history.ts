@@ -55,7 +55,8 @@ export async function* readLog(
         const text = stripVTControlCharacters(line.text).trim();
         if (text === '') continue;
         if (mentionsHeader(text)) throw new NotAnEventError(MISPLACED_HEADER);
-        if (text.includes('\0')) throw new NotAnEventError('zero bytes: a part of the log is lost, or in another encoding');
+        if (text.includes('\0'))
+          throw new NotAnEventError('the line contains zero bytes: a part of the log is lost, or in another encoding');
         const words = WORDS.exec(text);
         const event = words === null ? eventOfMap(text) : eventOfWords(words, ETCD.test(text), line.terminated);
         if (event !== undefined) {

@@ -155,19 +155,19 @@ describe('EDN', () => {
 
   test.each([
     ['[{:process 0 :type :invoke :f :read}\n {:process 0 :type :ok', 2, "'}' is missing"],
-    ['[{:process 0 :type :invoke :f :read}\n 5]', 2, 'an operation is a map'],
+    ['[{:process 0 :type :invoke :f :read}\n 5]', 2, 'an operation must be a map'],
     ['[{:process 0 :type :started :f :read}]', 1, ':type must be :invoke, :ok, :fail or :info, not ":started"'],
     ['\n[{:process 0 :f :read}]', 2, 'an operation needs :type'],
     ['[{:type :invoke :f :read} {:process 0 :type :ok :f :read}]', 1, 'an operation needs :process'],
     // The position within the line, however much comes before the operation.
     [`[${'{:process 0 :type :info :f :read} '.repeat(20_000)}{:f}]`, 1, 'without a value at character 680002'],
     ['[{:process 0 :type :ok}]', 1, 'an operation needs :f'],
-    ['[] []', 1, 'something follows the history'],
+    ['[] []', 1, 'unexpected text follows the history'],
     ['[{:process 0 :type :invoke :f :frob :value 1}]', 1, 'the operations fit no model: frob (number); --model takes one of'],
     [
       '[{:process 0 :type :invoke :f :write :value [1 2]} {:process 0 :type :ok :f :write :value 3}]',
       1,
-      'its value names no key: 3',
+      "the event's value names no key, unlike earlier values: 3",
     ],
     [`[{:process 0 :type :invoke :f ${'['.repeat(1e5)}`, 1, 'nested deeper than 256'],
   ])('%j is refused', async (text, line, reason) => {
@@ -211,7 +211,9 @@ describe('neither', () => {
   });
 
   test('other text is refused with its first line', async () => {
-    await expect(open('\nhello')).rejects.toThrow(":2: not a history; supported formats are Windtunnel's and other JSON lines");
+    await expect(open('\nhello')).rejects.toThrow(
+      ":2: the file is not a history; supported formats are Windtunnel's and other JSON lines",
+    );
     await expect(openHistory(join(folder, 'missing'))).rejects.toThrow('ENOENT');
     await expect(open('{"type":"started"}')).rejects.toThrow(':type must be :invoke, :ok, :fail or :info, not "started"');
   });

@@ -117,7 +117,7 @@ function formatOf(
   if (start !== undefined) return ['log', readLog];
   const known =
     "Windtunnel's and other JSON lines, JSON arrays, Jepsen's EDN and its logs; docs/reference/histories.md describes them";
-  throw new HistoryFormatError(source.name, number, text, `not a history; supported formats are ${known}`);
+  throw new HistoryFormatError(source.name, number, text, `the file is not a history; supported formats are ${known}`);
 }
 
 async function openForeign(
@@ -186,7 +186,7 @@ async function* streamed(
   yield seen.map((event) => translate(event, workload));
   for await (const batch of rest) {
     for (const event of batch) {
-      if (!isAfter(event, last, isNumbered)) throw new MisfitError(event, 'it is out of order');
+      if (!isAfter(event, last, isNumbered)) throw new MisfitError(event, 'the event is out of order with the one before it');
       last = event;
     }
     if (!isNumbered) count = number(batch, count);

@@ -74,7 +74,7 @@ function refuseSecondHistory(events: readonly HistoryEvent[]): void {
     if (index < (invoked.get(process) ?? -1))
       throw new MisfitError(
         event,
-        `the index of process ${process} begins again; if these are two histories, check each by itself`,
+        `the event index of process ${process} begins again; if these are two histories, check each by itself`,
       );
     invoked.set(process, index);
   }

@@ -66,7 +66,13 @@ function eventOf(path: string, line: Line, expected: number): HistoryEvent {
   event.index ??= expected;
   event.timeNs ??= Number.NaN;
   // A gap means lost lines, and a lost write would look like a violation by the system under test.
-  if (event.index !== expected) throw new HistoryFormatError(path, line.number, line.text, `index ${expected} expected`);
+  if (event.index !== expected)
+    throw new HistoryFormatError(
+      path,
+      line.number,
+      line.text,
+      `the event must have index ${expected}; lines may be missing or repeated`,
+    );
   return event;
 }
 
@@ -74,10 +80,11 @@ function headerOf(path: string, line: Line): HistoryHeader {
   const refuse = (reason: string) => new HistoryFormatError(path, line.number, line.text, reason);
   // Trim the start, which also removes a byte-order mark that follows a banner.
   const value = parse(path, { ...line, text: line.text.trimStart() });
-  if (typeof value !== 'object' || value === null) throw refuse('a history begins with a header object');
+  if (typeof value !== 'object' || value === null) throw refuse('a history must begin with a header object');
   const header = value as Partial<Record<'windtunnel' | 'version' | 'model' | 'seed' | 'initial' | 'consistency', unknown>>;
-  if (header.windtunnel !== 'history') throw refuse('a history begins with { "windtunnel": "history", ... }');
-  if (header.version !== 1) throw refuse('this Windtunnel reads version 1 of the history format');
+  if (header.windtunnel !== 'history') throw refuse('a history must begin with { "windtunnel": "history", ... }');
+  if (header.version !== 1)
+    throw refuse("the header's version is not supported: this Windtunnel reads version 1 of the history format");
   const model = HISTORY_MODELS.find((known) => known === header.model);
   if (model === undefined) throw refuse(`model must be one of ${HISTORY_MODELS.join(', ')}`);
   const promised = CONSISTENCY_NAMES.find((known) => known === header.consistency);

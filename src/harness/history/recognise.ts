@@ -209,7 +209,9 @@ export function recognise(events: readonly HistoryEvent[], wanted?: HistoryModel
   if (rule === undefined) throw new UnknownWorkloadError(refusalOf(usages));
   if (!TAKES_QUESTIONS.has(rule.model) && seen.reads.some(isQuestion)) {
     const advice = 'write keys as tuples [key value], or as a field "key"';
-    throw new UnknownWorkloadError(`reads are given a value that is not a key: ${describeUsages(usages)}; ${advice}`);
+    throw new UnknownWorkloadError(
+      `the history's reads have an argument that is not a key: ${describeUsages(usages)}; ${advice}`,
+    );
   }
   const hasRead = seen.answered.size > 0 || stepsIn(usages).length > 0;
   const byKey = keys !== 'none' || events.some(({ key }) => key !== undefined);

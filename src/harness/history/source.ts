@@ -138,12 +138,13 @@ async function* decompressed(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffe
     size += chunk.length;
     if (size > FREE_BYTES && size > gunzip.bytesWritten * MAX_GROWTH)
       throw new CompressionError(
-        `it grows to more than ${MAX_GROWTH} times its size when decompressed; if it is a history, decompress it first`,
+        `the file grows to more than ${MAX_GROWTH} times its size when decompressed; if it is a history, decompress it first`,
       );
     yield chunk;
   }
   // zlib silently stops at a zero byte after its data. A crash can leave such a hole in a file.
-  if (arrived > gunzip.bytesWritten) throw new CompressionError('other bytes follow the compressed ones');
+  if (arrived > gunzip.bytesWritten)
+    throw new CompressionError('the file has extra bytes after its gzip data, so it may be damaged');
 }
 
 /** The first chunk, of at least `length` bytes if available, and the whole stream including it. */

@@ -51,7 +51,7 @@ function withKey(event: HistoryEvent, keys: Keys): HistoryEvent {
   }
   if (type !== 'ok') return { ...event, value: null };
   if (keys === 'asked' || keys === 'bare') return event;
-  throw new MisfitError(event, `its value names no key: ${JSON.stringify(event.value)}`);
+  throw new MisfitError(event, `the event's value names no key, unlike earlier values: ${JSON.stringify(event.value)}`);
 }
 
 function isMap(value: unknown): value is Record<string, unknown> {

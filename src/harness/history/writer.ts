@@ -100,7 +100,7 @@ export class HistoryWriter {
    */
   append(event: NewHistoryEvent): boolean {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#closing !== undefined) throw new HistoryWriteError(`${this.path} is closed`);
+    if (this.#closing !== undefined) throw new HistoryWriteError(`cannot append an event: the history ${this.path} is closed`);
     const line = JSON.stringify({ index: this.#count, ...event, value: event.value ?? null });
     if (this.#buffered + line.length > 2 * this.#maxBuffered) {
       throw new HistoryWriteError(

@@ -146,7 +146,7 @@ class GeneratorHost {
       case 'begin':
         return this.#run(message.sharedOriginMs - sharedTimeOffsetMs());
       case 'stop':
-        return this.#stop.abort(new Error('the run ends'));
+        return this.#stop.abort(new Error('the load was stopped because the run is ending'));
       case 'take-spans':
         for (const spans of this.#tracing?.take(message.traceIds) ?? []) {
           this.#post({ type: 'spans', spans });

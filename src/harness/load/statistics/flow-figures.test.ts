@@ -134,5 +134,5 @@ test('a value that would always pass, or is no number, is refused', () => {
   expect(() => check('status', Promise.resolve(false))).toThrow('not a promise: await it');
   expect(() => check({ status: 200 } as never, {})).toThrow('the first argument of a check is its name');
   expect(() => trend('price', '007' as never)).toThrow("the trend 'price' takes a number, not the string 007");
-  expect(() => Array.from({ length: 101 }, (_, id) => count(`order ${id}`))).toThrow('a name must not contain an id');
+  expect(() => Array.from({ length: 101 }, (_, id) => count(`order ${id}`))).toThrow('exceeds the limit of 100 counter names');
 });

@@ -86,7 +86,10 @@ export async function readAll(client: LogClient, key: string): Promise<Records> 
       pages.push(page);
       count += page.length;
       if (count > MAX_IN_A_LOG)
-        throw Object.assign(new RangeError('a log has over 1,000,000 records: use more keys'), { code: 'log-too-long' });
+        throw Object.assign(
+          new RangeError('a log has over 1,000,000 records, too many for the final read: raise the workload option keys'),
+          { code: 'log-too-long' },
+        );
       const highest = highestOffset(after, page);
       if (highest === after) return pages.flat();
       after = highest;

@@ -15,7 +15,7 @@ export class Zipfian {
 
   /** @param n number of ranks, >= 1. Construction takes O(n) time */
   constructor(n: number) {
-    if (!(Number.isInteger(n) && n >= 1)) throw new RangeError(`a zipfian choice is among >= 1 items, not ${n}`);
+    if (!(Number.isInteger(n) && n >= 1)) throw new RangeError(`a zipfian distribution needs at least 1 item, not ${n}`);
     let zeta = 0;
     for (let rank = 1; rank <= n; rank++) zeta += 1 / rank ** EXPONENT;
     this.#n = n;

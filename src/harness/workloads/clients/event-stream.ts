@@ -83,7 +83,7 @@ export class EventStream {
   received(piece: Buffer): void {
     this.#times.arrived();
     this.#feed(this.#decoder.decode(piece, { stream: true }));
-    if (this.isStopped || this.thrown !== undefined) throw new Error('the stream is no longer read');
+    if (this.isStopped || this.thrown !== undefined) throw new Error('the client has stopped reading the event stream');
   }
 
   /** Must be called when the response has ended, also after a failure. Returns whether the stream counts as ok. */

@@ -38,7 +38,7 @@ export function bodyOf({ json, form, body }: RequestOptions): HttpBody | undefin
 /** Appends parameters to the URL's query, without re-encoding the existing ones. */
 export function addQuery(url: URL, query: NonNullable<RequestOptions['query']>): void {
   const fields = fieldsOf('query', query);
-  if (!fields.every(isText)) throw unsendable('a query cannot have a file');
+  if (!fields.every(isText)) throw unsendable('the option query cannot contain a file: send files with the option form');
   if (fields.length > 0) url.search += `${url.search === '' ? '' : '&'}${new URLSearchParams(fields).toString()}`;
 }
 

@@ -146,7 +146,7 @@ describe('a user flow', () => {
     });
     expect(answer).toMatchObject({
       outcome: 'info',
-      message: "step 'item 100': there are 100 names of steps already; a name must not contain an id",
+      message: "step 'item 100' exceeds the limit of 100 step names; leave ids out of names, because each id makes a new name",
     });
   });
 

@@ -105,7 +105,9 @@ export class FlowTimes {
       throw new TypeError(`the name of a step must be text such as 'login', not ${JSON.stringify(name)}`);
     if (this.#names.has(name)) return;
     if (this.#names.size >= MAX_NAMES)
-      throw new RangeError(`step '${name}': there are ${MAX_NAMES} names of steps already; a name must not contain an id`);
+      throw new RangeError(
+        `step '${name}' exceeds the limit of ${MAX_NAMES} step names; leave ids out of names, because each id makes a new name`,
+      );
     this.#names.add(name);
   }
 }

@@ -64,6 +64,8 @@ function admit(kind: OwnKind, name: unknown, names: Set<string>): void {
       `the first argument of a ${kind} is its name, such as 'orders', not ${name === '' ? "''" : `a value of the type ${typeof name}`}`,
     );
   if (names.size >= MAX_NAMES)
-    throw new RangeError(`${kind} '${name}': there are ${MAX_NAMES} names already; a name must not contain an id`);
+    throw new RangeError(
+      `${kind} '${name}' exceeds the limit of ${MAX_NAMES} ${kind} names; leave ids out of names, because each id makes a new name`,
+    );
   names.add(name);
 }

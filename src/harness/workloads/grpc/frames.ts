@@ -60,7 +60,7 @@ export class FrameReader {
     for (this.#wantedBytes = PREFIX_BYTES; rest.length >= PREFIX_BYTES; this.#wantedBytes = PREFIX_BYTES) {
       const [flag, length] = [rest[0] as number, rest.readUInt32BE(1)];
       if (length > this.#maxBytes) throw tooLarge(`of ${length} bytes`, this.#maxBytes);
-      if (flag > 1) throw new FrameError(`the server sent a message that begins with ${flag}, not with 0 or 1`);
+      if (flag > 1) throw new FrameError(`the server sent a message whose compression flag is ${flag}, not 0 or 1`);
       this.#wantedBytes += length;
       if (rest.length < this.#wantedBytes) break;
       const message = rest.subarray(PREFIX_BYTES, this.#wantedBytes);

@@ -100,7 +100,7 @@ test('a name that the server does not have is refused with those it has', async 
 
 test('a server without reflection needs the .proto file, and one that is not there needs something else', async () => {
   await expect(caller(await serverWith('v9'))).rejects.toThrow(
-    "loads.a.workload: cannot get the description of 'windtunnel.test.Types/Echo' from the server: it does not describe its services (it has no server reflection); give the .proto file as loads.a.workload.proto, or with --proto",
+    "loads.a.workload: cannot get the description of 'windtunnel.test.Types/Echo' from the server: the server does not support gRPC server reflection; give the .proto file as loads.a.workload.proto, or with --proto",
   );
   await expect(caller(await closedPort())).rejects.toThrow(
     /server reflection failed: UNAVAILABLE no connection: connect ECONNREFUSED [^;]*; is the server running, and is this its address\?$/,
@@ -116,5 +116,5 @@ test('imports without end are not followed for ever', async () => {
     reply(stream, message(4, message(1, ...descriptors)));
   });
   cleanups.push(server.close);
-  await expect(caller(server.address)).rejects.toThrow('it describes the service in more than 1000 files or 16 MiB');
+  await expect(caller(server.address)).rejects.toThrow('the server describes the service in more than 1000 files or 16 MiB');
 });

@@ -63,7 +63,7 @@ export async function describeService(channel: GrpcChannel, clock: Clock, servic
       files.set(file.name, file);
       bytes += descriptor.length;
       if (files.size > MAX_FILES || bytes > MAX_BYTES)
-        throw new ReflectionError(`it describes the service in more than ${MAX_FILES} files or ${MAX_BYTES >> 20} MiB`);
+        throw new ReflectionError(`the server describes the service in more than ${MAX_FILES} files or ${MAX_BYTES >> 20} MiB`);
     }
   };
   await add({ fileContainingSymbol: service });
@@ -71,7 +71,7 @@ export async function describeService(channel: GrpcChannel, clock: Clock, servic
   for (const file of files.values())
     for (const name of file.dependency) {
       if (!files.has(name)) await add({ fileByFilename: name });
-      if (!files.has(name)) throw new ReflectionError(`it does not describe ${name}, which ${file.name} imports`);
+      if (!files.has(name)) throw new ReflectionError(`the server does not describe ${name}, which ${file.name} imports`);
     }
   return servicesOfDescriptors([...files.values()]);
 }
@@ -110,7 +110,7 @@ class Reflection {
       this.#method = method;
       return answer;
     }
-    throw new ReflectionError('it does not describe its services (it has no server reflection)');
+    throw new ReflectionError('the server does not support gRPC server reflection');
   }
 }
 

@@ -55,7 +55,7 @@ describe.each([
     expect(await call(address, { proto })).toMatchObject({
       outcome: 'info',
       code: 'RESOURCE_EXHAUSTED',
-      message: expect.stringContaining('the replies exceed 32 MiB; the option replies ends a call earlier'),
+      message: expect.stringContaining("the replies exceed 32 MiB; set the option 'replies' to end the call after fewer replies"),
     });
   });
 

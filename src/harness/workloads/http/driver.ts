@@ -119,7 +119,7 @@ export class HttpDriver implements Driver<NumberedAction> {
 
   readonly #startExchange: StartExchange = (outgoing, caller, deadlines) => {
     if (!this.#transport.hasOrigin(outgoing.origin) && this.#transport.originCount >= MAX_ORIGINS)
-      throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers`);
+      throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers, the limit for one load`);
     const exchange = this.#exchangeOf(deadlines, this.#transport.connectionsTo(outgoing.origin), outgoing, caller);
     exchange.start();
     return exchange;

@@ -68,7 +68,9 @@ export class RedirectChain {
     const next = resolveLocation(location, url);
     const isGet = becomesGet(method, status);
     if (keepsBody && !isGet && !policy.canResendBody)
-      throw new Error(`a redirect with ${status} asks for the body again, but it was a stream`);
+      throw new Error(
+        `a redirect with ${status} asks for the body again, but the body was a stream, which can be sent only once`,
+      );
     this.#count++;
     this.#target = {
       method: isGet ? 'GET' : method,

@@ -143,7 +143,7 @@ describe.each([
     expect(await post(307)).toMatchObject({
       outcome: 'fail',
       code: 'REDIRECT_FAILED',
-      message: 'a redirect with 307 asks for the body again, but it was a stream',
+      message: 'a redirect with 307 asks for the body again, but the body was a stream, which can be sent only once',
       exchange: { status: 307 },
     });
     expect(await post(303, 307, 200)).toMatchObject({ outcome: 'ok', received: ['POST  a', 'GET', 'GET'] });

@@ -138,7 +138,7 @@ function* readLines(bytes: Buffer, dialect: Dialect, fromLine: number, toLine = 
     if (!(error instanceof QuoteError)) throw error;
     // Ignore the error in a sample, which may have been read with the wrong delimiter.
     if (toLine === Infinity)
-      throw new Error(`after line ${lastLine}, ${error.message}; inside a value, write it twice`, { cause: error });
+      throw new Error(`after line ${lastLine}, ${error.message}; write a quotation mark inside a value twice`, { cause: error });
   }
 }
 
@@ -160,7 +160,7 @@ function delimiterOf(bytes: Buffer, fromLine: number): string {
   if (best.share === 0) return ',';
   if (best.share === second.share && best.width === second.width)
     throw new Error(
-      `its values may be separated by ${JSON.stringify(best.delimiter)} or by ${JSON.stringify(second.delimiter)}: say which with the option delimiter`,
+      `the file's values may be separated by ${JSON.stringify(best.delimiter)} or by ${JSON.stringify(second.delimiter)}: say which with the option delimiter`,
     );
   return best.delimiter;
 }

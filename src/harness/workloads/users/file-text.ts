@@ -23,9 +23,10 @@ export function toUtf8(bytes: Buffer, named: string | undefined): Buffer {
 /** Returns the file's encoding, or undefined for valid UTF-8. */
 function detectEncoding(bytes: Buffer, named: string | undefined): string | undefined {
   const start = bytes.toString('hex', 0, 4);
-  if (start === '504b0304' || start === 'd0cf11e0') throw new Error('it is a workbook or an archive: save it as "CSV UTF-8"');
-  if (start.startsWith('1f8b')) throw new Error('it is compressed with gzip: unpack it');
-  if (start === 'fffe0000' || start === '0000feff') throw new Error('it is UTF-32: save it as UTF-8');
+  if (start === '504b0304' || start === 'd0cf11e0')
+    throw new Error('the file is a workbook or an archive: save it as "CSV UTF-8"');
+  if (start.startsWith('1f8b')) throw new Error('the file is compressed with gzip: unpack it');
+  if (start === 'fffe0000' || start === '0000feff') throw new Error('the file is UTF-32: save it as UTF-8');
   if (encodingOf(bytes) !== 'utf-8') return encodingOf(bytes);
   if (start.startsWith('efbbbf') && isUtf8(bytes)) return undefined;
   if (named !== undefined) return named;

@@ -61,10 +61,10 @@ describe('CSV', () => {
   });
 
   test.each<[string | Buffer, string, Partial<RowOptions>?]>([
-    ['', 'it has no rows'],
-    ['id,name\n', 'it has no rows'],
+    ['', 'the file has no rows'],
+    ['id,name\n', 'the file has no rows'],
     [Buffer.from(CLEAN, 'latin1'), 'line 2 is not UTF-8'],
-    ['PK\x03\x04', 'it is a workbook'],
+    ['PK\x03\x04', 'the file is a workbook'],
     [`${CLEAN}011,Bo,Bonn, Beuel\n`, 'line 4 has 4 values, but there are 3 columns'],
     [`${CLEAN}Total: 2\n`, 'line 4 has 1 value, but there are 3 columns'],
     [`${CLEAN}011,"Bo,Rome\n`, 'after line 3, a quotation mark is never closed'],

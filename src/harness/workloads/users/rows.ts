@@ -41,10 +41,10 @@ export interface Rows {
 export function readContent(file: Buffer, options: RowOptions): FileContent {
   const { format = /\.(jsonl|ndjson)$/i.test(options.file) ? 'jsonl' : /\.json$/i.test(options.file) ? 'json' : 'csv' } = options;
   const misplaced = format === 'csv' ? undefined : OF_CSV.find((option) => options[option] !== undefined);
-  if (misplaced !== undefined) throw new Error(`the option ${misplaced} is for CSV, and this is JSON`);
+  if (misplaced !== undefined) throw new Error(`the option ${misplaced} is for CSV, but the file is JSON`);
   const bytes = toUtf8(file, options.encoding);
   const first = skipBlanks(bytes, 0);
-  if (first === bytes.length) throw new Error('it has no rows');
+  if (first === bytes.length) throw new Error('the file has no rows');
   // A JSON array may have been saved with the extension of JSON Lines.
   const isList = format === 'json' || /^\[\s*[{\r\n]/.test(bytes.toString('utf8', first, first + 1_024));
   const content =
@@ -53,7 +53,7 @@ export function readContent(file: Buffer, options: RowOptions): FileContent {
       : isList
         ? readJson(bytes)
         : { bytes, starts: indexJsonLines(bytes) };
-  if (('list' in content ? content.list : content.starts).length === 0) throw new Error('it has no rows');
+  if (('list' in content ? content.list : content.starts).length === 0) throw new Error('the file has no rows');
   return content;
 }
 
@@ -90,13 +90,13 @@ function readJson(bytes: Buffer): FileContent {
   } catch (error) {
     const starts = attempt(() => indexJsonLines(bytes));
     if (starts !== undefined) return { bytes, starts };
-    throw new Error(`it is not JSON: ${withoutQuote(error)}`, { cause: error });
+    throw new Error(`the file is not JSON: ${withoutQuote(error)}`, { cause: error });
   }
   if (Array.isArray(value)) return { list: value };
   const lists = typeof value === 'object' && value !== null ? Object.values(value).filter(Array.isArray) : [];
   if (lists.length === 1) return { list: lists[0] as unknown[] };
   throw new Error(
-    `it must be a list of rows, or an object with one such list, not ${lists.length === 0 ? 'a single value' : 'several'}`,
+    `the file must be a list of rows, or an object with one such list, not ${lists.length === 0 ? 'a single value' : 'several'}`,
   );
 }
 

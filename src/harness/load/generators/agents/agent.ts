@@ -168,7 +168,7 @@ export class Agent {
 
   close(): void {
     this.#tell({ type: 'release' });
-    this.#failure ??= new GeneratorError(`${this.name} was released`);
+    this.#failure ??= new GeneratorError(`the run has closed its connection to the agent ${this.name}`);
     this.#cancelReadings();
     this.#stream.end();
     this.#client.close();

@@ -33,7 +33,7 @@ export function answerHeadOf(text: string): AnswerHead {
   if (lastHead !== undefined && text === lastText) return lastHead;
   const [statusLine = '', ...lines] = text.split('\r\n');
   const [, minor, status] = STATUS_LINE.exec(statusLine) ?? [];
-  if (status === undefined) throw notHttp('it has no status line');
+  if (status === undefined) throw notHttp('the status line is missing');
   const headers = headersOf(lines);
   const head = { status: Number(status), headers, length: lengthOf(headers), keepsMs: keepsMsOf(headers, minor === '1') };
   // Do not cache a head with repeated headers, because their arrays could be changed through another response.
@@ -58,11 +58,11 @@ function headersOf(lines: readonly string[]): AnswerHead['headers'] {
 }
 
 function lengthOf({ 'content-length': length, 'transfer-encoding': coding }: AnswerHead['headers']): AnswerHead['length'] {
-  if (coding !== undefined && length !== undefined) throw notHttp('it has both a length and a transfer encoding');
+  if (coding !== undefined && length !== undefined) throw notHttp('Content-Length and Transfer-Encoding are both set');
   if (coding !== undefined) return /(^|,)[\t ]*chunked$/i.test(String(coding)) ? 'chunked' : 'until closed';
   if (length === undefined) return 'until closed';
-  if (typeof length !== 'string') throw notHttp('it has several lengths');
-  if (!/^\d{1,15}$/.test(length)) throw notHttp('its length is not a number');
+  if (typeof length !== 'string') throw notHttp('Content-Length is set more than once');
+  if (!/^\d{1,15}$/.test(length)) throw notHttp('Content-Length is not a number');
   return Number(length);
 }
 

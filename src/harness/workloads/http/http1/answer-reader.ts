@@ -80,7 +80,7 @@ export class AnswerReader {
   #readHead(bytes: Buffer, at: number, end: number): number {
     const next = this.#readUntil('\r\n\r\n', bytes, at, end);
     if (this.#text === undefined) {
-      if (!'HTTP/1.'.startsWith(this.#begun.slice(0, 7))) throw notHttp('it has no status line');
+      if (!'HTTP/1.'.startsWith(this.#begun.slice(0, 7))) throw notHttp('the status line is missing');
       return next;
     }
     const head = answerHeadOf(this.#text);
