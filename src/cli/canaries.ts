@@ -1,8 +1,8 @@
-// Starts known-bad nodes, to test the checks that must catch them.
+// Starts nodes with a known bug (canaries), to test that the checks catch that bug.
 
 /**
- * Reads WINDTUNNEL_CANARY_NODE: 'n2=stale-reads' makes one node a known-bad one, '*=...' all of
- * them. Commas separate several.
+ * Reads WINDTUNNEL_CANARY_NODE, which plants a known bug in nodes: 'n2=stale-reads' in node n2, and '*=stale-reads' in all.
+ * Several entries are separated by commas.
  */
 export function canaryEnvironment(node: string): Readonly<Record<string, string>> {
   const canaries = (process.env['WINDTUNNEL_CANARY_NODE'] ?? '')

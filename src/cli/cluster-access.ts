@@ -10,7 +10,7 @@ import { makeCertificates } from '../reference/rpc/certificates.ts';
 
 const DAY_MS = 86_400_000;
 
-/** Makes missing and expiring files. Returns the clients' files and the nodes' arguments. */
+/** Creates the TLS files that are missing or about to expire. Returns the files for clients and the arguments for nodes. */
 export async function prepareTls(
   data: string,
   clock: Clock,

@@ -14,8 +14,8 @@ export interface RestartOptions {
 }
 
 /**
- * Tries until the node runs or `signal` is aborted, because an obstacle such as a full disk may go
- * away. Prints a reason only when it is new. Never rejects.
+ * Restarts the node, and retries until it runs or `signal` is aborted, because an obstacle such as a full disk may go away.
+ * Prints the reason for a failure only when it has changed. Never rejects.
  */
 export async function bringBack(node: string, { restart, print, clock, signal }: RestartOptions): Promise<void> {
   let lastReason: string | undefined;

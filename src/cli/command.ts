@@ -17,12 +17,12 @@ export interface OptionSpec {
   /** Names the value in the help text: 'N', 'DIR'. An option without a placeholder takes no value. */
   readonly placeholder?: string;
   /**
-   * The value may be omitted, and is then ''. The next argument is the value only if it matches;
-   * '--name=VALUE' always works.
+   * If set, the option's value may be omitted, and is then ''. The next argument counts as the value only if it matches this
+   * pattern. '--name=VALUE' always works.
    */
   readonly valueIfMatches?: RegExp;
   readonly description: string;
-  /** Shown in the help text. The command itself applies the default. */
+  /** Default value, as the help text shows it. The parser does not apply it; the command does. */
   readonly defaultText?: string;
   /** Heading under which the help text lists the option, such as 'Load'. Default 'Options'. */
   readonly group?: string;
@@ -64,7 +64,7 @@ interface TypedOption {
 export interface Synopsis {
   readonly name: string;
   readonly summary: string;
-  /** Follows the command's name in the help text: '[PATTERN]'. */
+  /** The command's arguments, as the help text shows them after its name: '[PATTERN]'. */
   readonly arguments: string;
   /** Hides the command from the list, because only the harness uses it. */
   readonly internal?: boolean;
@@ -75,7 +75,7 @@ export interface CommandDefinition {
   readonly options: OptionSpecs;
   /** Maps option names of other tools to Windtunnel's, for hints in errors: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
-  /** Shown below the options in the help text. */
+  /** Text that the help shows below the options. */
   readonly notes?: string;
   run(invocation: Invocation): Promise<number>;
 }
@@ -135,7 +135,7 @@ function currentName(options: OptionSpecs, nameOrAlias: string): string {
   return Object.keys(options).find((name) => options[name]?.aliases?.includes(nameOrAlias)) ?? nameOrAlias;
 }
 
-/** An option that may be repeated gets all of its values, in order. Any other option gets its last value. */
+/** Collects the values by option name. A repeatable option gets all of its values, in order. Any other gets its last value. */
 function collectValues(options: OptionSpecs, typed: readonly TypedOption[]): Invocation['options'] {
   const values: Record<string, string | boolean | readonly string[]> = {};
   for (const [name, uses] of Map.groupBy(typed, (option) => option.name))

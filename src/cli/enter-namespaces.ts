@@ -1,5 +1,5 @@
-// Restarts the command in new Linux namespaces, if a scenario needs them. The whole run must be inside, because users' functions
-// and the load connect to the members' real addresses.
+// Restarts the command in new Linux namespaces, if a scenario needs them. The whole run must be inside the namespaces, because
+// users' functions and the load connect to the members' real addresses.
 
 import { ConfigurationError } from '../runtime/exit-code.ts';
 import { checkMachineFor, namespaceNeeds } from '../harness/scenario/namespace-needs.ts';
@@ -14,9 +14,9 @@ import { ownCommand, restartAs } from './restart.ts';
 export interface Entering {
   readonly scenarios: readonly ValidScenario[];
   readonly traces?: { readonly destination: TraceDestination | undefined } | undefined;
-  /** URLs of further tools that the run talks to. */
+  /** URLs of other tools outside the namespaces that the run must reach, such as Prometheus. */
   readonly outside?: readonly string[];
-  /** For the next three fields, only their presence matters. */
+  /** `agents`, `uiPort` and `metricsAddress` are only tested for presence, so their types do not matter. */
   readonly agents?: unknown;
   readonly uiPort?: unknown;
   readonly metricsAddress?: unknown;
@@ -42,7 +42,8 @@ export async function enterNamespaces(plan: Entering): Promise<Relay | undefined
   for (const scenario of scenarios) await checkMachineFor(scenario);
   const needsRelay =
     needs.includes('network') && [collector, uiPort, metricsAddress, ...outside].some((each) => each !== undefined);
-  // Check the collector now: through the relay, a missing collector looks like one that closes the connection.
+  // Check the trace collector before the restart. Afterwards it is reached through the relay to the host's network, where a
+  // missing collector looks like one that closes the connection.
   if (needsRelay && collector) await checkDestination(collector);
   return restartAs(inNamespaces(needs, command), needsRelay ? await startRelay() : {});
 }

@@ -3,7 +3,7 @@
 import { fold, hang, wrap } from '../harness/report/text/text.ts';
 import type { Command, OptionSpec } from './command.ts';
 
-/** Widest column for flags. After a longer flag, its description starts on the next line. */
+/** Maximum width of the column of flags. A longer flag gets its description on the next line. */
 const MAX_LEFT = 30;
 
 export function helpOf(command: Command, width: number): string {

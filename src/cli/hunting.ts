@@ -53,7 +53,10 @@ export interface HuntOrder extends Wishes {
 
 const HUNT_FILE = 'hunt.json';
 const SMALLEST_FILE = 'smallest.scenario.ts';
-/** The hunt also runs the unchanged scenario if it takes at most this share of the budget, or `AS_WRITTEN_ALWAYS_MS`. */
+/**
+ * The hunt also runs the scenario as written, with its own faults, if that takes at most this share of the hunt's time budget, or
+ * at most `AS_WRITTEN_ALWAYS_MS`.
+ */
 const AS_WRITTEN_SHARE = 0.25;
 const AS_WRITTEN_ALWAYS_MS = 60_000;
 const COMMENT_WIDTH = 97;
@@ -64,7 +67,8 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const target = await loadHuntTarget(order.scenario);
   const { space, notDrawn } = await survey(target, order);
   const id = `hunt-${resultId(clock.wallTime(), undefined).replace(/-.*/, '')}`;
-  // Node resolves symbolic links in module paths, and each try refers to the scenario by a relative path.
+  // Use the folder's real path. Each try imports the scenario by a relative path, and Node resolves symbolic links in module
+  // paths.
   const folder = await realpath((await createResultFolder(order.results, id)).folder);
   using interruption = catchInterrupts(() =>
     say('interrupted: stopping, and keeping what was found (press Ctrl-C again to exit at once)'),

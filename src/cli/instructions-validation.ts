@@ -1,5 +1,5 @@
-// `windtunnel gate --validate --instructions`: measures how often counting is right, or judges
-// recorded counts.
+// `windtunnel gate --validate --instructions`: measures how often instruction counts give the right verdict, or judges counts
+// that were recorded earlier.
 
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -19,7 +19,10 @@ import { type Invocation, text, UsageError, wholeNumber } from './command.ts';
 import { resultsFolder, shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 
-/** For ten benchmarks, two turns give 20 tries with added work and 100 with unchanged work. */
+/**
+ * Default number of turns of the validation. With ten benchmarks, two turns give 20 comparisons with added work and 100 with
+ * unchanged work.
+ */
 export const DEFAULT_TURNS = 2;
 
 export async function runInstructionsValidation(invocation: Invocation): Promise<number> {
@@ -68,7 +71,7 @@ function print({ tries }: InstructionsValidation): void {
   );
 }
 
-/** Writes one try per line. */
+/** Formats a validation as JSON with one try (one comparison of counts) per line. */
 function layOut({ tries, ...head }: InstructionsValidation): string {
   const opening = JSON.stringify(head, null, 2).replace(/\n\}$/, ',\n  "tries": [');
   return `${opening}\n${tries.map((each) => JSON.stringify(each)).join(',\n')}\n]}\n`;

@@ -8,6 +8,6 @@ import { attempt } from './run-record.ts';
 /** Appends the job summary. An error is printed but does not fail the run, because the user did not request this report. */
 export async function addJobSummary(run: Run): Promise<void> {
   const file = process.env['GITHUB_STEP_SUMMARY'];
-  // Other commands of the same step may have written to the file.
+  // Append with a leading newline, because other commands of the same CI step may have written to the file.
   if (file) await attempt('no job summary', async () => appendFile(file, `\n${await markdown.render(run)}`));
 }

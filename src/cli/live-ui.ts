@@ -41,7 +41,7 @@ export class LiveUi {
     this.#state = { kind: 'running', step };
   }
 
-  /** Call when a microbenchmark begins or ends. During one, page updates are paused. */
+  /** Call when a microbenchmark begins or ends. The page is not updated while a microbenchmark runs. */
   microbenchmark(step: string): void {
     this.#server.hold(true);
     this.#state = { kind: 'running', step };
@@ -60,7 +60,10 @@ export class LiveUi {
     this.#soFar = undefined;
   }
 
-  /** Shows the result to open pages. @param page path of the saved page, if there is one */
+  /**
+   * Shows the final result in the browser tabs that have the live page open.
+   * @param page path of the saved page, if there is one
+   */
   finish(run: Run, page: string | undefined): Promise<void> {
     return this.#server.finish({ run, live: { kind: 'over', page } });
   }

@@ -56,7 +56,7 @@ export interface Plan {
     readonly filter?: string;
     /** Globs of benchmark files in the working directory. Default: see `suiteFiles`. */
     readonly patterns?: readonly string[] | undefined;
-    /** Whether instructions are counted too. */
+    /** Whether to count each benchmark's CPU instructions, in addition to timing it. */
     readonly instructions?: boolean;
   };
   /** Number of rounds for measuring the cost of tracing. If absent, that cost is not measured. */
@@ -80,7 +80,7 @@ export interface Plan {
   readonly uiPort?: number | undefined;
   /** Prints every step and the whole summary. Default: one screen. */
   readonly isVerbose?: boolean | undefined;
-  /** The command that the result records. Default: that of this process. */
+  /** The command line to record in the result. Default: the arguments of this process. */
   readonly command?: readonly string[];
 }
 
@@ -221,8 +221,8 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
 }
 
 /**
- * Checks the destination and adds the page that shows its traces, if there is one. @throws
- * TraceDestinationError
+ * Checks that the trace destination is reachable, and adds the URL of the page that shows its traces, if there is one.
+ * @throws TraceDestinationError
  */
 async function readyForTraces(traces: TraceOptions | undefined): Promise<TraceOptions | undefined> {
   if (traces?.destination === undefined) return traces;
@@ -238,7 +238,7 @@ interface Show {
 
 async function runMicro(
   micro: NonNullable<Plan['micro']>,
-  /** Whether nothing else will be measured. */
+  /** Whether the run measures only microbenchmarks. */
   isAlone: boolean,
   instruments: Pick<MicroOptions, 'now' | 'speedNow' | 'watchThread'>,
   { progress, ui, onResult }: Show & { readonly onResult: (result: Microbenchmark) => void },

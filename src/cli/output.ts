@@ -1,8 +1,8 @@
-// Handles readers that stop reading standard output or error.
+// Handles write errors on standard output and standard error, such as a closed pipe.
 
 import { EXIT } from '../runtime/exit-code.ts';
 
-/** The reader has closed the pipe (`windtunnel run steady | head -1`), or the terminal is gone. */
+/** Error codes for a reader that has closed the pipe (`windtunnel run steady | head -1`), or a terminal that is gone. */
 const READER_IS_GONE = new Set(['EPIPE', 'EIO']);
 
 /**

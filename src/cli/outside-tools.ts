@@ -71,7 +71,7 @@ export class OutsideTools {
     const answers = stack && (await answering(stack));
     const running = stack && answers?.prometheus === true ? { stack, answers } : undefined;
     if (pushTo === undefined && running === undefined) return new OutsideTools(undefined, undefined, false);
-    // OpenTelemetry's exporter takes a while to load.
+    // Import on demand, because OpenTelemetry's exporter is slow to load.
     const { findMetricsReceiver } = await import('../harness/observe/stack/metrics-receiver.ts');
     if (pushTo !== undefined) return new OutsideTools(running, await findMetricsReceiver(pushTo), false);
     const receiver = await findMetricsReceiver(addressOf(stack as Stack, 'prometheus')).catch(warnOf);
@@ -81,7 +81,7 @@ export class OutsideTools {
   /** Sends traces to the stack's Jaeger, unless tracing is off or already has a destination. */
   tracesOf(traces: TraceOptions | undefined, scenarios: readonly ValidScenario[]): TraceOptions | undefined {
     if (traces === undefined || this.#running?.answers.jaeger !== true) return traces;
-    // Exporting makes an already running service trace every request, so that needs an explicit flag.
+    // Do not export by default if the system was already running. That would make it trace every request, so it needs a flag.
     const hasSpans = traces.receive !== undefined || scenarios.every(({ system }) => factsOf(system).isLaunched);
     if (!hasSpans || (traces.destination ?? traces.readFrom) !== undefined) return traces;
     const { stack } = this.#running;

@@ -58,7 +58,7 @@ export async function prepareFiles(reports: readonly Report[]): Promise<void> {
   for (const { reporter, file } of reports) {
     if (file === undefined || file === '-') continue;
     try {
-      // Writing replaces the file, so a link or a device would be lost.
+      // Refuse anything but a regular file, because writing the report would replace the link or device.
       if ((await lstat(file).catch(() => undefined))?.isFile() === false)
         throw new Error('the path is a folder, a link or a device');
       await mkdir(dirname(file), { recursive: true });

@@ -128,7 +128,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
     process.stderr.write(`wrote ${file}; run it again: npx --no-install windtunnel run ${asArgument(file)}\n`);
   }
   process.stderr.write(`${scenario.description}\n`);
-  // In autocannon and wrk, this flag sets the load.
+  // Warn about --connections alone. In autocannon and wrk it sets the load, but here it is only a limit.
   const connections = text(invocation, 'connections');
   if (connections !== undefined && ['vus', 'rate', 'iterations', 'stage'].every((name) => invocation.options[name] === undefined))
     process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
@@ -170,7 +170,8 @@ const FAILURES: ThresholdInput[] = ['rate<0.01', { threshold: 'rate<1', abortOnF
 function thresholdsOf(invocation: Invocation): Readonly<Record<string, readonly ThresholdInput[]>> {
   const thresholds: Record<string, ThresholdInput[]> = {};
   for (const word of (invocation.options['threshold'] ?? []) as readonly string[]) {
-    // Tags of a metric contain colons too: response_time{phase:baseline}:p(99)<250.
+    // Split METRIC:EXPRESSION at the first colon outside braces, because tags contain colons too:
+    // response_time{phase:baseline}:p(99)<250.
     const [, named, expression = ''] = /^(?:([^:{]+(?:\{[^}]*\})?):)?(.*)$/.exec(word) ?? [];
     const metric = named ?? (/^\s*rate\s*[<=]/.test(expression) ? 'operations_failed' : 'response_time');
     if (/^\s*metric\s*\{/.test(metric) && invocation.options['metrics'] === undefined)

@@ -4,7 +4,7 @@ import type { Duration } from '../runtime/duration.ts';
 import type { Scenario, System } from '../harness/scenario/scenario.ts';
 
 export interface RunOrder {
-  /** A string is a path, or the name of a scenario that comes with Windtunnel. */
+  /** The scenario to run. A string is a path, or the name of a scenario that comes with Windtunnel. */
   readonly scenario: Scenario<string, string> | string;
   readonly seed: number | undefined;
   readonly duration: Duration | undefined;

@@ -23,7 +23,7 @@ import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/secr
 import { decide } from '../harness/verdict/decide.ts';
 import { makeReport } from './reports.ts';
 
-/** Which files could be written. */
+/** Tells which of the result's files were written successfully. */
 export interface Saved {
   readonly hasResult: boolean;
   readonly hasPage: boolean;
@@ -32,7 +32,7 @@ export interface Saved {
 const SAVE_EVERY_MS = 2_000;
 /** Share of this thread's time that saving an unfinished run should take. */
 const SAVING_SHARE = 0.01;
-/** Largest share of the run's time that may pass between two saves, however long saving takes. */
+/** If saving is slow, saves become rarer, but the time between two saves grows to at most this share of the run's time so far. */
 const LOSABLE_SHARE = 0.1;
 
 type Known = Pick<Run, 'id' | 'startedAt' | 'command' | 'profile' | 'environment'>;
@@ -81,7 +81,7 @@ export class RunRecord {
     return join(this.folder, RUN_FILE);
   }
 
-  /** Path of the page. */
+  /** Path of the HTML report. */
   get page(): string {
     return join(this.folder, html.defaultFile);
   }

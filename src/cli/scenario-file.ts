@@ -44,20 +44,22 @@ export function asArgument(file: string): string {
 export function moduleFor(file: string): string {
   const path = resolve(file);
   const own = ownModule();
-  // Modules in the checkout import its sources, whether or not these have been built.
+  // A module inside Windtunnel's own checkout imports the sources by path, whether or not they have been built.
   const isCheckout = own.endsWith('.ts') && !relative(PACKAGE_FOLDER, path).startsWith('..');
   if (!isCheckout && isInstalledFor(path)) return PACKAGE;
   const way = relative(dirname(path), own).split(sep).join('/');
   return way.startsWith('.') ? way : `./${way}`;
 }
 
-/** Returns this program's own module, from the sources or the build. */
+/** Returns the path of this Windtunnel's module that exports `defineScenario`, in the sources or the build. */
 function ownModule(): string {
   const built = fileURLToPath(new URL('../harness/scenario/scenario.js', import.meta.url));
   return existsSync(built) ? built : built.replace(/\.js$/, '.ts');
 }
 
-/** Whether the file's project has the package. Modules that this program loads always find it. */
+/**
+ * Whether Windtunnel is installed in the project of this file. Modules that Windtunnel itself loads can import it in any case.
+ */
 function isInstalledFor(path: string): boolean {
   const folders = createRequire(path).resolve.paths(PACKAGE) ?? [];
   return folders.some((folder) => existsSync(join(folder, dirname(PACKAGE), 'package.json')));

@@ -9,7 +9,7 @@ import { workloadKind } from '../harness/workloads/registry.ts';
 import { factsOf as systemFacts } from '../harness/systems/registry.ts';
 import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text/text.ts';
 
-/** Narrower terminals get a paragraph per scenario instead of a table. */
+/** Minimum terminal width for a table. Narrower terminals get a paragraph per scenario. */
 const WIDE = 110;
 
 type Entry = { readonly name: string } & ({ readonly scenario: ValidScenario } | { readonly problems: readonly string[] });

@@ -69,7 +69,10 @@ export function scenarioSource(scenario: PlainScenario, { file, module, heading,
   ].join('\n');
 }
 
-/** Returns an expression that locates `path` from the module `file`. A relative `path` starts at the current folder. */
+/**
+ * Returns source code that computes `path` from the folder of the generated module `file`, so that the module runs from any
+ * folder. A relative `path` is taken from the current folder.
+ */
 function besideModule(path: string, file: string): string {
   if (isAbsolute(path)) return quote(path);
   const fromModule = relative(dirname(file), path).replaceAll('\\', '/');

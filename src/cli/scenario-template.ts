@@ -16,7 +16,7 @@ export interface TemplateOptions {
   readonly file: string;
 }
 
-/** Makes a comment with the kinds that the template lacks: '  // Others: pause, restart.' */
+/** Returns a comment line that lists the kinds that the template does not use: '  // Others: pause, restart.' */
 function others(kinds: { all(): readonly Descriptor[] }, indent: number, ...used: readonly string[]): string {
   const names = kinds.all().flatMap(({ kind }) => (used.includes(kind) ? [] : [kind]));
   const start = `${' '.repeat(indent)}// `;

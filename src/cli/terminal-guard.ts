@@ -26,7 +26,8 @@ export function safeForTerminal(text: string, { isTerminal, hasColour }: { isTer
 
 function withoutControls(text: string): string {
   const shown = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  // Escapes that begin with a character above 127 are valid in JSON, so they are shown, not removed.
+  // Escape the control characters above 127 first. They are valid in JSON, so sequences that begin with one are shown, not
+  // removed.
   return stripVTControlCharacters(text.replaceAll(/[\u0080-\u009f]/g, shown)).replaceAll(CONTROL, shown);
 }
 

@@ -26,7 +26,7 @@ const PRESETS = {
 
 const STANDARD_SCENARIOS = ['steady', 'leader-crash'] as const;
 
-/** Six rounds give 96.9 % confidence intervals. */
+/** Number of rounds for --observer-cost, which measures the cost of tracing. Six rounds give 96.9 % confidence intervals. */
 const OBSERVER_ROUNDS = 6;
 
 export const bench: CommandDefinition = {

@@ -76,14 +76,14 @@ Examples:
   },
 };
 
-/** An operator command normally takes a fraction of a second. */
+/** Time limit for `cluster transfer`, `add`, `promote` and `remove`, which normally take a fraction of a second. */
 const OPERATOR_TIMEOUT_MS = 10_000;
 
 async function transfer(invocation: Invocation, to: string | undefined): Promise<number> {
   const options = { ...(await clusterOf(invocation)), timeoutMs: OPERATOR_TIMEOUT_MS, clock: systemClock };
   const { leader, term } = await transferLeadership(options, to);
   process.stdout.write(`${leader} leads in term ${term}\n`);
-  // Another node may have won the election meanwhile.
+  // The transfer has failed if a node other than the requested one won the election.
   return to === undefined || to === leader ? EXIT.passed : EXIT.error;
 }
 
@@ -152,7 +152,7 @@ async function serve(
     if (event.type === 'role' && event.role === 'leader') print(`${event.member} leads in term ${event.term}`);
     tellOfRecovery(event, print);
     if (event.type === 'exited' && !event.expected && !signal.aborted && !restarting.has(event.member)) {
-      // Users may kill a node to see it come back.
+      // Restart the node, because users may kill one on purpose to watch the cluster recover.
       print(`${event.member} ended (${event.how}); starting it again`);
       restarting.add(event.member);
       const options = { restart: (node: string) => running.processes.restart(node), print, clock: systemClock, signal };
@@ -187,7 +187,7 @@ async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {
   const path = join(data, 'cluster.json');
   const before = await readFile(path, 'utf8').catch(() => undefined);
   if (before === undefined) {
-    // A full disk must not leave an empty file, which no later start could read.
+    // Write the file atomically. Otherwise a full disk could leave an empty file, which no later start could read.
     await writeWhole(path, (file) => file.writeFile(JSON.stringify({ nodes })));
     return true;
   }

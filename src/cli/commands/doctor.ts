@@ -107,7 +107,7 @@ async function examineEngine(): Promise<Finding> {
   }
 }
 
-/** Tries the kernel features for private networks and simulated disks. All of them depend on namespaces. */
+/** Tests whether the kernel supports private networks and simulated disks. Both depend on Linux namespaces. */
 async function examineMechanisms(): Promise<Finding[]> {
   const { MECHANISMS } = await import('../../harness/scenario/namespace-needs.ts');
   return (await tryMechanisms(MECHANISMS)).map(({ mechanism: { name, remedy }, problem }) =>
@@ -181,7 +181,7 @@ async function examine(): Promise<Finding[]> {
   ];
 }
 
-/** Measures how much the duration of equal work varies, as p99 / median of 2,000 spins of about 50 us. */
+/** Measures timing noise: runs a busy loop of about 50 us 2,000 times, and returns the p99 of its duration over the median. */
 function spinNoise(): number {
   const durations = Array.from({ length: 2_000 }, () => {
     const start = systemClock.now();

@@ -186,7 +186,7 @@ Examples:
     const { patterns, scenarios, commands } = await subjectsOf(invocation);
     const results = text(invocation, 'results') ?? resultsFolder();
     const progress = gateProgress();
-    // The handler stays until the result is written, so that a late Ctrl-C does not lose it.
+    // The Ctrl-C handler stays installed until the result is written, so that a late Ctrl-C does not lose the result.
     using interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
     let measured: GateOutcome;
     try {
@@ -218,7 +218,7 @@ Examples:
         command: process.argv.slice(2),
       });
     } catch (error) {
-      // Nothing was measured yet, so there is nothing to judge.
+      // A Ctrl-C before the first measurement leaves nothing to judge, so just exit.
       if (interruption.signal.aborted) return EXIT.interrupted;
       throw error;
     } finally {

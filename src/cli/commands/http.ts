@@ -62,7 +62,7 @@ Examples:
 /** @throws UsageError unless the command has exactly one URL */
 export function urlIn(invocation: Invocation): string {
   const urls = [...invocation.positionals, ...[text(invocation, 'url') ?? []].flat()];
-  // A pasted command begins with 'curl'.
+  // Skip the word 'curl', with which a pasted curl command begins.
   const [url, ...more] = urls.length > 1 && /^curl(\.exe)?$/.test(urls[0] ?? '') ? urls.slice(1) : urls;
   if (url?.startsWith('curl ') === true) throw new UsageError('paste the curl command without quotes around it');
   if (flag(invocation, 'silent') && more.some((word) => /^\d\w*:\d/.test(word)))

@@ -12,7 +12,7 @@ import { scenarioNameOf } from '../scenario-file.ts';
 const DEFAULT_BUDGET_MS = 10 * 60_000;
 const DEFAULT_REPEATS = 5;
 const MAX_REPEATS = 1_000;
-/** A try needs time for a warm-up, a fault that causes an election, and the recovery. */
+/** Shortest allowed try (one run of the hunt). It needs time for a warm-up, a fault that causes an election, and the recovery. */
 const SHORTEST_TRY_MS = 10_000;
 
 export const hunt: CommandDefinition = {

@@ -73,7 +73,7 @@ Examples:
 
 interface Requested {
   readonly name: string;
-  /** The positional argument that names the gRPC method, and so is not a file. */
+  /** The positional argument that names the gRPC method. It must not be taken for the name of the file to write. */
   readonly method?: string;
   readonly scenario: (file: string) => PlainScenario;
 }

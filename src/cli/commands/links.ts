@@ -1,5 +1,5 @@
-// `windtunnel links`: carries the traffic between a system's members and to its clients. A separate
-// process, so that this costs neither the members nor the generator any time.
+// `windtunnel links`: runs the proxies (links) that carry traffic between a system's members, and from its clients. It is a
+// separate process, so that proxying takes no time from the members or the load generator.
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { LinkTable } from '../../harness/systems/links/link-table.ts';

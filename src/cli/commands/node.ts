@@ -105,7 +105,8 @@ export const node: CommandDefinition = {
       },
     };
     await start();
-    // After a signal only this node ends. When the harness closes standard input, all nodes end.
+    // After a signal only this node ends, so it hands over its leadership first. When the harness closes standard input, all
+    // nodes end, and no handover is needed.
     let endsAlone = false;
     for (const signal of ['SIGINT', 'SIGTERM'] as const)
       process.once(signal, () => {
@@ -130,7 +131,7 @@ export const node: CommandDefinition = {
       process.kill(process.pid, 'SIGKILL');
     });
     await restart;
-    // A leader can ask its followers for their spans only while it runs.
+    // Export the sampled traces before stopping, because a leader can fetch its followers' spans only while it runs.
     traced?.tracing.exportSampled();
     if (endsAlone) await running?.handOver();
     await running?.stop();

@@ -36,7 +36,7 @@ Examples:
     const timeoutMs = parseDuration(text(invocation, 'timeout') ?? TIMEOUT);
     if (timeoutMs <= 0) throw new UsageError('--timeout must be above 0');
     const cluster = await clusterOf(invocation);
-    // The nodes are tried in turn, so each gets its share of the time.
+    // The client tries the nodes in turn, so divide the timeout among them.
     const connectTimeoutMs = Math.max(MIN_CONNECT_MS, timeoutMs / cluster.endpoints.length);
     const client = await createClient({ ...cluster, timeoutMs, connectTimeoutMs }).connect();
     try {
@@ -61,7 +61,7 @@ function readParameter(word: string): SqlValue {
 function jsonValue(_key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
-  // Buffer's toJSON runs before this function sees the value.
+  // A Buffer arrives here as { type: 'Buffer', data }, because JSON.stringify has already called its toJSON.
   if (typeof value === 'object' && value !== null && (value as { type?: unknown }).type === 'Buffer') {
     return Buffer.from((value as unknown as { data: number[] }).data).toString('base64');
   }

@@ -37,7 +37,7 @@ Exit codes: 0 nothing was found, 95 an invariant was violated, 105 interrupted. 
       return EXIT.passed;
     }
     const name = text(invocation, 'mutant');
-    // One handler covers all searches. A signal between two handlers would kill the process.
+    // Install one signal handler for all searches. With one for each, a signal between two searches would kill the process.
     using interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
     const { signal } = interruption;
     if (name === 'all') return await huntAll(invocation, signal);

@@ -24,7 +24,7 @@ import { type CommandDefinition, UsageError, wholeNumber } from '../command.ts';
 import { shortPath } from '../folders.ts';
 
 const ACTIONS = ['up', 'write', 'status', 'down'];
-/** How long the programs may need to respond after their containers have started. */
+/** How long Prometheus, Grafana and Jaeger may take to respond after their containers have started. */
 const READY_TIMEOUT_MS = 90_000;
 const UP = 'npx --no-install windtunnel stack up';
 

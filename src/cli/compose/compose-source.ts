@@ -1,5 +1,5 @@
-// Generates a scenario for a compose file. The only active fault is a crash, which can be proven on any system. A network fault
-// can only be proven if the load crosses that network.
+// Generates a scenario for a compose file. The only fault that it enables is a crash, whose effect can be proven on any system.
+// The effect of a network fault can be proven only if the load crosses that network.
 
 import { frontOf, isStorePort } from '../../harness/systems/compose/front.ts';
 import type { ComposeModel } from '../../harness/systems/compose/model.ts';
@@ -82,7 +82,7 @@ ${workload.source}
   return { source, load: workload.says };
 }
 
-/** Usual ports of TLS and of gRPC. */
+/** Usual ports of TLS and of gRPC. A service on one of them is assumed not to speak plain HTTP. */
 const NOT_PLAIN_HTTP = new Set([443, 8_443, 50_051]);
 
 function mayBeHttp(port: number): boolean {

@@ -8,7 +8,10 @@ import { type Invocation, UsageError } from '../command.ts';
 import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
 import { composeSource } from './compose-source.ts';
 
-/** Needs Docker Compose, but no engine. Resolves with the exit code. @throws UsageError, LaunchError */
+/**
+ * Runs `init --compose`, which needs Docker Compose, but no running Docker engine. Resolves with the exit code.
+ * @throws UsageError, LaunchError
+ */
 export async function initFromCompose({ options, positionals }: Invocation): Promise<number> {
   const other = ['http', 'grpc', 'har', 'reference', 'proto'].find((name) => options[name] !== undefined);
   if (other !== undefined) throw new UsageError(`init takes --compose or --${other}, not both`);

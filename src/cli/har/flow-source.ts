@@ -22,7 +22,8 @@ export interface FlowSource {
  */
 export function flowSource(recording: Recording, name: string, module: string): FlowSource {
   const { origin, visits, recorded, otherHosts } = recording;
-  // Two passes: a value may first be sent under a harmless name, and only later be recognised as a secret.
+  // Generate the code twice, and let the first pass only collect secrets. A value may first be sent under a harmless name, and
+  // only later be recognised as a secret.
   const values = new Values(statementsOf(recording, new Values()).values.variables.keys());
   const { statements } = statementsOf(recording, values);
   const variables = [...values.variables.values()];

@@ -39,7 +39,7 @@ export type Entry = z.output<typeof entry>;
 export interface Visit {
   readonly url: URL;
   readonly request: Entry['request'];
-  /** The entry of the request, and those of its redirects. */
+  /** The HAR entry of the request, followed by the entries of its redirects. */
   readonly chain: readonly Entry[];
   /** Milliseconds for which the browser was idle before this request. */
   readonly idleMs: number;
@@ -73,7 +73,7 @@ export function readRecording(content: string, file: string): Recording {
   const urlOf = ([first]: readonly Entry[]) => new URL((first as Entry).request.url);
   const main = wanted.find(isPage) ?? wanted[0];
   if (main === undefined) throw new UsageError(`${file} has no request to repeat: static files and failed requests are left out`);
-  // A site that the user has opened or logged in to belongs to the flow, such as an identity provider.
+  // Keep the requests to every site that the user has opened or logged in to, such as an identity provider.
   const opened = wanted.filter(
     (chain) => chain === main || isPage(chain) || headerOf((chain[0] as Entry).request, 'authorization') !== '',
   );

@@ -1,4 +1,4 @@
-// Writes one recorded request as a call of `http`.
+// Generates the source code that repeats one recorded request with the flow's `http` client.
 
 import { attempt } from '../../runtime/attempt.ts';
 import { property, quote } from '../scenario-source.ts';
@@ -24,7 +24,7 @@ export function requestSource(visit: Visit, origin: string, values: Values): str
   const headers = headerFields(request, body?.[0] === 'body', values, expressionFor);
   const isStream = isEventStream(last);
   const { status } = last.response;
-  // A 304 needs the browser's cache. The flow has no cache, so it gets a 200.
+  // Do not expect a recorded 304. It depends on the browser's cache, and the flow has no cache, so it gets a 200.
   const expected = status < 300 || status === 304 ? undefined : status;
   const options: (Field | undefined)[] = [
     path.name === undefined ? undefined : ['name', quote(`${request.method} ${path.name}`)],
@@ -33,7 +33,7 @@ export function requestSource(visit: Visit, origin: string, values: Values): str
     headers.length > 0 ? ['headers', objectOf(headers)] : undefined,
     body,
     expected !== undefined && !(isRedirect(last) && chain.length > 1) ? ['expect', String(expected)] : undefined,
-    // The recording does not say whether the stream ever ends.
+    // Stop after one event, because the recording does not say whether the stream ever ends.
     isStream && request.method === 'GET' ? ['events', '1'] : undefined,
   ];
   const given = options.filter((option) => option !== undefined);

@@ -9,7 +9,7 @@ import { type Entry, headerOf, type Visit } from './recording.ts';
 
 /** Matches field names that hold personal, payment or session data. */
 const PERSONAL = /user_?name|^user$|login|e_?mail|phone|card|iban|ssn|csrf|xsrf|nonce|session/i;
-/** Credentials inside a longer text, such as XML or GraphQL. `$password` is only a variable. */
+/** Matches credentials inside a longer text, such as XML or GraphQL. A variable such as `$password` does not match. */
 const INSIDE = /(?<![$\w])\w*(passw(or)?d|secret|token|api_?key)\w*["']?\s*[:=>]\s*["']?[^$\s]|[^\s@"']+@[^\s@"']+\.[a-z]{2,}/i;
 /** Minimum length of a value to search for in responses. Shorter values would match by chance. */
 const DISTINCT = 6;
@@ -31,7 +31,7 @@ export function looksRandom(value: string): boolean {
 export class Values {
   /** Maps each secret value to the name of the environment variable that replaces it. */
   readonly variables = new Map<string, string>();
-  /** Variable names of the responses that the flow reads. */
+  /** The responses that the generated flow reads, each with the name of its variable in that code. */
   readonly replies = new Map<Visit, string>();
   readonly #answers: Answered[] = [];
   readonly #cookies = new Map<string, string>();
@@ -61,7 +61,8 @@ export class Values {
     const value = String(given);
     if (value === '') return undefined;
     const isSecret = this.#isSecret(name, value);
-    // A value that the client sent first was typed by the user, even if a response repeats it.
+    // Take a value from an earlier response only if the browser has not sent it before. Otherwise the user typed it, and the
+    // response only repeats it.
     const earlier = this.#sent.has(value) ? undefined : this.#fromAnswer(name, value, isSecret);
     if (earlier !== undefined) return earlier;
     if (value.length >= DISTINCT || isSecret) this.#sent.add(value);

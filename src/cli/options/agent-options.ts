@@ -58,6 +58,6 @@ export async function agentsOf(invocation: Invocation, loadMs: number): Promise<
     tls: ca === undefined ? undefined : { ca: await readNamedFile(ca) },
   };
   const addresses = endpoints.map((endpoint) => ({ endpoint, access }));
-  // The run did not start these agents, so it does not stop them.
+  // Disposing does nothing: the run did not start these agents, so it does not stop them.
   return () => Promise.resolve({ addresses, version: version(), [Symbol.asyncDispose]: () => Promise.resolve() });
 }

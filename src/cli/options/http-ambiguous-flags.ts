@@ -12,7 +12,7 @@ const REST_OF_A_FLAG = /^(isable-[a-z]+|ns-ttl)(=|$)/;
 /** @throws UsageError that says how to write either meaning */
 export function refuseAmbiguousFlags({ typed = [] }: Invocation): void {
   for (const { rawName, value = '' } of typed) {
-    // Programs in Go also take -d=10.
+    // Strip a leading '=', because load generators written in Go also accept -d=10.
     const bare = value.replace(/^=/, '').trim();
     if (rawName === '-d' && DURATION.test(bare)) {
       const duration = /\d$/.test(bare) ? `${bare}s` : bare;

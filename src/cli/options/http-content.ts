@@ -18,7 +18,7 @@ export interface Content {
   readonly headers: Readonly<Record<string, string>>;
   /** The body is a string if it is valid UTF-8, which is more readable in a saved scenario. */
   readonly body: string | Buffer | undefined;
-  /** The data, if --get moves it to the query. */
+  /** The value of the data flags, if --get sends it in the URL's query instead of the body. */
   readonly query?: string;
 }
 
@@ -34,7 +34,7 @@ export async function contentOf(invocation: Invocation, { url, user, http2 }: Ta
   const { given, removed } = await headersOf(invocation);
   const implied = Object.entries(await impliedHeaders(invocation, url)).filter(([name]) => !removed.has(name));
   const login = user === undefined ? {} : { authorization: `Basic ${Buffer.from(user).toString('base64')}` };
-  // The workload sends its own User-Agent unless it has an empty one.
+  // To remove the User-Agent, set it to '', because the workload otherwise adds its default one.
   const all = withHeaders(
     withHeaders({ ...Object.fromEntries(implied), ...(removed.has('user-agent') && { 'user-agent': '' }) }, given),
     login,
@@ -152,7 +152,7 @@ function onOneLine(file: Buffer, type: string | undefined): Buffer {
   if (encodingOf(file) === 'utf-8' && !isUtf8(file)) return file;
   const text = decodeSavedText(file);
   const isForm = type === undefined ? /^[\w.%[\]+-]+=/.test(text) : type.toLowerCase().startsWith(FORM);
-  // One line of application/x-ndjson is valid JSON, and needs its line break.
+  // Check the content type too, because a single line of application/x-ndjson is valid JSON, but must keep its line break.
   const isJsonType = type === undefined || /[/+]json\s*(;|$)/i.test(type);
   return isForm || (isJsonType && isJson(text)) ? Buffer.from(text.replaceAll(/[\r\n]/g, '')) : file;
 }

@@ -61,7 +61,7 @@ function valueOf(
   for (const [all, key, word = ''] of text.slice(whole.length).matchAll(new RegExp(`;\\s*(?:(type|filename)=)?${WORD}`, 'gis'))) {
     if (key?.toLowerCase() === 'filename') filename = unquoted(word);
     else if (key !== undefined) type = word.trim();
-    // Anything else after `type=` is a parameter of that type, such as its charset.
+    // Any other part after `type=` is a parameter of that content type, such as its charset.
     else if (type !== undefined && !/^(headers|encoder)=/i.test(word)) type += all;
     else
       throw new UsageError(

@@ -62,7 +62,7 @@ export const KUBERNETES_OPTIONS = {
 } satisfies Record<string, OptionSpec>;
 
 const MAX_AGENTS = 1_000;
-/** Extra time in the job's deadline for a run's warm-ups and checks. */
+/** Seconds added to the deadline of the agents' Kubernetes job, to cover the run's warm-ups and checks. */
 const SPARE_SECONDS = 3_300;
 const LONGEST_START_MS = 24 * 3_600_000;
 

@@ -24,7 +24,7 @@ export function loadOf(workload: HttpWorkload | GrpcWorkload, invocation: Invoca
   const vus = countOf(invocation, 'vus', 100_000);
   const iterations = countOf(invocation, 'iterations', 1_000_000_000);
   const duration = durationOf(invocation, 'duration');
-  // Lets every request use its whole timeout.
+  // Set the graceful stop to the timeout, so that the last requests are not cut off early.
   const rest = { gracefulStop: timeout, workload };
   if (invocation.options['stage'] !== undefined) return rampOf(invocation, vus, rest);
   if (iterations !== undefined) {
@@ -126,7 +126,7 @@ export function durationOf(invocation: Invocation, name: string): string | undef
   try {
     if (parseDuration(word) > 0 || name === 'warmup') return word;
   } catch {
-    // The value is usually a bare number, which is refused because tools disagree on its unit.
+    // Fall through to the error below. The value is usually a bare number, which is refused because tools disagree on its unit.
   }
   throw new UsageError(`--${name} takes a time such as '500ms', '30s' or '5m', not '${word}'`);
 }

@@ -4,7 +4,7 @@ import { etcd, external, reference, type System } from '../../harness/scenario/s
 import { choice, flag, type Invocation, text, UsageError, grouped } from '../command.ts';
 
 const KINDS = ['process', 'docker', 'compose', 'etcd', 'external'] as const;
-/** Options that need a certain kind of system. */
+/** Flags that are valid only with certain values of --target. */
 const BELONGS: Readonly<Record<string, readonly string[]>> = {
   external: ['endpoint', 'http-endpoint', 'protocol', 'ca', 'token-file'],
   docker: ['image', 'cpus', 'memory', 'net-admin'],
@@ -82,7 +82,7 @@ export function systemOf(invocation: Invocation): System | undefined {
       const [image, cpus, memory] = ['image', 'cpus', 'memory'].map((name) => text(invocation, name));
       const containers = {
         ...(image !== undefined && { image }),
-        // Validation of the scenario reports a malformed number.
+        // A malformed --cpus is not checked here. The scenario's validation reports it.
         ...(cpus !== undefined && { cpus: Number(cpus) }),
         ...(memory !== undefined && { memory }),
         netAdmin: flag(invocation, 'net-admin'),

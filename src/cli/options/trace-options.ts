@@ -73,7 +73,7 @@ export function tracesOf(
   const unsent = { destination: undefined, sample: 0, resource, page, ...service };
   if (!isSent) return unsent;
   const variables = new OtelVariables(environment, warn);
-  // Every exporting thread reads these again. Here they are read for their warnings.
+  // Read the OTEL_ variables now only to print their warnings. Every thread that exports spans reads them again.
   if (destination.kind === 'otlp') otlpSettingsOf(variables);
   const share = sample === undefined ? (sampledShareOf(variables) ?? DEFAULT_SAMPLE) : Number(sample);
   return share === 0 && word === undefined ? unsent : { destination, sample: share, resource, page, ...service };

@@ -8,13 +8,13 @@ import { SkippedLines } from './skipped-lines.ts';
 import type { HistorySource } from './source.ts';
 
 export interface Beginning {
-  /** The first lines that are not blank, without indentation. Empty if there are none. */
+  /** The file's first lines that are not blank, without indentation. Empty if there are none. */
   readonly firstLines: readonly Line[];
   /** The first line with a header or an operation, if any. */
   readonly start: Line | undefined;
   /** The lines before `start`. */
   readonly before: SkippedLines;
-  /** Whether a line up to `start` is from the logger of Jepsen's etcd test. */
+  /** Whether any line up to `start` was written by the logger of Jepsen's etcd test. */
   readonly isEtcdLog: boolean;
 }
 
@@ -40,7 +40,8 @@ export async function beginningOf(source: HistorySource): Promise<Beginning> {
       if (line.text !== '' && firstLines.length < FIRST_LINES) firstLines.push(line);
       isEtcdLog ||= ETCD_LOGGER.test(line.text);
       if (mentionsHeader(line.text) || mentionsOperation(line.text)) return { firstLines, start: line, before, isEtcdLog };
-      // The limit counts only earlier lines, so a single long line reaches its format's reader, which gives a better message.
+      // The size limit counts only earlier lines. A single very long line therefore reaches the reader of its format, which gives
+      // a better message.
       if (line.number > MAX_LINES || characters > MAX_CHARACTERS) {
         const reason = 'the file is not a history: there is no header and no operation in its first 100,000 lines or 16 MiB';
         throw new HistoryFormatError(source.name, line.number, line.text, reason);

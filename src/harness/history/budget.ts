@@ -17,11 +17,11 @@ const MIB = 1024 * 1024;
 const YOUNG_BYTES = 192 * MIB;
 const { heap_size_limit: heapLimit } = getHeapStatistics();
 
-/** Heap that the operations may fill. The other half is for the checker. */
+/** Bytes of heap that a history's operations may fill: half of the usable heap. The other half is for the checker. */
 export const MAX_HEAP_BYTES = Math.max(heapLimit - YOUNG_BYTES, heapLimit / 3) / 2;
 /** Limit on the resident size of the whole process: half the memory of the machine or container. */
 const MAX_RESIDENT_BYTES = Math.min(process.constrainedMemory() || Infinity, totalmem()) / 2;
-/** Garbage allowed above the limit, so that a nearly full heap is not collected at every chunk. */
+/** Factor by which the heap may exceed its limit before garbage is collected, so that this does not happen at every chunk. */
 const SLACK = 1.2;
 /** Only one check in this many reads the resident size, because that reads a file. */
 const RESIDENT_EVERY = 16;
@@ -62,7 +62,7 @@ export class Budget {
   readonly #deadlineMs: number;
   readonly #mostHeapBytes: number;
   #looks = 0;
-  /** Ends the timer. */
+  /** Cancels the timer of the time limit. */
   readonly close: Cancel;
 
   constructor({ timeLimitMs = Infinity, mostHeapBytes = MAX_HEAP_BYTES, signal, clock = systemClock }: BudgetOptions = {}) {

@@ -1,4 +1,4 @@
-// Fills in what recorders leave out: numbers for named clients, and `f` for completions.
+// Fills in what other tools' histories may leave out: process numbers for named clients, and the function `f` of completions.
 
 import type { Budget } from './budget.ts';
 import type { HistoryEvent } from './event.ts';
@@ -15,7 +15,7 @@ const FIRST_FREE = 1_000;
 export class Clients {
   readonly #numbers = new Map<string, number>();
   readonly #taken = new Set<number>();
-  /** All numbers from FIRST_FREE up to this one are taken. */
+  /** Where the search for a free client number continues. All numbers from FIRST_FREE up to this one are taken. */
   #free = FIRST_FREE;
   /** The function that each process invoked last. */
   readonly #invoked = new Map<number, string>();
@@ -45,8 +45,8 @@ export class Clients {
 }
 
 /**
- * Gives each operation a client of its own. A completion belongs to the earliest invocation that it
- * matches. Returns a completion that matches no invocation, if there is one.
+ * Gives each operation a client of its own, for histories that name no process. A completion is paired with the earliest
+ * invocation that it matches. Returns a completion that matches no invocation, if there is one.
  */
 export function giveClients(events: readonly HistoryEvent[], budget: Budget): HistoryEvent | undefined {
   let clients = 0;

@@ -21,7 +21,7 @@ export async function* readEdnHistory(source: HistorySource, last: boolean): Asy
   if (events.length > 0) yield events;
 }
 
-/** Characters of a line that an error shows. */
+/** Number of characters of the offending line that an error message shows. */
 const SHOWN = 150;
 
 /** Parses whole lines as they arrive. An incomplete value is kept until more text arrives. */
@@ -31,9 +31,9 @@ class Parser {
   /** Text after the last newline. */
   #rest = '';
   #text = '';
-  /** Lines before the first of `text`. */
+  /** Number of the file's lines that come before the buffered text. */
   #lines = 0;
-  /** Characters before `text` in its first line. */
+  /** Number of characters that come before the buffered text in its first line. */
   #column = 0;
   /** Closing bracket of the vector of operations. Undefined unless one has been opened. */
   #close: ']' | ')' | undefined;
@@ -81,7 +81,7 @@ class Parser {
     return events;
   }
 
-  /** Position of the next operation; undefined at the end of the text or of the history. */
+  /** Returns the offset of the next operation, or undefined at the end of the text or of the history. */
   #next(reader: EdnReader): number | undefined {
     if (!this.#begun) {
       if (reader.next() === undefined) return undefined;
@@ -121,7 +121,7 @@ class Parser {
     const end = this.#text.indexOf('\n', begin);
     const line = this.#lines + this.#text.slice(0, begin).split('\n').length;
     const text = this.#text.slice(begin, end < 0 ? undefined : end);
-    // In a long line, the error's surroundings matter more than the beginning.
+    // For a long line, show the text around the error instead of the line's beginning.
     const column = error.offset - begin;
     const place = column + 1 + (begin === 0 ? this.#column : 0);
     const shown = column < SHOWN ? text.slice(0, SHOWN) : `...${text.slice(column - SHOWN / 2, column + SHOWN / 2)}`;

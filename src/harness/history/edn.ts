@@ -39,9 +39,9 @@ const RATIO = /^([+-]?\d+)\/(\d+)$/;
 /** Tags of plain vectors and sets, such as #clojure.lang.MapEntry[k v] and #ordered/set (1 2). */
 const VECTOR_TAG = /(^|[./])(mapentry|tuple)$/i;
 const SET_TAG = /(^|[./])(ordered)?set$/i;
-/** The tag of a record, with which a whole history may begin. */
+/** Matches the tag of a Clojure record, with which a whole history may begin. */
 const RECORD = /#[\w./-]+\s*(?=[[(])/y;
-/** The identity of an object, as in #object[...] and #atom[...]. */
+/** Matches the identity hash that Clojure prints for an object, as in #object[...] and #atom[...]. */
 const HASH = /^0x[\da-f]+$/;
 /** Java's names for classes of arrays, such as [B and [Ljava.lang.String; */
 const ARRAY_CLASS = /\[{1,9}(L[\w.$]+;|[BCDFIJSZ](?=[,}]))/y;
@@ -71,7 +71,7 @@ export class EdnReader {
   #depth = 0;
   // Cache of keywords, because histories repeat a few of them millions of times.
   readonly #keywords: Map<string, string>;
-  /** The key that last followed each key. */
+  /** For each map key, the key that came after it last time. It predicts the next key, because most maps have the same order. */
   readonly #followers = new Map<string, string>();
 
   /** @param keywords keywords that an earlier reader of the same history has seen */
@@ -80,7 +80,7 @@ export class EdnReader {
     this.#keywords = keywords;
   }
 
-  /** Position of the next value, after comments and discarded values; undefined at the end. */
+  /** Skips comments and discarded values (#_), and returns the offset of the next value, or undefined at the end. */
   next(): number | undefined {
     this.#skip();
     return this.#at < this.#text.length ? this.#at : undefined;
@@ -91,7 +91,7 @@ export class EdnReader {
     return this.#at;
   }
 
-  /** The value at the current position. @throws EdnError */
+  /** Reads the value at the current position. @throws EdnError */
   read(): unknown {
     // Increase the depth before skipping, because skipping reads discarded values (#_), which may be nested too.
     if (++this.#depth > MAX_DEPTH) throw new EdnError(`a value is nested deeper than ${MAX_DEPTH} levels`, this.#at);
@@ -147,10 +147,10 @@ export class EdnReader {
     }
   }
 
-  /** Moves past the name of an array's class, whose bracket never closes. */
+  /** Reads the name of a Java array class such as [B, if one begins here. Its bracket never closes, so it is not a vector. */
   #arrayClass(): string | undefined {
     const following = this.#text.charCodeAt(this.#at + 1);
-    // Fast path: only capital letters and '[' lie in this range, and a class name needs one of them next.
+    // Fast path: in a class name, '[' is followed by a capital letter or another '[', which lie in this range of codes.
     if (following < 0x42 || following > 0x5b) return undefined;
     ARRAY_CLASS.lastIndex = this.#at;
     const name = ARRAY_CLASS.exec(this.#text)?.[0];

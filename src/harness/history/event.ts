@@ -12,23 +12,23 @@ export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
  */
 export const MISMATCH = 'mismatch';
 
-/** An event for the writer, which adds the index. */
+/** An event as it is given to the history writer, which adds the index. */
 export interface NewHistoryEvent {
   /** The process, which runs one operation at a time. Checkers ignore processes with names ('nemesis'). */
   readonly process: number | string;
   readonly type: EventType;
   /** The function: 'read', 'write', 'cas', 'txn' and others, depending on the model. */
   readonly f: string;
-  /** Names one of several independent objects. Absent if there is only one. */
+  /** Key of the object that the operation works on, if the history has several independent objects. */
   readonly key?: string;
-  /** JSON: the argument of an `invoke`, the result of an `ok`. For a `cas`: [from, to]. */
+  /** The argument of an `invoke`, or the result of an `ok`, as JSON. For a `cas`, it is [from, to]. */
   readonly value: unknown;
   /** Nanoseconds since the start of the run, for display only. File order is what counts. */
   readonly timeNs: number;
   readonly node?: string;
   /** Stable error code of a `fail` or `info`. */
   readonly error?: string;
-  /** Marks the reads after the load, when the system has had its time to converge. */
+  /** Marks a final read: one that runs after the load, when the system has had time to converge. */
   readonly final?: boolean;
 }
 
@@ -109,7 +109,7 @@ export const MISPLACED_HEADER =
 
 const TYPES: ReadonlySet<unknown> = new Set<EventType>(['invoke', 'ok', 'fail', 'info']);
 
-/** Why the value is not an event, or undefined if it is. `index` and `timeNs` are optional. */
+/** Returns why the value is not an event, or undefined if it is one. `index` and `timeNs` are optional. */
 export function whyNotAnEvent(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return 'an event must be a JSON object';
   if ('windtunnel' in value && !('type' in value)) return MISPLACED_HEADER;

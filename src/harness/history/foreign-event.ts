@@ -32,12 +32,12 @@ export function eventOf(form: unknown): HistoryEvent {
   if (!('type' in map)) {
     if (map['windtunnel'] === 'history') throw new NotAnEventError(MISPLACED_HEADER);
     const names = Object.keys(map);
-    // Jepsen since 0.3 prints records: #jepsen.history.Op{...}.
+    // Unwrap a record such as #jepsen.history.Op{...}, which Jepsen prints since 0.3.
     if (names.length === 1 && names[0]?.startsWith('#') === true) return eventOf(map[names[0]]);
     const plain = Object.fromEntries(names.map((name) => [plainName(name), map[name]]));
     if ('type' in plain) return eventOf(plain);
   }
-  // Some recorders have other names for two of the fields.
+  // Some tools use other names for two of the fields, such as `client` for `process`.
   return made(
     map['index'],
     map['process'] ?? map['client'],
@@ -119,6 +119,6 @@ function withoutColon(name: string): string {
 
 function timeOf(value: unknown): number {
   if (typeof value === 'number') return value;
-  // Nanoseconds of a wall clock exceed 2^53 and lose digits. Times are only for display.
+  // Losing digits is fine here. Wall-clock nanoseconds exceed 2^53, but times are only for display.
   return Number((typeof value === 'string' ? largeNumberIn(value) : undefined) ?? Number.NaN);
 }

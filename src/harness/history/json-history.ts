@@ -70,7 +70,7 @@ function linesIn(text: string): number {
   return lines;
 }
 
-/** Where the outermost objects begin and end. The last one may be cut off. */
+/** Yields the offsets at which the outermost JSON objects begin and end. The last object may be cut off. */
 function* objectsIn(text: string): Generator<readonly [begin: number, end: number]> {
   let depth = 0;
   let begin = 0;

@@ -22,7 +22,7 @@ export function parseJson(text: string): unknown {
   return JSON.parse(text, revive as (key: string, value: unknown) => unknown);
 }
 
-/** Whether no number can have lost digits. Visits every part. @throws NestingError */
+/** Whether JSON.parse has kept all digits of every number in the value. It visits all nested values. @throws NestingError */
 function isExact(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return value <= Number.MAX_SAFE_INTEGER && value >= Number.MIN_SAFE_INTEGER;
   if (typeof value !== 'object' || value === null) return true;
@@ -34,7 +34,7 @@ function isExact(value: unknown, depth: number): boolean {
   }
   for (const key in value) {
     const part = (value as Record<string, unknown>)[key];
-    // A shortcut, because most parts of an event are texts and small numbers.
+    // Skip strings without a recursive call, for speed. Most parts of an event are strings and small numbers.
     if (typeof part !== 'string' && !isExact(part, depth + 1) && !TIMES.has(key)) areAll = false;
   }
   return areAll;

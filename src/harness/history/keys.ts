@@ -1,4 +1,4 @@
-// How the values of a foreign history name one of several objects.
+// Finds the key inside the values of another tool's history. The key says which of several objects an operation works on.
 
 import type { HistoryEvent } from './event.ts';
 import { isPair } from './usage.ts';
@@ -44,7 +44,7 @@ function isTuple({ f, value }: HistoryEvent): boolean {
   return !is('cas', f) || isPair(value[1]);
 }
 
-/** The key in an event's value, and the rest of the value; undefined without a key. */
+/** Splits an event's value into its key and the rest. Returns undefined if the value has no key. */
 export function splitKey(keys: Keys, { type, f, value }: HistoryEvent): readonly [key: string, value: unknown] | undefined {
   if (keys === 'none') return undefined;
   if (keys === 'maps') return partsOf(value);

@@ -1,6 +1,5 @@
-// Logs in which some lines are operations, as Jepsen writes them:
-//   ... jepsen.util: 0  :invoke  :write  4
-// or as maps in EDN or JSON.
+// Reads histories from logs in which only some lines are operations. An operation is a map in EDN or JSON, or a line of words as
+// Jepsen writes it: `... jepsen.util: 0 :invoke :write 4`.
 
 import { stripVTControlCharacters } from 'node:util';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -18,7 +17,7 @@ import type { HistorySource } from './source.ts';
 const ETCD = /^INFO\s+jepsen\.util\s+-\s+/;
 const WORDS = /(?:^|\s)(\d+|:(?!type\b)[\w-]+)\s+:(invoke|ok|fail|info)\s+:([^\s"]+)(?:\s+(.*))?$/s;
 const TYPE_FIELD = /:type\s+:|"type"\s*:/;
-/** The beginning of a map, which may be a record. */
+/** Matches the beginning of a map, with or without the tag of a Clojure record. */
 const MAP = /(?:#[\w.]{1,200})?\{/;
 
 /** Match a fragment of an operation: as a line of words (0 :invoke :write 4), and as a map of any notation. */
@@ -44,7 +43,8 @@ export async function* readLog(
   last: boolean,
   skipped: SkippedLines,
 ): AsyncGenerator<readonly HistoryEvent[]> {
-  // The log's notation. A log of words may also have multi-line maps, because Jepsen prints its test and its analysis.
+  // How the log writes its operations. A log with lines of words may also contain multi-line maps, because Jepsen prints its test
+  // and its analysis.
   let notation: 'words' | 'maps' | undefined;
   /** The first line with a fragment of a map. It is an error, unless the log turns out to have its operations in words. */
   let suspect: Line | undefined;

@@ -41,7 +41,10 @@ export async function mergeHistories(parts: readonly string[], into: string, err
   }
 }
 
-/** Gap between the process numbers of one client whose widened operations overlap. */
+/**
+ * Step between the process numbers of one client. A client gets extra numbers (lanes) when its operations overlap after `widened`
+ * has lengthened them.
+ */
 const LANE = 2 ** 40;
 
 /**
@@ -76,7 +79,7 @@ class Lanes {
   end(event: HistoryEvent): HistoryEvent {
     const client = this.#clients.get(event.process);
     const lane = client?.taken.shift() ?? 0;
-    // After an operation that may still happen, a process does nothing more.
+    // Do not reuse the lane after an `info`. That operation may still take effect, so its process must do nothing more.
     if (event.type !== 'info') client?.free.push(lane);
     return inLane(event, lane);
   }

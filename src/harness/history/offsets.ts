@@ -1,4 +1,4 @@
-// Positions in a log. They only have to rise, and may leave gaps.
+// Offsets: the positions of records in a log. They must increase, but may have gaps.
 
 /** A whole number, or text of whole numbers with '-' between them, as in Redis: '1700000000-3'. */
 export type Offset = number | string;
@@ -22,7 +22,7 @@ export function isAfter(offset: Offset, other: Offset): boolean {
   return typeof offset === 'number' && typeof other === 'number' ? offset > other : sortKeyOf(offset) > sortKeyOf(other);
 }
 
-/** Returns the offset after which a reader continues, given these records. Null is the beginning. */
+/** Returns the highest offset among `after` and the records. A reader continues after it. Null means the beginning of the log. */
 export function highestOffset(after: Offset | null, records: readonly (readonly [Offset, unknown])[]): Offset | null {
   return records.reduce((highest, [offset]) => (highest === null || isAfter(offset, highest) ? offset : highest), after);
 }

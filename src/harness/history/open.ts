@@ -47,7 +47,7 @@ export interface OpenOptions {
   readonly whole?: boolean;
 }
 
-/** Number of events after which the workload is first guessed. */
+/** Number of events that are read before the first attempt to detect the history's model. */
 const FIRST_LOOK_EVENTS = 5_000;
 
 /**
@@ -111,7 +111,7 @@ function formatOf(
   // The first operation of an array, or the first field of an operation, may be on a later line.
   const begin = firstLines.map((line) => line.text).join('\n');
   if (JSON_OBJECT.test(begin)) return ['json', isJson(text) ? readJsonLines : readJsonObjects];
-  // Some logs begin with the time in brackets.
+  // A leading bracket means EDN, unless it begins a timestamp, as in some logs.
   if (/^[[({#;]/.test(text) && !/^\[\d+[-:]\d/.test(text)) return ['edn', readEdnHistory];
   if (isEtcdLog) return ['etcd-log', readLog];
   if (start !== undefined) return ['log', readLog];
@@ -194,7 +194,10 @@ async function* streamed(
   }
 }
 
-/** Conventional defaults for a format and model, which the history itself does not state. */
+/**
+ * Returns what a history does not state, by the conventions of its format and model: the initial values, and what a read of nil
+ * means.
+ */
 function meaningOf(
   format: HistoryFormat,
   model: HistoryModel,
@@ -204,7 +207,7 @@ function meaningOf(
   const nilReadIsUnknown = format !== 'etcd-log' && !isTransactional;
   // In its recorded histories, Knossos' registers start at 0. Other tools start at nil.
   if (model === 'register' && format !== 'etcd-log') return { initial: [0, null], nilReadIsUnknown };
-  // A history with only reads could come from registers or counters.
+  // A history with only reads could come from registers, which start at nil, or from counters, which start at 0.
   const isOnlyRead = model === 'register-map' && seen.every((event) => !isClient(event) || is('read', event.f));
   const mayBeZero = isOnlyRead || seen.some((event) => beginsWithZero(model, event));
   return { initial: mayBeZero ? [null, 0] : [null], nilReadIsUnknown };

@@ -11,7 +11,7 @@ export interface Operation {
   readonly process: number;
   /** The function, such as 'read'. */
   readonly f: string;
-  /** Names one of several independent objects; undefined if there is only one. */
+  /** Key of the object that the operation works on. Undefined if the history has only one object. */
   readonly key: string | undefined;
   /** The argument, such as the value of a write. */
   readonly input: unknown;
@@ -31,6 +31,6 @@ export interface Operation {
   readonly calledNs: number;
   /** Time of the completion. NaN if none was recorded. */
   readonly returnedNs: number;
-  /** Set for reads after the load, when the system has had its time to converge. */
+  /** Set for a final read: one that runs after the load, when the system has had time to converge. */
   readonly isFinal?: true;
 }

@@ -1,4 +1,4 @@
-// Orders a foreign history's events: by index, else by time, else by line.
+// Orders the events of another tool's history: by their index if they have one, otherwise by time, otherwise by line.
 
 import type { Budget } from './budget.ts';
 import { giveClients } from './clients.ts';
@@ -90,7 +90,10 @@ function hasTimes(events: readonly HistoryEvent[]): boolean {
   return events.length > 0;
 }
 
-/** Orders the joined logs of several clients. Undefined if they are in order, or lack times. */
+/**
+ * Sorts events by time, for a file that joins the logs of several clients. Returns undefined if the events are already in order,
+ * or have no times.
+ */
 function byTime(events: readonly HistoryEvent[] | undefined, budget: Budget): readonly HistoryEvent[] | undefined {
   if (events === undefined) return undefined;
   const sorted = events.toSorted((a, b) => a.timeNs - b.timeNs);
@@ -129,7 +132,10 @@ function concurrently(results: readonly HistoryEvent[]): HistoryEvent[] {
 
 const ANSWERING: readonly Verb[] = ['read', 'dequeue', 'drain', 'generate'];
 
-/** Infers the argument from the result. @param isKeyed whether every result is [key, value] */
+/**
+ * Infers an operation's argument from its result, for a history without invocations.
+ * @param isKeyed whether every result is [key, value]
+ */
 function askedFor({ f, value }: HistoryEvent, isKeyed: boolean): unknown {
   if (isSteps(value)) return value.map(([name, key, result]) => [name, key, is('read', String(name)) ? null : result]);
   if (!ANSWERING.some((verb) => is(verb, f))) return value;

@@ -1,6 +1,6 @@
 // The names of the consistency guarantees that a system can promise. check/ has their meanings.
 
-/** Levels of isolation, strongest first. Each implies those after it. */
+/** Isolation levels, strongest first. Each level implies the ones after it. */
 export const ISOLATION_LEVELS = [
   'strict-serializable',
   'strong-session-serializable',
@@ -14,7 +14,7 @@ export const ISOLATION_LEVELS = [
 /** The isolation levels without real-time order at which a bank's total is preserved. */
 export const WHOLE_SNAPSHOTS = ['serializable', 'repeatable-read', 'snapshot-isolation'] as const;
 
-/** Session guarantees, which restrict what one client may see. The first implies the others. */
+/** Session guarantees, which restrict what one client may see. The first guarantee implies the others. */
 export const SESSION_GUARANTEES = [
   'causal',
   'read-your-writes',
@@ -26,11 +26,11 @@ export const SESSION_GUARANTEES = [
 export const CONSISTENCY_MODELS = [...ISOLATION_LEVELS, ...SESSION_GUARANTEES] as const;
 export type ConsistencyModel = (typeof CONSISTENCY_MODELS)[number];
 
-/** Promises of queues and logs. The first implies the others. */
+/** Delivery guarantees of queues and logs. The first guarantee implies the others. */
 export const DELIVERIES = ['exactly-once', 'at-least-once', 'at-most-once'] as const;
 export type Delivery = (typeof DELIVERIES)[number];
 
-/** Promises of locks, strongest first. */
+/** Guarantees of locks, strongest first. */
 export const EXCLUSIONS = ['exclusive', 'fenced', 'leased'] as const;
 export type Exclusion = (typeof EXCLUSIONS)[number];
 

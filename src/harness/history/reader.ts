@@ -65,7 +65,7 @@ function eventOf(path: string, line: Line, expected: number): HistoryEvent {
   const event = value as { -readonly [field in keyof HistoryEvent]: HistoryEvent[field] };
   event.index ??= expected;
   event.timeNs ??= Number.NaN;
-  // A gap means lost lines, and a lost write would look like a violation by the system under test.
+  // Refuse a gap in the indexes. It means that lines were lost, and a lost write would look like a bug of the system under test.
   if (event.index !== expected)
     throw new HistoryFormatError(
       path,

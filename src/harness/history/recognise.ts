@@ -54,7 +54,7 @@ const FUNCTIONS: Readonly<Record<HistoryModel, Readonly<Record<string, Verb>>>> 
 interface Seen {
   readonly usages: ReadonlyMap<string, Usage>;
   readonly reads: readonly Usage[];
-  /** Functions that are not reads. */
+  /** Usage of the history's functions other than reads. */
   readonly others: readonly Usage[];
   /** Shapes of the results of reads. */
   readonly answered: ReadonlySet<Shape>;
@@ -73,7 +73,7 @@ const areBalances = (value: unknown) => {
 const hasFields = (value: unknown, fields: readonly string[]) =>
   typeof value === 'object' && value !== null && fields.every((field) => field in value || `:${field}` in value);
 
-/** The first rule that fits decides, so a rule may assume that no earlier one fits. */
+/** The rules that detect a history's model. The first rule that fits decides, so a rule may assume that no earlier one fits. */
 const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen) => boolean }[] = [
   // Without operations, any model will do.
   { model: 'register', fits: ({ usages }) => usages.size === 0 },
@@ -84,7 +84,7 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
   { model: 'rw-register', fits: ({ usages }) => stepsIn(usages).length > 0 },
   { model: 'semaphore', fits: ({ has, given }) => has('acquire', 'release') && given.has('number') },
   { model: 'mutex', fits: () => true },
-  // Unknown steps of transactions, such as Kafka's, are not queue elements.
+  // Not a queue if the arguments are transactions with unknown steps, such as those of Jepsen's Kafka test.
   { model: 'queue', fits: ({ others }) => !others.some(({ someGiven }) => someGiven.some(isOtherSteps)) },
   {
     model: 'bank',
@@ -106,7 +106,8 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
       const pairsOnly = [...usages.values()].every(
         ({ someGiven, someAnswered }) => someGiven.every(isAsked) && someAnswered.every(isVersioned),
       );
-      // A compare-and-set from nil is a pair too, so another operation must confirm the model.
+      // Pairs alone do not prove this model, because a compare-and-set from nil has a pair too. A read or a result must confirm
+      // it.
       return (
         pairsOnly &&
         (reads.some(({ given }) => given.has('list')) ||
@@ -143,11 +144,11 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
       only(answered, 'number') &&
       answered.size > 0 &&
       only(given, 'number') &&
-      // A counter has no increments that return the new total.
+      // If an increment returns the new total, the history does not fit the counter model.
       others.every(({ someGiven, someAnswered }) => someAnswered.every((value) => value === 1 || someGiven.includes(value))),
   },
   {
-    // The history has no read results. Only a counter adds the same number repeatedly.
+    // Without read results, a history counts as a counter if it adds the same number more than once.
     model: 'counter',
     fits: ({ answered, given, others }) =>
       answered.size === 0 && only(given, 'number') && others.some(({ someGiven }) => new Set(someGiven).size < someGiven.length),
@@ -155,7 +156,7 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
   { model: 'set', fits: ({ answered, has }) => answered.size === 0 && has('add') },
   {
     model: 'register',
-    // If only reads are known, a collection could be anything.
+    // If the history has only reads, they must return numbers or text. A collection could belong to any model.
     fits: ({ answered, others }) => others.length > 0 || only(answered, 'number', 'text'),
   },
   {
@@ -175,13 +176,13 @@ function isOtherSteps(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every((step) => Array.isArray(step) && isName(step[0]));
 }
 
-/** Whether reads return something other than what was added, such as records with extra fields. */
+/** Whether only numbers or text were added, but reads return other elements, such as records with extra fields. */
 function isForeignToReads({ given, reads }: Seen): boolean {
   const elements = reads.flatMap(({ someAnswered }) => someAnswered.flatMap((value) => elementsOf(value) ?? []));
   return elements.length > 0 && only(given, 'number', 'text') && !elements.some(isScalar);
 }
 
-/** Whether reads return maps of keys that were only written separately. */
+/** Whether a read returns a map whose set of keys no single write had, so that it combines several writes. */
 function isPutTogether(others: readonly Usage[], reads: readonly Usage[]): boolean {
   const keysOf = (value: unknown) => (typeof value === 'object' && value !== null ? Object.keys(value).sort().join() : '');
   const written = new Set(others.flatMap(({ someGiven }) => someGiven.map(keysOf)));
@@ -222,7 +223,7 @@ export function recognise(events: readonly HistoryEvent[], wanted?: HistoryModel
 /** Models whose reads have an argument. */
 const TAKES_QUESTIONS: ReadonlySet<HistoryModel> = new Set<HistoryModel>(['list-append', 'rw-register', 'versioned-register']);
 
-/** Whether a read had an argument. Results that Knossos copies into invocations do not count. */
+/** Whether this read function is called with an argument. Results that Knossos copies into invocations do not count. */
 function isQuestion({ someGiven, someAnswered }: Usage): boolean {
   const answers = new Set(someAnswered.map((value) => JSON.stringify(value)));
   return someGiven.some((value) => !answers.has(JSON.stringify(value)));

@@ -1,4 +1,5 @@
-// The final reads of single members. They have a named process, so other checkers skip them.
+// Helpers for the final reads that query one member each. Their events have the process name 'replica', so other checkers skip
+// them.
 
 import type { HistoryModel } from './event.ts';
 import { elementsOf } from './value.ts';

@@ -12,7 +12,10 @@ export const STANDARD_INPUT = '-';
 /** Size of a read. At 128 KiB the text would be a large object for V8, which usually needs a full garbage collection. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** Guards against gzip bombs: beyond this size, the output may be at most MAX_GROWTH times the input. Histories have 10 to 50. */
+/**
+ * Decompressed bytes that are always allowed. Beyond this size, the output may be at most MAX_GROWTH times the input, which
+ * guards against gzip bombs. Real histories grow 10 to 50 times.
+ */
 const FREE_BYTES = 32 * 1024 * 1024;
 const MAX_GROWTH = 200;
 
@@ -27,10 +30,9 @@ export interface HistorySource {
   readonly name: string;
   readonly budget: Budget;
   /**
-   * All bytes, decompressed, as UTF-8 without a byte-order mark. Can be called again until a call
-   * is the `last`: a pipe gives its bytes only once, so they are kept until then.
-   * @throws Node's error when the source cannot be read; zlib's or CompressionError for compressed
-   * bytes; what the budget throws
+   * Yields all bytes, decompressed, as UTF-8 without a byte-order mark. It can be called repeatedly, until a call sets `last`. A
+   * pipe gives its bytes only once, so they are kept in memory until then.
+   * @throws Node's error when the source cannot be read; zlib's or CompressionError for compressed bytes; what the budget throws
    */
   chunks(last?: boolean): AsyncIterable<Buffer>;
   /** Closes a pipe that has not ended. */
@@ -47,7 +49,7 @@ export function sourceOf(path: string, budget = new Budget()): HistorySource {
   const open = (): Readable => {
     if (path === STANDARD_INPUT) return process.stdin;
     if (kind?.isFIFO() !== true) return createReadStream(path, { highWaterMark: CHUNK_BYTES });
-    // Reading a silent pipe as a file would block a thread, and the process could not exit.
+    // Open the pipe as a socket. Reading it as a file would block a thread while no data comes, and the process could not exit.
     return new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), readable: true, writable: false });
   };
   if (path !== STANDARD_INPUT && (kind?.isFile() ?? true))
@@ -63,13 +65,13 @@ async function* within(budget: Budget, chunks: AsyncIterable<Buffer>): AsyncGene
       yield chunk;
     }
   } catch (error) {
-    // Prefer the budget's reason to the stream's own abort error.
+    // If the budget has aborted the read, throw its reason instead of the stream's generic abort error.
     budget.signal.throwIfAborted();
     throw error;
   }
 }
 
-/** Keeps bytes that arrive only once, so that they can be read again. */
+/** Keeps the bytes of a pipe, which arrive only once, so that they can be read again. */
 class Pipe {
   readonly #open: () => Readable;
   #stream: Readable | undefined;
@@ -107,7 +109,9 @@ class Pipe {
   }
 }
 
-/** Undoes gzip, and the encoding that a byte-order mark names: PowerShell writes UTF-16. */
+/**
+ * Decompresses gzip, and converts to UTF-8 if a byte-order mark names another encoding. PowerShell writes UTF-16, for example.
+ */
 async function* plain(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const [magic, arrived] = await begin(bytes, 2);
   const isCompressed = magic[0] === 0x1f && magic[1] === 0x8b;
@@ -133,7 +137,7 @@ async function* decompressed(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffe
     arrived += chunk.length;
     return chunk;
   });
-  // An error of either stream ends the iteration.
+  // The callback can ignore errors, because an error of either stream makes this loop throw.
   for await (const chunk of pipeline(compressed, gunzip, () => undefined) as AsyncIterable<Buffer>) {
     size += chunk.length;
     if (size > FREE_BYTES && size > gunzip.bytesWritten * MAX_GROWTH)
@@ -147,7 +151,7 @@ async function* decompressed(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffe
     throw new CompressionError('the file has extra bytes after its gzip data, so it may be damaged');
 }
 
-/** The first chunk, of at least `length` bytes if available, and the whole stream including it. */
+/** Peeks at a stream. Returns its first chunk, with at least `length` bytes if available, and the whole stream including it. */
 async function begin(bytes: AsyncIterable<Buffer>, length: number): Promise<[first: Buffer, all: AsyncIterable<Buffer>]> {
   const iterator = bytes[Symbol.asyncIterator]();
   let first: Buffer = Buffer.alloc(0);

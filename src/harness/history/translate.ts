@@ -1,4 +1,4 @@
-// Translates events of a foreign history into those of its model.
+// Translates the events of another tool's history into the functions and values that the checker of its model expects.
 
 import type { HistoryEvent } from './event.ts';
 import type { Workload } from './recognise.ts';
@@ -36,7 +36,10 @@ export function translate(event: HistoryEvent, { model, keys, functions }: Workl
   return f === event.f && value === keyed.value ? keyed : { ...keyed, f, value };
 }
 
-/** Prefixes a step's key with its object, because independent objects share a history, but no keys. */
+/**
+ * Prefixes the key of a transaction's step with its object. Independent objects share one history, and their keys must not
+ * collide.
+ */
 function withinKey([f, ...[key, value]]: readonly unknown[], object: string | undefined): unknown[] {
   return [f, [object, key], value];
 }

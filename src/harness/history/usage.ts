@@ -25,7 +25,7 @@ export function isSteps(value: unknown): value is readonly (readonly unknown[])[
 }
 
 export function isPair(value: unknown): value is readonly [unknown, unknown] {
-  // A transaction of two steps is not a pair. The first check is a shortcut.
+  // A transaction of two steps is not a pair. The test of `value[0]` only avoids calling `isSteps`, for speed.
   return Array.isArray(value) && value.length === 2 && !(Array.isArray(value[0]) && isSteps(value));
 }
 
@@ -38,7 +38,10 @@ function shapeOf(value: unknown): Shape {
   return isSet(value) ? 'set' : 'map';
 }
 
-/** Usage by function, of clients only. @param valueOf removes the key from a value */
+/**
+ * Summarises the arguments and results of each function. Only events of clients count.
+ * @param valueOf removes the key from a value
+ */
 export function usagesOf(events: readonly HistoryEvent[], valueOf: (event: HistoryEvent) => unknown): Map<string, Usage> {
   const usages = new Map<string, { given: Set<Shape>; answered: Set<Shape>; someGiven: unknown[]; someAnswered: unknown[] }>();
   for (const event of events) {

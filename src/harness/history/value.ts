@@ -1,6 +1,5 @@
-// Values of a history in any notation: JSON, with conventions for what it lacks. A set is { '#set':
-// [elements] }, a tagged value { '#tag': value }, and a keyword the text ':name'. A whole number
-// that a double cannot hold is its digits and an 'N', as text.
+// Represents the values of a history as JSON, whatever the file's notation. A set is { '#set': [elements] }, a tagged value is {
+// '#tag': value }, and a keyword is the text ':name'. An integer that a double cannot hold is text: its digits and an 'N'.
 
 /** Nesting limit, above that of any real history. A deeper value could overflow the stack. */
 export const MAX_DEPTH = 256;
@@ -23,10 +22,10 @@ export function isScalar(value: unknown): boolean {
   return value !== null && value !== undefined && typeof value !== 'object';
 }
 
-/** Text that would look like another value without quotation marks. */
+/** Matches text that would look like a number, a boolean, null or JSON without quotation marks. */
 const NEEDS_QUOTES = /^(-?\d.*|true|false|null|["[{].*)$/s;
 
-/** A unique name for a value that is a key: 1 is '1', and "1" is '"1"'. */
+/** Returns a unique name for a value that is used as a key. The number 1 becomes '1', and the string "1" becomes '"1"'. */
 export function nameOf(value: unknown): string {
   if (typeof value === 'number') return String(value);
   if (typeof value !== 'string') return JSON.stringify(value);
@@ -46,7 +45,10 @@ export function largeNumberIn(text: string): bigint | undefined {
   return /^-?\d+N$/.test(text) ? BigInt(text.slice(0, -1)) : undefined;
 }
 
-/** A number if a double holds it exactly, else text. @param digits signed, without leading 0 */
+/**
+ * Returns the integer as a number if a double holds it exactly, and otherwise as text.
+ * @param digits signed, without leading 0
+ */
 export function wholeNumberOf(digits: string): number | string {
   const value = Number(digits);
   return Number.isSafeInteger(value) ? value : `${digits.replace('+', '')}N`;

@@ -1,4 +1,4 @@
-// The names that recorders give to functions, by verb. For example, 'read', 'kv-get' and 'readValue' all mean read.
+// Maps the function names of other tools to standard verbs. For example, 'read', 'kv-get' and 'readValue' all mean read.
 
 const VERBS = {
   read: 'read get r fetch load lookup query select scan list find',
@@ -24,7 +24,7 @@ const NAMES = new Map(Object.entries(VERBS).map(([verb, names]) => [verb as Verb
 const ALL = new Set([...NAMES.values()].flatMap((names) => [...names]));
 /** Verbs that no model has, and words that change the meaning of a verb. */
 const FOREIGN = new Set('delete remove clear swap expire and or if not absent'.split(' '));
-/** Words that may also name the object, as in 'set-add'. */
+/** Words that may be a verb, but may also name the object, as 'set' does in 'set-add'. */
 const NOUNS = new Set('set list id lock'.split(' '));
 
 /** Cache of verbs by name, because names repeat millions of times. */

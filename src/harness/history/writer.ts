@@ -146,7 +146,7 @@ export class HistoryWriter {
     this.#lines = [];
     this.#writingSize = this.#waiting;
     this.#waiting = 0;
-    // Never rejects: a failure is kept for the next caller.
+    // This promise never rejects. A write error is stored, and thrown to the next caller.
     this.#writing = this.#file.append(text).then(
       () => this.#finishWriting(),
       (error: unknown) => {

@@ -15,7 +15,7 @@ export function serversOf(
   services: SharedContext['services'],
 ): readonly string[] {
   const servers = service === undefined ? usual : known(services?.[service], `the system has the service ${service}`);
-  // This is checked here, because an image's ports are known only after the launch.
+  // The ports cannot be checked earlier, because the ports of a container image are known only after its launch.
   if (servers.length === 0 && services !== undefined)
     throw new ConfigurationError(`requests go to ${service ?? 'a service'}, but no port is known for it: give it a \`port\``);
   return servers;

@@ -9,7 +9,9 @@ export interface RecordedOperation extends Operation {
 }
 
 export interface CheckedOperation extends RecordedOperation {
-  /** The kind of its workload, such as 'registers'. Keys, values and functions are of this kind. */
+  /**
+   * Kind of the operation's workload, such as 'registers'. It decides the meaning of the operation's key, values and function.
+   */
   readonly workload: string;
 }
 

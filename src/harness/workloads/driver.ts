@@ -26,9 +26,11 @@ export interface SharedContext extends SystemAddresses {
   readonly metrics?: DistributedMetrics | undefined;
   /** The scenario's options for the clients that functions get. */
   readonly clients?: ValidClients | undefined;
-  /** Receives requests and samples from inside operations. Default: they are not counted. */
+  /**
+   * Receives the measurements of requests and samples inside operations, such as those of a flow. Default: they are not counted.
+   */
   readonly measures?: Measures | undefined;
-  /** Receives every request and its response. Default: none is shown. */
+  /** Receives every request and its response, to print them for `run --once`. Default: none is shown. */
   readonly transcript?: Transcript | undefined;
 }
 
@@ -49,8 +51,8 @@ export interface DriverContext extends SharedContext {
   /** Whether this generator sets up the system. Only one does. */
   readonly preparesSystem: boolean;
   /**
-   * Calls `connect` once for all drivers of the generator, and again after a failure. The result is
-   * closed after the drivers.
+   * Returns a resource that all drivers of the generator share. It calls `connect` only once, or again after a failure. The
+   * resource is closed after the drivers.
    */
   readonly shared: <T extends Closable>(connect: (context: SharedContext) => T | Promise<T>) => Promise<T>;
 }
@@ -101,16 +103,18 @@ export interface KnownMember {
 export interface MemberReader {
   readonly name: string;
   readonly invoke: Invoke<Call>;
-  /** False if the client has ignored which member it was given. Known after its first read. */
+  /** Whether the reads really went to this member. False if the user's client ignored the member. Known after the first read. */
   wasReached(): boolean;
 }
 
-/** A virtual user has one operation at a time, so a driver may keep a connection for each. */
+/**
+ * Carries out the operations of one load. A virtual user has one operation at a time, so a driver may keep a connection for each.
+ */
 export interface Driver<Operation = PlannedOperation> extends Partial<Closable> {
   readonly invoke: Invoke<Operation>;
   /**
-   * Like `invoke`, but without promises, whose cost would show at tens of thousands a second. Calls
-   * `caller.answered` exactly once, and never from inside the call.
+   * Like `invoke`, but without promises, which are too slow at tens of thousands of operations a second. Calls `caller.answered`
+   * exactly once, and never synchronously.
    */
   send?(operation: Operation, caller: Caller): void;
   /**

@@ -16,7 +16,7 @@ const MAX_CAUSES = 8;
 /** Records that a request or step threw `error`, and returns `error`. */
 export function markSource<T>(error: T, kind: UncaughtKind, name: string | undefined): T {
   if (name === undefined || typeof error !== 'object' || error === null) return error;
-  // A user may throw the same object in every iteration.
+  // Drop an earlier entry for the same source, because a user's code may throw the same error object in every iteration.
   const others = (sources.get(error) ?? []).filter((source) => source.kind !== kind || source.name !== name);
   sources.set(error, [...others, { kind, name }]);
   return error;

@@ -15,7 +15,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
   readonly #measures: Measures | undefined;
   readonly #stacks = new StackTraces();
   #listener: FailureListener<Operation> | undefined;
-  /** The operation that began last. Errors of an unknown origin are listed under its name. */
+  /** The operation that began last. Errors that cannot be traced to an operation are listed under its name. */
   #latest: Operation | undefined;
   /** The first error that could not be counted, because no load was running. */
   #uncounted: Error | undefined;
@@ -56,7 +56,8 @@ export class LateFailures<Operation> implements StrayErrorOwner {
 
   /** Catches the stray errors of this thread, until the returned function is called. */
   catchStrayErrors(): () => void {
-    // Use the lowest priority, because clients of checked workloads expect errors from their module's connections during faults.
+    // Register with the lowest priority, so that clients of checked workloads get errors without an owner first. They expect such
+    // errors from their module's connections during faults.
     return catchStrayErrors(this.caught, 'last');
   }
 

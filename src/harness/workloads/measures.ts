@@ -10,7 +10,9 @@ export const STREAM_KINDS = ['first_event', 'event_gap', 'event_rate'] as const;
 
 export type OwnKind = (typeof OWN_KINDS)[number];
 export type StreamKind = (typeof STREAM_KINDS)[number];
-/** A sample of these kinds says that the error of the request or step with its name has failed an operation. */
+/**
+ * Kinds of samples that mark an uncaught error. The sample has the name of the request or step whose error failed the operation.
+ */
 export type UncaughtKind = 'uncaught-request' | 'uncaught-step';
 export type SampleKind = OwnKind | StreamKind | UncaughtKind;
 

@@ -32,7 +32,7 @@ export interface Redirected {
 
 /** An operation's use of the network, in milliseconds and bytes. Unknown parts are absent. */
 export interface Exchange {
-  /** Wait in the client for a connection or stream, which is response time but not service time. */
+  /** Time spent waiting in the client for a connection or stream. It counts as response time, but not as service time. */
   readonly waitMs?: number | undefined;
   readonly connectMs?: number | undefined;
   readonly tlsMs?: number | undefined;
@@ -118,7 +118,7 @@ export interface EndEvent {
   readonly stack?: string | undefined;
   /** Think time. `scheduledMs` and `sentMs` are shifted later by this much, so that latencies exclude it. */
   readonly pausedMs?: number | undefined;
-  /** Number of the operation's trace: see OperationIds. */
+  /** Number from which OperationIds derives the operation's trace id. */
   readonly trace?: number | undefined;
   readonly exchange?: Exchange | undefined;
   /** The steps. Unlike in Answer, their `startMs` counts from the start of the scenario. */

@@ -28,7 +28,7 @@ type Protocol = (typeof PROTOCOLS)[number];
 
 export type CheckedInput = InputOf<(typeof CHECKED)[number]>;
 
-/** Users' own kinds have a '-' in their names. */
+/** The name of a kind of workload that a user defines. It must contain a '-'. */
 export type OwnKind = `${string}-${string}`;
 
 /** A workload whose descriptor the scenario's module exports. See defineWorkload. */

@@ -6,7 +6,7 @@ import { CHECK_FAILED } from '../result/evidence.ts';
 
 const MAX_CONNECTIONS = 10_000;
 
-/** Option of http, grpc and function workloads. */
+/** Schema of the size limit for a response, an option of the http, grpc and function workloads. */
 export const maxAnswerBytes = integer(1, 2 ** 32).optional();
 
 export const requestOptions = {

@@ -53,6 +53,6 @@ const PORTS: Readonly<Record<string, number>> = { 'http:': 80, 'https:': 443 };
 
 function serverOf(url: string): { 'server.address': string; 'server.port': number | undefined } {
   const { protocol, hostname, port } = new URL(url.includes('://') ? url : `tcp://${url}`);
-  // An IPv6 address has brackets in a URL, but not here.
+  // Remove the brackets of an IPv6 address. URLs have them, but the attribute `server.address` does not.
   return { 'server.address': hostname.replaceAll(/[[\]]/g, ''), 'server.port': port === '' ? PORTS[protocol] : Number(port) };
 }

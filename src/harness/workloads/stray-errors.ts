@@ -25,7 +25,10 @@ export class Abandoned extends Error {}
 
 const owners = new AsyncLocalStorage<StrayErrorOwner>();
 const ownersOfRejections = new WeakMap<Promise<unknown>, StrayErrorOwner>();
-/** Listeners for errors without an owner, such as those of a connection that a module has opened. Only the last is called. */
+/**
+ * Listeners for errors without an owner, such as those of a connection that a module has opened. Only the last listener is
+ * called.
+ */
 const fallbacks: StrayErrorListener[] = [];
 
 /** Runs `work`. Errors that its sockets, timers and promises throw later go to `owner`. */
@@ -52,13 +55,13 @@ export function catchStrayErrors(fallback: StrayErrorListener, rank: 'first' | '
   };
 }
 
-/** Passes on an error whose owner can no longer report it. */
+/** Passes an error to the fallback listener, because its owner can no longer report it. */
 export function disown(error: unknown): void {
   fallbacks.at(-1)?.(error);
 }
 
 function onException(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): void {
-  // With --unhandled-rejections=strict, Node reports each rejection in both ways.
+  // Skip rejections here. With --unhandled-rejections=strict, Node also reports each one as an uncaught exception.
   if (origin !== 'unhandledRejection') dispatch(error, undefined);
 }
 
@@ -75,10 +78,13 @@ function onHandled(promise: Promise<unknown>): void {
   ownersOfRejections.get(promise)?.handled?.(promise);
 }
 
-/** Errors that we gave to a user's code, each with the stack trace of the user's call if that is known. */
+/** Errors that the harness has passed to a user's code, each with the stack trace of the user's call if that is known. */
 const handedOver = new WeakMap<object, Error | undefined>();
 
-/** Number of calls that capture a stack trace, which takes microseconds. The count restarts when an error lacks its trace. */
+/**
+ * Only this many calls capture the stack trace of their caller, because that takes microseconds. The count restarts when an error
+ * turns out to have no captured trace.
+ */
 const MAX_CALL_SITES = 1_000;
 let callSitesLeft = MAX_CALL_SITES;
 

@@ -24,7 +24,7 @@ export interface ValidTls {
   readonly serverName?: string | undefined;
 }
 
-/** Returns the options with the paths that `place` gives for their files. */
+/** Returns the TLS options with each file path replaced by the result of `place`, for a generator on another machine. */
 export function tlsAt(tls: ValidTls | undefined, place: (path: string) => string): ValidTls | undefined {
   const { ca, cert, key } = tls ?? {};
   return tls && { ...tls, ...(ca && { ca: place(ca) }), ...(cert && { cert: place(cert) }), ...(key && { key: place(key) }) };

@@ -68,7 +68,8 @@ export class UserCall implements StrayErrorOwner {
       if (promise === undefined) this.onException?.();
       return;
     }
-    // A call that has failed is not counted again for the requests and steps that it left behind.
+    // Ignore the error if the call is closed. Also ignore errors of the requests and steps that a failed call left behind, so
+    // that its failure is not counted twice.
     if (this.#state === 'closed' || (this.#state === 'failed' && isHandedOver(error))) return;
     this.#state = 'closed';
     this.#onLate(new UnhandledError(error, promise !== undefined));

@@ -6,7 +6,7 @@ import { CANCELLED, DEADLINE_EXCEEDED } from './http/answer.ts';
 export interface TimeLimit {
   readonly clock: Clock;
   readonly timeoutMs: number;
-  /** Aborting it abandons the work. */
+  /** Signal that abandons the work when it is aborted. */
   readonly signal?: AbortSignal;
   readonly giveUp?: () => void;
 }

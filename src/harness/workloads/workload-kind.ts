@@ -15,7 +15,7 @@ export interface PlanContext {
   readonly random: Random;
   /** Returns an integer >= 1 that no other operation of the run has. */
   readonly freshValue: () => number;
-  /** Returns a number for the `at`-th object of this plan, which no other plan uses. */
+  /** Returns the key number for the `at`-th object that this plan creates. No other plan uses that number. */
   readonly ownKey: (at: number) => number;
   /** Maps this generator's index of a user to its index in the whole load. */
   readonly numberInLoad: (at: number) => number;
@@ -24,7 +24,7 @@ export interface PlanContext {
 }
 
 export interface Plan<A> {
-  /** The single operation, if all operations of the plan are the same. */
+  /** Set if all operations of the plan are identical. It is the one object that stands for all of them. */
   readonly every?: A;
   /**
    * Returns a user's next operation.
@@ -33,11 +33,11 @@ export interface Plan<A> {
   next(user: number): A;
   /** Receives the outcome and the result of each operation. */
   learn?(action: A, outcome: 'ok' | 'fail' | 'info', found: unknown): void;
-  /** Reads everything that operations may have changed. Absent if nothing is checked. */
+  /** Returns the reads that run after the load, of everything that operations may have changed. Absent if nothing is checked. */
   finalReads?(): A[];
 }
 
-/** Plans operations that differ only in their numbers. */
+/** Returns a plan that repeats one operation. Each copy gets its own iteration number and user number. */
 export function numbered(
   { operation, isRead = false }: PlainAction,
   { numberInLoad, iterationInLoad }: PlanContext,
@@ -68,7 +68,7 @@ export interface CodeQuestion {
 /** The files that a workload names, for generators on other machines. */
 export interface WorkloadFiles<Valid> {
   paths(workload: Valid): readonly string[] | Promise<readonly string[]>;
-  /** Returns the workload with the paths that `place` gives. */
+  /** Returns the workload with each file path replaced by the result of `place`. */
   moved(workload: Valid, place: (path: string) => string): Valid;
 }
 
@@ -95,7 +95,10 @@ export interface WorkloadKind<
   hasFunctions(workload: Valid): boolean;
   /** Whether each operation is a user's function, which names its own steps and has no timeout. */
   isFlow?(workload: Valid): boolean;
-  /** Set if each user keeps a connection: the step that opens it, and the error code when the server has closed it. */
+  /**
+   * Set if each user keeps a connection open. `step` names the step that opens it, and `lostCode` is the error code when the
+   * server has closed it.
+   */
   readonly connections?: { readonly step: string; readonly lostCode: string } | undefined;
   /** Whether operations that count as writes may in fact only read, which the harness cannot know. */
   readonly mayOnlyRead?: true;
@@ -108,7 +111,7 @@ export interface WorkloadKind<
    * @throws ScenarioError
    */
   checkFiles?(load: string, workload: Valid): Promise<void>;
-  /** Requirements for the list of scenarios, such as 'a .proto file'. */
+  /** Returns what the workload needs in order to run, such as 'a .proto file', for `run --list`. */
   needs?(workload: Valid): string[];
   readonly files: WorkloadFiles<Valid> | undefined;
   /** Options whose values are hidden in results. `url`, `headers` and `metadata` are always searched for secrets. */

@@ -23,7 +23,7 @@ export interface RunAddresses extends Omit<SystemAddresses, 'names'> {
 export interface ConnectOptions
   extends RunAddresses, Pick<SharedContext, 'clock' | 'random' | 'tracer' | 'metrics' | 'measures' | 'transcript'> {
   readonly scenario: ValidScenario;
-  /** See DriverContext. Default: `random`. */
+  /** Random numbers for users' functions; see DriverContext. Default: `random`. */
   readonly functionRandom?: Random;
   /** Whether this generator sets up the system. Default true. */
   readonly preparesSystem?: boolean;
@@ -36,7 +36,10 @@ export interface Drivers {
   /** Hands an operation to the driver of its load. */
   readonly invoke: Invoke;
   readonly byLoad?: ReadonlyMap<string, Driver>;
-  /** The scenario's loads, updated with the functions that their clients lack (`without`) and with their `rows`. */
+  /**
+   * The scenario's loads, completed with what is known only after connecting: the functions that their clients lack (`without`),
+   * and their `rows` of data.
+   */
   readonly loads?: ValidScenario['loads'];
   /** Runs the scenario's `setup` or `teardown`, if it has one. Never rejects. */
   runHook?(name: HookName): Promise<HookOutcome>;

@@ -20,23 +20,26 @@ import { countedAs, type Ended } from '../statistics/ended.ts';
 import { MAX_MESSAGES } from '../statistics/failure-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 
-/** Fields shared by operations that ended the same way. */
+/** The text fields of an ended operation. Operations that ended the same way share one label, which events refer to by index. */
 export type Label = Pick<Ended, 'load' | 'operation' | 'isRead' | 'outcome' | 'code' | 'message' | 'stack'>;
 
 /** The events since the last batch. Times are milliseconds since the start of the scenario. */
 export interface EventBatch {
   /** The events in order. Each is its kind, followed by its numbers. */
   readonly values: Float64Array<ArrayBuffer>;
-  /** New load names, and below them new labels. Events refer to them by their index among all entries of the generator. */
+  /**
+   * `loads` and `labels` hold the load names and labels that are new in this batch. Events refer to them by their index among all
+   * that the generator has sent so far.
+   */
   readonly loads: readonly string[];
   readonly labels: readonly Label[];
   /** Labels that are not cached. Events of this batch refer to them by -1, -2 and so on. */
   readonly once?: readonly Label[];
   /** Request lines of requests with a trace. Events refer to them by their index in this batch. */
   readonly lines: readonly RequestLine[];
-  /** Server-Timing headers of requests with a trace, referred to in the same way. */
+  /** Server-Timing headers of requests with a trace. Events refer to them by their index in this batch. */
   readonly timings?: readonly string[];
-  /** Redirects of the requests that followed any, referred to in the same way. */
+  /** Redirects that requests have followed. Events refer to them by their index in this batch. */
   readonly redirects?: readonly Redirected[];
 }
 
@@ -44,33 +47,33 @@ const SCHEDULED = 0;
 const DROPPED = 1;
 const STARTED = 2;
 const ENDED = 3;
-/** Like ENDED, followed by the network measurements. */
+/** Event kind for an ended operation, like ENDED, but followed by its network measurements. */
 const EXCHANGED = 4;
-/** A step of the operation that ended just before. */
+/** Event kind for a step. The step belongs to the operation whose end came just before it in the batch. */
 const STEP = 5;
-/** A request inside an operation, followed by the network measurements. */
+/** Event kind for a request inside an operation, followed by its network measurements. */
 const REQUEST = 6;
-/** A value of a check, a metric or a stream. The code of its label is its kind. */
+/** Event kind for a sample of a check, a metric or a stream. The `code` of its label holds the kind of sample. */
 const SAMPLE = 7;
-/** Numbers that an event of each kind takes, the kind included. */
+/** How many numbers an event takes in the buffer, by event kind. The count includes the kind itself. */
 const LENGTHS = [2, 3, 3, 7, 20, 4, 17, 4];
 const LONGEST = Math.max(...LENGTHS);
 
 /** Trace number that means that there is no trace. */
 const NO_TRACE = 0;
-/** Value for a part of an exchange that did not occur. */
+/** Stands for a network measurement that does not apply to a request, such as the time to connect on a reused connection. */
 const ABSENT = -1;
 
 const FIRST_CAPACITY = 4_096;
 
 /**
- * Limit on the labels that both threads cache. Messages, codes and names may contain an id, so that each is new. Successes have a
- * higher limit, so that a flood of errors does not slow them down.
+ * Maximum number of labels that the writer and the reader cache, by outcome. Without a limit, messages, codes and names that
+ * contain an id would fill the cache. Each outcome has its own limit, so that a flood of errors does not slow down successes.
  */
 const MAX_LABELS = { ok: 2_000, fail: 1_000, info: 1_000 } as const;
 
 interface Ending {
-  /** Index of the label without a message. */
+  /** Index of the cached label that has no message. `messages` has the indexes of the labels with one. */
   at: number | undefined;
   readonly messages: Map<string, number>;
 }
@@ -237,7 +240,10 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     return this.#indexOf(load, operation, isRead, outcome, event.code, event.message, event.stack);
   }
 
-  /** Looks labels up by their fields, without building a key, because most already exist. */
+  /**
+   * Returns the index of a label. It looks the label up field by field, without building a key, because most labels already
+   * exist.
+   */
   #indexOf(
     load: string,
     operation: string,
@@ -278,7 +284,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
 export type BatchReceiver = Pick<Recorder, 'scheduled' | 'dropped' | 'started' | 'ended' | 'stepEnded'> &
   Partial<Pick<Recorder, 'sampled'>>;
 
-/** Reads batches in the counting thread. Each generator needs its own. */
+/** Decodes batches in the thread that counts the events. Each generator needs its own reader. */
 export class EventBatchReader {
   readonly #loads: string[] = [];
   readonly #labels: Label[] = [];
@@ -323,7 +329,7 @@ export class EventBatchReader {
         value: third,
       });
     if (kind === REQUEST) return receiver.stepEnded(requestOf(label, second, third, exchangeOf(values, at + 4, batch)));
-    // List the fields, because spreading the label would take longer than counting the operation.
+    // Copy the fields one by one, because spreading the label would take longer than counting the operation.
     receiver.ended({
       load: label.load,
       operation: label.operation,

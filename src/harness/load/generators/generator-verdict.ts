@@ -10,8 +10,9 @@ import { defaultLimits, instrumentProblems, lagOf } from '../users/instrument.ts
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 
 /**
- * Combines the measurements of all generators.
- * @param lag of all operations, in microseconds, because the generators' own percentiles cannot be combined
+ * Combines the generators' measurements of themselves.
+ * @param lag how late all operations began, in microseconds. It is needed because the generators' own percentiles cannot be
+ * combined
  */
 export function instrumentOf(lag: LatencyHistogram, generators: readonly GeneratorInstrument[]): Instrument {
   const most = (measure: (generator: GeneratorInstrument) => number) => Math.max(0, ...generators.map(measure));
@@ -28,7 +29,7 @@ export function instrumentOf(lag: LatencyHistogram, generators: readonly Generat
   };
 }
 
-/** Share of busy time above which a generator sends its requests late. */
+/** Share of time that a generator may be busy. Above it, the generator sends its requests late. */
 const BUSY = 0.85;
 
 /**
@@ -60,7 +61,7 @@ export function limitedLoads(
   });
 }
 
-/** CPU share below which a late generator was not busy, but was waiting for a core. */
+/** A late generator that used less than this share of a CPU core was not overloaded, but was waiting for a core. */
 const IDLE_CPU = 0.5;
 
 /**
@@ -78,7 +79,7 @@ export function generatorProblems(
   return generators.flatMap((each, at) => {
     const who = known(names[at], 'every generator has a name');
     const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);
-    // A percentile is the end of its bucket, up to a thousandth above its sample.
+    // The factor allows for rounding: a percentile is the upper edge of its histogram bucket, up to 0.1 % above the real value.
     const lag = each.lag.max * 1.001 >= wholeP99Ms ? { p99: wholeP99Ms, ...each.lag } : each.lag;
     // Ignore the CPU limit for a load of less than a second, because a new thread is busy with JIT compilation.
     const limits = { ...defaultLimits(scenario), ...(each.moments.length === 1 && { cpu: Number.POSITIVE_INFINITY }) };

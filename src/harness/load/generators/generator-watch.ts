@@ -5,7 +5,7 @@ import type { GeneratorInstrument, GeneratorMoment } from '../../result/schema.t
 import { lagOf, type ThreadLoad } from '../users/instrument.ts';
 import type { ThreadSample } from './protocol.ts';
 
-/** Maximum series length; must be even. At the limit, neighbours are merged to bound memory. */
+/** Maximum length of the time series; must be even. At the limit, neighbouring entries are merged to bound memory. */
 const MAX_MOMENTS = 1_800;
 
 interface Stretch {
@@ -46,7 +46,7 @@ export class GeneratorWatch {
     this.#recent.dropped++;
   }
 
-  /** Ends the current moment. @param untilMs when the sample was taken */
+  /** Appends an entry to the time series, for the time since the last sample. @param untilMs when the sample was taken */
   sample({ recent, soFar }: ThreadSample, untilMs: number): void {
     const { started, dropped, lagMaxMs } = this.#recent;
     const moment = { atMs: this.#sinceMs, started, dropped, ...(lagMaxMs !== undefined && { lagMax: lagMaxMs }), ...recent };
@@ -81,7 +81,9 @@ export class GeneratorWatch {
   }
 }
 
-/** Merges two stretches: sums for counts, averages for shares, and the maximum of all other fields. */
+/**
+ * Merges two neighbouring entries of the time series. Counts are added, shares are averaged, and other fields take the maximum.
+ */
 function together(first: Stretch, second: Stretch): Stretch {
   const [a, b] = [first.moment, second.moment];
   const samples = first.samples + second.samples;

@@ -22,7 +22,7 @@ export interface GeneratorListener {
 }
 
 export interface GeneratorWire {
-  /** Called once, synchronously after the wire was made. */
+  /** Registers the listener. It is called once, synchronously after this channel to the generator was created. */
   listen(listener: GeneratorListener): void;
   tell(message: ToGenerator): void;
   /** Resolves when the generator is gone. */
@@ -37,7 +37,7 @@ export interface GeneratorOptions {
   readonly clock: Clock;
   /** Time limit for connecting. */
   readonly startLimitMs: number;
-  /** Longest allowed silence after connecting. A working event loop sends batches many times a second. */
+  /** How long a connected generator may send nothing before it counts as stuck. A working one sends many batches a second. */
   readonly silenceLimitMs: number;
 }
 
@@ -51,7 +51,7 @@ interface Question {
 
 const CHECK_EVERY_MS = 500;
 
-/** Handles one request at a time. After a failure, it rejects all requests with the same GeneratorError. */
+/** Controls one generator, with one request at a time. After a failure, it rejects all requests with the same GeneratorError. */
 export class Generator {
   readonly name: string;
   readonly ids: OperationIds | undefined;
@@ -110,7 +110,10 @@ export class Generator {
     this.#wire.tell(message);
   }
 
-  /** Returns each span of these traces once. Call it again only after it has resolved. Never rejects. */
+  /**
+   * Fetches the generator's spans of these traces. Each span is returned only once. Wait for the result before calling again.
+   * Never rejects.
+   */
   takeSpans(traceIds: readonly string[]): Promise<readonly Span[]> {
     assert(this.#spans === undefined, `${this.name} is asked for spans before it has given out those that it was asked for`);
     if (this.#failure !== undefined) return Promise.resolve([]);
@@ -166,7 +169,10 @@ export class Generator {
     this.#spans = undefined;
   }
 
-  /** Fails only at the second check, because this process itself may have been blocked. */
+  /**
+   * Fails a generator that has been silent for too long. That takes two checks, because this process itself may have been
+   * blocked.
+   */
   #checkSilence(): void {
     const silentMs = this.#clock.now() - this.#heardAtMs;
     if (silentMs <= this.#silenceLimitMs) return;

@@ -45,15 +45,15 @@ export interface GeneratorsOptions {
   readonly tracing?: Omit<GeneratorTracing, 'seed'> | undefined;
   /** The agents, each of which runs as many generators as the scenario says. Default: threads of this process. */
   readonly agents?: readonly Agent[] | undefined;
-  /** Replaces the system at `addresses` in tests. */
+  /** Drivers that tests use instead of connecting to the system at `addresses`. */
   readonly drivers?: DriversModule;
   /** Time for a generator to connect. Default 90 s, as the system may take 30 s to become ready. */
   readonly startLimitMs?: number;
-  /** Silence after which a generator counts as stuck. Default 30 s, so that slow ones are not failed. */
+  /** How long a generator may send nothing before it counts as stuck. Default 30 s, so that slow ones are not failed. */
   readonly silenceLimitMs?: number;
 }
 
-/** The spans that one generator keeps for a short time. */
+/** Gives access to the spans that one generator has recorded. It keeps them only for a short time. */
 export interface GeneratorSpans {
   readonly resource: ResourceAttributes;
   /** Returns and forgets the spans of these traces. */
@@ -62,7 +62,7 @@ export interface GeneratorSpans {
 
 export interface OperationTrace {
   readonly ids: OperationIds;
-  /** Number of the trace among `ids`. */
+  /** The operation's trace number, from which `ids` derives the trace id. */
   readonly number: number;
   /** Index of the generator, from 0. */
   readonly generator: number;
@@ -83,7 +83,7 @@ export interface GenerateOptions {
 export interface GenerateReport {
   /** Time from the start of the scenario to the end of the last operation. */
   readonly durationMs: number;
-  /** Reads of everything that was changed, once for each object. */
+  /** The final reads, which read back every object that the load has changed, once each. */
   readonly finalReads: readonly PlannedOperation[];
   /** One summary for each load of each generator. */
   readonly loads: readonly LoadSummary[];
@@ -92,7 +92,7 @@ export interface GenerateReport {
 
 export interface Histories {
   readonly files: readonly string[];
-  /** Whether the files have every operation that may have happened. False after a failure. */
+  /** Whether the history files have every operation that may have happened. False after a generator has failed. */
   readonly complete: boolean;
   /** Numbers of spans sent and lost, for generators that could report them. */
   readonly traces: readonly TraceCounts[];
@@ -186,9 +186,8 @@ export class Generators {
   }
 
   /**
-   * Resolves when all operations are recorded, except those of failed generators. If one generator
-   * fails, the others stop. Rejects with errors of `onSecond` or the recorder. Then the generators
-   * may be terminated.
+   * Runs the load. Resolves when all operations are recorded, except those of failed generators. If one generator fails, the
+   * others stop. Rejects if `onSecond` or the recorder throws; the caller may then terminate the generators.
    */
   run(options: GenerateOptions): Promise<GenerateReport> {
     return new GenerateRun(this.#threads, this.#options.scenario.warmupMs, options).run();
@@ -208,7 +207,7 @@ export class Generators {
     }));
   }
 
-  /** Appends reads to the end of the history. Resolves with the problem, if any. */
+  /** Runs the final reads, and appends them to the history. Resolves with a description of the problem, if any. */
   async readBack(
     reads: readonly PlannedOperation[],
     timeoutMs: number,

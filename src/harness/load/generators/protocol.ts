@@ -50,13 +50,15 @@ export interface GeneratorTracing {
   readonly seed: string;
 }
 
-/** Messages to a generator, in this order: setup, warm-up, begin, stop, read-back, teardown, close. Most are optional. */
+/**
+ * Messages to a generator, in this order: setup, warm-up, begin, stop, read-back, teardown, close. Most of them may be left out.
+ */
 export type ToGenerator =
   /** Runs the scenario's `setup` or `teardown`. Only one generator is asked. */
   | { readonly type: 'hook'; readonly name: HookName }
   /** Delivers the result of `setup`. */
   | { readonly type: 'set-up'; readonly value: unknown }
-  /** Starts load on separate tables, which is not counted. */
+  /** Starts the warm-up: load on separate tables, which no statistic counts. */
   | { readonly type: 'warm-up' }
   /** Starts the load. The origin is the start of the scenario on the clock that threads share. See `sharedTimeOffsetMs`. */
   | { readonly type: 'begin'; readonly sharedOriginMs: number }
@@ -64,7 +66,7 @@ export type ToGenerator =
   | { readonly type: 'stop' }
   /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */
   | { readonly type: 'take-spans'; readonly traceIds: readonly string[] }
-  /** Reads everything that was changed, for the end of the history. */
+  /** Runs the final reads, which read back everything that the load has changed, and appends them to the history. */
   | {
       readonly type: 'read-back';
       readonly reads: readonly PlannedOperation[];
@@ -79,7 +81,7 @@ export type FromGenerator =
   | GeneratorBatch
   | ({ readonly type: 'hook-ended' } & HookOutcome)
   | { readonly type: 'warm'; readonly report: WarmUp }
-  /** The next part of the spans. The last one is empty. */
+  /** The next part of the spans that 'take-spans' asked for. An empty part marks the end. */
   | { readonly type: 'spans'; readonly spans: readonly Span[] }
   /** Metrics of the generator and its client, in Prometheus text format. Sent once a second. */
   | { readonly type: 'metrics'; readonly text: string }
@@ -100,7 +102,7 @@ export type FromGenerator =
       readonly traces: TraceCounts | undefined;
       readonly notes?: readonly string[];
     }
-  /** The generator has failed permanently. */
+  /** The generator has failed, and cannot continue. */
   | { readonly type: 'failed'; readonly reason: string };
 
 export interface GeneratorBatch {

@@ -1,4 +1,5 @@
-// Runs the scenario's `setup` and `teardown` in one generator. With agents, only generators may be able to reach the system.
+// Runs the scenario's `setup` and `teardown` in one generator, because with agents the controlling process may be unable to reach
+// the system.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';

@@ -1,4 +1,5 @@
-// Finds the knee of a load that rises in steps, and whether the system or the generator caused it.
+// Finds the knee of a load that rises in steps: the highest rate that the system sustains. Also tells whether the system or the
+// generator was the limit.
 
 import { highMedianOf } from '../../../runtime/median.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -8,15 +9,21 @@ import { formatShare } from '../../../runtime/numbers.ts';
 import type { GeneratorInstrument, Saturation, ThresholdResult } from '../../result/schema.ts';
 import type { ValidSaturation } from '../../scenario/valid-scenario.ts';
 
-/** Share of a step's due operations that must complete within it. The rest allows for step boundaries and Poisson arrivals. */
+/**
+ * A step counts as sustained only if this share of its due operations completes within it. The margin allows for step boundaries
+ * and Poisson arrivals.
+ */
 const KEEPS_UP = 0.95;
-/** Largest share of failures in a step that holds. Failures have no response time. */
+/**
+ * Largest share of failed operations in a step that counts as sustained. Failures need this limit because they have no response
+ * time.
+ */
 const MAX_ERRORS = 0.01;
 
 type SaturationStep = Saturation['steps'][number];
 
 /**
- * Finds the knee.
+ * Finds the knee, the highest rate that the system sustained.
  * @param generators their time series show whether they kept up in each step
  */
 export function saturationOf(
@@ -42,8 +49,8 @@ export function saturationOf(
 }
 
 /**
- * Classifies the result. A step that held counts even if the generator was late, because response times include its delays. A
- * step that did not hold says nothing about the system if the generator was late.
+ * Classifies the result of the saturation test. A sustained step counts even if the generator was late, because response times
+ * include its delays. A step that was not sustained says nothing about the system if the generator was late.
  */
 function outcomeOf(steps: readonly SaturationStep[], knee: number | undefined): Saturation['outcome'] {
   if (steps.length === 0) return 'not-measured';
@@ -93,7 +100,8 @@ function generatorTrouble(
   if (lagMs > latenessMs) return `started late by ${formatDuration(lagMs)}`;
   for (const { moments } of generators) {
     const inside = moments.filter(({ atMs }) => atMs >= startMs && atMs < endMs);
-    // Use the median, because a single long pause shows in the lag if it mattered.
+    // Use the median of the event loop delays. A single long pause is ignored here, because it shows in the schedule lag if it
+    // mattered.
     const delayMs = highMedianOf(inside.map(({ eventLoopDelay }) => eventLoopDelay.p99));
     if (delayMs > latenessMs) return `event loop late by ${formatDuration(delayMs)}`;
     const cpu = highMedianOf(inside.map((moment) => moment.cpu));

@@ -8,7 +8,7 @@ import { isCounted, latestWarmupEndMs } from '../../scenario/warm-up-length.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { isFalling } from './settling.ts';
 
-/** Number of seconds without improvement that end the warm-up. */
+/** The warm-up ends when response times have not improved for this many seconds. */
 const LOOK = 2;
 /** Largest share of the scenario that the warm-up may take. The rest is measured. */
 const LARGEST_SHARE = 1 / 3;
@@ -36,7 +36,8 @@ export class ScheduledWarmUp {
     this.#settled = !isFalling(this.#medians, LOOK);
     // Also end the warm-up if a second had only failures, because waiting longer would not help.
     this.#isOver = this.#settled || (p50 === undefined && fail + info > 0);
-    // The next second has begun already, and the phase of its operations is decided when it ends.
+    // Extend the warm-up to cover the next second too. That second has begun already, and its operations get their phase when it
+    // ends.
     const wantedMs = Math.min(this.#limitMs, (Math.floor(nowMs / 1_000) + 2) * 1_000);
     if (!this.#isOver && wantedMs > this.#tracker.warmupMs) this.#tracker.extendWarmUp(wantedMs);
   }

@@ -8,8 +8,9 @@ import { LatencyHistogram } from '../../result/histogram.ts';
 const IMPROVEMENT = 0.1;
 
 /**
- * Whether the median of the last `look` windows is clearly lower than that of as many before.
- * @param medians of consecutive windows, in any unit
+ * Whether response times are still falling: the median of the last `look` windows is clearly lower than that of the `look`
+ * windows before them.
+ * @param medians the medians of consecutive time windows, in any unit
  * @param look >= 1; larger values react later, but a disturbed window misleads them less
  */
 export function isFalling(medians: readonly number[], look: number): boolean {

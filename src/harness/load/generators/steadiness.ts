@@ -15,13 +15,13 @@ import { WindowedMedian } from './settling.ts';
 const WINDOW_MS = 500;
 const FEWEST_WINDOWS = 8;
 /**
- * Number of stretches to compare. Neighbouring windows resemble each other, which looks like a
- * trend. Medians of longer stretches are more independent: with a correlation of 0.5 between
- * windows, only one in a hundred steady loads is called unsteady.
+ * Number of stretches (groups of neighbouring windows) whose medians are tested for a trend. Single windows resemble their
+ * neighbours, which looks like a trend. Longer stretches are more independent: with a correlation of 0.5 between windows, only
+ * one in a hundred steady loads is called unsteady.
  */
 const MAX_STRETCHES = 10;
 const MAX_PROBABLE = 0.005;
-/** Smallest change over the whole baseline that matters, in either direction. */
+/** Smallest factor by which response times must rise or fall over the whole baseline to count as unsteady. */
 const SMALLEST_RATIO = 1.25;
 
 /** Median response time of each load for every half second. */

@@ -21,7 +21,7 @@ import { isFalling, WindowedMedian } from './settling.ts';
 export const WARM_UP_NAMESPACE = '_warm_up';
 
 const WINDOW_MS = 500;
-/** Windows without improvement that end the warm-up: on two cores after 6 to 10 seconds. */
+/** The warm-up ends when response times have not improved for this many windows. On two cores, that takes 6 to 10 seconds. */
 const LOOK = 6;
 
 const EACH = { executor: 'constant-vus', vus: 8, gracefulStop: '2s' };
@@ -102,7 +102,7 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
   }
 }
 
-/** Combines the reports of several generators. The slowest one counts. */
+/** Combines the warm-up reports of several generators. The slowest generator decides. */
 export function joinWarmUps(reports: readonly WarmUp[]): WarmUp | undefined {
   const [first] = reports.toSorted((a, b) => b.durationMs - a.durationMs);
   const ended = sum(reports, (report) => report.ended ?? 0);

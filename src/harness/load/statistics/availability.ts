@@ -5,7 +5,7 @@ import { InstantSet } from './instants.ts';
 /** Measures unavailable time. All instants are milliseconds from the start of the scenario, >= 0. */
 export class Availability {
   readonly #due = new InstantSet();
-  /** When the operations that have ended began to wait. Unlike `#due`, this leaves out think time. */
+  /** The instants at which ended operations began to wait for the system. Unlike in `#due`, think time is excluded. */
   readonly #waited = new InstantSet();
   readonly #succeeded = new InstantSet();
   #underWay = 0;
@@ -18,7 +18,7 @@ export class Availability {
 
   /**
    * Records that an operation has ended or was dropped.
-   * @param dueMs its schedule plus `pausedMs`, its think time
+   * @param dueMs its scheduled time plus `pausedMs`, its think time
    * @param succeededMs its end, if it succeeded
    */
   settled(dueMs: number, pausedMs = 0, succeededMs = Number.POSITIVE_INFINITY): void {
@@ -33,12 +33,11 @@ export class Availability {
   }
 
   /**
-   * Milliseconds within [fromMs, toMs] in which an operation was due and none succeeded, without
-   * stretches up to `gapMs`. A stretch begins with the first operation due after a success: idle
-   * time and think time do not count as unavailable.
+   * Returns the milliseconds within [fromMs, toMs] in which an operation was due and none succeeded. Outages up to `gapMs` are
+   * ignored. An outage begins with the first operation that is due after a success, so idle time and think time do not count.
    */
   unavailable(fromMs: number, toMs: number, gapMs: number): number {
-    // During the run, operations in flight count from their schedule, unless they may be pausing.
+    // While operations are in flight, count them as waiting since their scheduled time, unless they may be in think time.
     const due = this.#underWay > 0 && !this.#hasPauses ? this.#due : this.#waited;
     let sum = 0;
     // Start at the previous success, because an operation that was due since then is still waiting at `fromMs`.

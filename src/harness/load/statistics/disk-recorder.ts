@@ -40,7 +40,7 @@ export class DiskRecorder {
     const all = this.#readings;
     const [first, last] = [all[0], all.at(-1)];
     const step = Math.ceil(all.length / MAX_INTERVALS);
-    // The last reading may follow a regular one too closely for a rate.
+    // Leave out the final reading, which may be too close to the one before it to give a meaningful rate.
     const shown = all.slice(0, -1).filter((_, at) => at % step === 0);
     return {
       model: this.#disks.model,

@@ -77,7 +77,7 @@ function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase
   );
 }
 
-/** If the median is more than this many times the shortest response time, operations queue. */
+/** If the median response time is more than this many times the shortest one, operations are assumed to wait in a queue. */
 const QUEUEING = 2;
 
 /**

@@ -9,7 +9,7 @@ import { isRead } from '../../workloads/registry.ts';
 export interface Ended {
   readonly load: string;
   readonly operation: string;
-  /** The operation's real name, if the limit on names has replaced it in `operation`. */
+  /** The operation's real name, if `operation` is '(other)' because the load has too many different names. */
   readonly ownOperation?: string;
   readonly isRead: boolean;
   readonly outcome: Outcome;
@@ -26,8 +26,8 @@ export interface Ended {
 }
 
 /**
- * Returns how statistics count an operation. A refusal counts as a successful read, because it does not show that the system
- * accepts writes.
+ * Returns how statistics count an operation. A refusal, such as a compare-and-set that found another value, counts as a
+ * successful read, because it does not show that the system accepts writes.
  */
 export function countedAs({
   operation,
@@ -46,8 +46,8 @@ export interface Measured {
   readonly phase: Phase;
   readonly count: number;
   /**
-   * Number that ended in this phase while their load ran, for rates. End times are shifted back by the shortest response time, so
-   * 10 operations a second give that rate even if each takes 3 s.
+   * Number of operations that ended in this phase while their load ran, which is used for rates. End times are shifted back by
+   * the shortest response time, so 10 operations a second give that rate even if each takes 3 s.
    */
   readonly completed: number;
   /** Microseconds, from the scheduled instant to the end. */

@@ -10,7 +10,7 @@ import { NameLimit } from './name-limit.ts';
 export const MAX_CODES = 50;
 /** Maximum number of distinct messages for failures with the same load, operation, outcome and code. */
 export const MAX_MESSAGES = 5;
-/** Number of a load's messages after which only the first one of each code is kept. */
+/** Once a load has this many distinct messages, only the first message of each error code is kept. */
 const MAX_MESSAGES_OF_LOAD = 100;
 
 /** Failures with the same load, operation, outcome and code. */

@@ -10,7 +10,7 @@ import type { Wait } from './success-times.ts';
 /** Shorter stretches without a success do not count as unavailability. */
 export const UNAVAILABLE_GAP_MS = 200;
 
-/** A duration in milliseconds. Until `isFinal`, it is a lower bound. */
+/** A duration that measures a fault's impact, in milliseconds. While `isFinal` is false, it may still grow. */
 export interface Figure {
   readonly ms: number;
   readonly isFinal: boolean;
@@ -18,7 +18,7 @@ export interface Figure {
 
 export interface FaultFigures {
   readonly span: FaultSpan;
-  /** End of the fault's recovery, or of the run. */
+  /** End of the period in which the fault's impact is measured: the end of its recovery phase, or of the run. */
   readonly windowEndMs: number;
   /** Whether another fault or its recovery overlapped with this one. */
   readonly overlaps: boolean;
@@ -83,12 +83,17 @@ function waitForWrite({ startMs, carriedOutMs }: FaultSpan, { writes }: FigureSo
   };
 }
 
-/** Returns when the fault took effect: at its start, unless an outage of writes shows a later time. */
+/**
+ * Returns when the fault took effect, to time the election from it. That is the start of the write outage, if a long one began
+ * before the election, and otherwise the start of the fault.
+ */
 function effectBefore(electedMs: number, { startMs }: FaultSpan, { sinceMs, ms }: Wait): number {
   return ms > UNAVAILABLE_GAP_MS && sinceMs <= electedMs ? sinceMs : startMs;
 }
 
-/** Looks for recovery only until the next fault, which could explain any later slowness. */
+/**
+ * Returns how long response times took to recover. It searches only until the next fault, which could explain any later slowness.
+ */
 function recoveryOf(
   { endMs }: FaultSpan,
   spans: readonly FaultSpan[],

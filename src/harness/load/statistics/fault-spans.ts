@@ -13,7 +13,7 @@ export interface FaultSpan extends FaultName {
   readonly startMs: number;
   /** When the injection finished. For example, killing a container takes about 30 ms, during which it still responds. */
   readonly carriedOutMs: number | undefined;
-  /** Which elections the fault can explain. Absent until it has been injected. */
+  /** The leaders that the fault threatens, which decides the elections that it can explain. Absent until it has been injected. */
   readonly threat?: ThreatToLeaders;
   /** When the fault ended. Undefined while it lasts. */
   readonly endMs: number | undefined;
@@ -28,7 +28,7 @@ const LONGEST_OPERATION_MS = 600_000;
 export class FaultSpans {
   readonly #recoveryMs: number;
   readonly #spans = new Map<FaultName, { -readonly [K in keyof FaultSpan]: FaultSpan[K] }>();
-  /** Spans that operations may still count in. */
+  /** The faults whose `operations` count may still grow, because operations that were due during them can still end. */
   #open: { -readonly [K in keyof FaultSpan]: FaultSpan[K] }[] = [];
 
   constructor(recoveryMs: number) {

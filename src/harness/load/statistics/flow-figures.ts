@@ -1,4 +1,4 @@
-// The values of thresholds on requests, checks, metrics of flows, and streamed responses.
+// Computes the values that thresholds judge for requests, checks, metrics of flows, and streamed responses.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
@@ -15,7 +15,7 @@ export function asRequests(measurements: Measurements): Measurements {
   const inFlows = (measurements.steps?.() ?? []).filter(({ isRequest }) => isRequest);
   const ofFlows = new Set(inFlows.map(keyOf));
   const flowLoads = new Set(inFlows.map(({ load }) => load));
-  // A mix may have plain requests beside its flows.
+  // Keep the operations that are requests themselves. A `mix` workload may have those beside its flows.
   const plain = new Set(operations.filter(({ isRequest }) => isRequest).map(keyOf));
   const isPlain = (cell: Parameters<typeof keyOf>[0]) => !flowLoads.has(cell.load) || plain.has(keyOf(cell));
   return {
@@ -39,7 +39,9 @@ export function uncountedRequests(requests: Measurements, tags: ThresholdTags): 
   return `the flow of ${listed(loads)} made no request with http or grpc, so its iterations count instead; fetch does not fail for a status such as 500`;
 }
 
-/** Returns the sample cells that match the tags. The tag `operation` selects streams, and `name` selects all other samples. */
+/**
+ * Returns the groups of samples (cells) that match the tags. The tag `operation` selects streams, and `name` all other samples.
+ */
 export function samplesFor(
   measurements: Measurements,
   isMeant: (cell: SampleCell) => boolean,
@@ -63,7 +65,7 @@ export function missingSample(
   return { note: `no ${kind} was called '${name}'${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
 }
 
-/** Counts the streams that ended without an event. Only a name that had an event is known to be a stream. */
+/** Counts the streams that ended without an event. A request name counts as a stream only if one of its requests had an event. */
 export function streamsWithoutEvent(measurements: Measurements, tags: ThresholdTags): number {
   const { phase: _, ...ofAnyPhase } = tags;
   const firstEvents = samplesFor(measurements, ({ kind }) => kind === 'first_event', ofAnyPhase);

@@ -58,7 +58,10 @@ export class FlowRecorder {
     return operation;
   }
 
-  /** Returns the name under which a step or request is counted. A step may have the name of its request, which ends first. */
+  /**
+   * Returns the name under which a step or request is counted. If a step and a request have the same name, the one that is seen
+   * second gets the suffix ' (step)' or ' (request)'.
+   */
   nameOf(load: string, given: string, isRequest: boolean): string {
     const name = this.#names.of(load, given);
     let kinds = this.#areRequests.get(load);

@@ -3,7 +3,7 @@
 /** Initial size: 64 Ki milliseconds, about a minute. It doubles as needed. A day takes 10.8 MB. */
 const INITIAL_WORDS = 2_048;
 
-/** One bit per millisecond since the start of the scenario. Instants are >= 0. */
+/** A set of instants >= 0, stored as one bit for each millisecond since the start of the scenario. */
 export class InstantSet {
   #bits = new Uint32Array(INITIAL_WORDS);
 
@@ -15,9 +15,9 @@ export class InstantSet {
     this.#bits[word] = (this.#bits[word] as number) | (1 << (slot & 31));
   }
 
-  /** First millisecond at or after `slot`, a whole number >= 0, in the set. */
+  /** Returns the first millisecond in the set that is at or after `slot`, a whole number >= 0. */
   next(slot: number): number | undefined {
-    // Masks the bits before the slot in its own word. Later words count as a whole.
+    // In the slot's own 32-bit word, ignore the bits before the slot. In later words, all bits count.
     let mask = -1 << (slot & 31);
     for (let word = slot >>> 5; word < this.#bits.length; word++) {
       const found = (this.#bits[word] as number) & mask;
@@ -28,9 +28,9 @@ export class InstantSet {
     return undefined;
   }
 
-  /** Last millisecond at or before `slot`, a whole number >= 0, in the set. */
+  /** Returns the last millisecond in the set that is at or before `slot`, a whole number >= 0. */
   previous(slot: number): number | undefined {
-    // Masks the bits after the slot in its own word.
+    // In the slot's own 32-bit word, ignore the bits after the slot.
     const mask = -1 >>> (31 - (slot & 31));
     for (let word = Math.min(slot >>> 5, this.#bits.length - 1); word >= 0; word--) {
       const found = (this.#bits[word] as number) & (word === slot >>> 5 ? mask : -1);

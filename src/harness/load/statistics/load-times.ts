@@ -20,7 +20,7 @@ interface Span {
 /** The running periods of all loads. All instants are milliseconds from the start of the scenario. */
 export class LoadTimes {
   readonly #planned: ReadonlyMap<string, Span>;
-  /** Loads that end when their iterations are used up. */
+  /** Names of the loads that end after a number of iterations, and not at a fixed time. */
   readonly #counted: ReadonlySet<string>;
   readonly #lastMs = new Map<string, number>();
   #stoppedMs = Number.POSITIVE_INFINITY;
@@ -38,7 +38,10 @@ export class LoadTimes {
     this.#stoppedMs = Math.min(this.#stoppedMs, atMs);
   }
 
-  /** Records that the load was running until `atMs`: the time at which an operation would have ended, had it been fast. */
+  /**
+   * Records that a load with a number of iterations ran at least until `atMs`. The caller passes the time at which an operation
+   * would have ended, had it been fast.
+   */
   busy(load: string, atMs: number): void {
     if (this.#counted.has(load)) this.#lastMs.set(load, Math.max(atMs, this.#lastMs.get(load) ?? 0));
   }
@@ -49,7 +52,7 @@ export class LoadTimes {
     return planned === undefined || atMs < Math.min(planned.endMs, this.#stoppedMs);
   }
 
-  /** Running times for thresholds, by the phases so far. */
+  /** Returns a function that gives thresholds the time for which a load ran within these phases. */
   during(phases: readonly PhaseInterval[]): RunningTime {
     return ({ load, phase: asked }) =>
       this.within(
@@ -58,7 +61,7 @@ export class LoadTimes {
       );
   }
 
-  /** Milliseconds of these phases in which the load ran, or any load without `load`. */
+  /** Returns the milliseconds of these phases in which the load ran. Without `load`, any load counts. */
   within(phases: readonly PhaseInterval[], load?: string): number {
     const names = load === undefined ? [...this.#planned.keys()] : [load];
     const spans = names.flatMap((name) => this.#spanOf(name) ?? []);

@@ -5,7 +5,10 @@ import { cut } from '../../result/text-limits.ts';
 /** The name under which all names and codes beyond the limit are counted. */
 export const OTHER = '(other)';
 
-/** Tells which names and codes a threshold counts. These are kept beyond the limits. */
+/**
+ * Tells whether a threshold refers to an operation name or an error code. Such names and codes are counted separately even when
+ * the limit on their number is reached.
+ */
 export interface Judged {
   readonly operation: (name: string) => boolean;
   readonly code: (code: string) => boolean;
@@ -26,7 +29,10 @@ export class NameLimit {
     this.#isJudged = isJudged;
   }
 
-  /** Returns the name under which `name` is counted, which is the same every time. */
+  /**
+   * Returns `name`, shortened if it is long, or OTHER if the load has reached its limit on names. A name always gets the same
+   * result.
+   */
   of(load: string, name: string): string {
     let names = this.#loads.get(load);
     if (names === undefined) this.#loads.set(load, (names = new Set<string>()));

@@ -1,5 +1,5 @@
-// The values of thresholds on operations. Counts and shares cover the whole run. Only times and rates per second leave out the
-// warm-up, in which slow responses are allowed, but failures are not.
+// Computes the values that thresholds on operations judge. Counts and shares cover the whole run. Times and rates per second
+// leave out the warm-up, in which slow responses are allowed, but failures are not.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Failure, Phase, ThresholdResult } from '../../result/schema.ts';
@@ -35,7 +35,9 @@ export function judgedBy(thresholds: readonly Threshold[]): Judged {
   return { operation: (name) => operations.has(name), code: (code) => codes.some((isMeant) => isMeant(code)) };
 }
 
-/** Returns the cells that match the tags. Steps are included only if the threshold names an operation. */
+/**
+ * Returns the groups of measurements (cells) that match the tags. Steps are included only if the threshold names an operation.
+ */
 export function cellsFor(measurements: Measurements, tags: ThresholdTags): readonly Measured[] {
   const steps = tags.operation === undefined ? [] : (measurements.steps?.() ?? []);
   return [...measurements.measured(), ...steps].filter((cell) => matches(cell, tags));
@@ -60,7 +62,7 @@ export function isOnlyInWarmup(measurements: Measurements, tags: ThresholdTags):
 
 const MAX_LISTED = 10;
 
-/** Explains that a threshold names an operation that never occurred. Otherwise undefined. */
+/** Returns a note if the threshold names an operation that never occurred, and otherwise undefined. */
 export function missingOperation(measurements: Measurements, { load, operation }: ThresholdTags): Observation | undefined {
   if (operation === undefined) return undefined;
   const all = [...measurements.measured(), ...(measurements.steps?.() ?? [])];
@@ -84,7 +86,7 @@ export function operationsFigure(
   const cells = cellsFor(measurements, tags);
   if (runningMs <= 0) return undefined;
   if (kind === 'count') return totalCount(cells);
-  // Failures count even if they end after their load has ended.
+  // In a rate of failures, also count those that ended after their load had ended.
   const isOfFailures = tags.outcome === 'fail' || tags.outcome === 'info';
   return (sum(cells, (cell) => (isOfFailures ? cell.count : cell.completed)) * 1_000) / runningMs;
 }

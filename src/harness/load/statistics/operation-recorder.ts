@@ -8,7 +8,10 @@ import { cut } from '../../result/text-limits.ts';
 import type { Ended } from './ended.ts';
 import { OTHER } from './name-limit.ts';
 
-/** Limit on the operations, and on the steps, that get their own series. More lines in a chart could not be told apart. */
+/**
+ * Maximum number of operations that get their own time series, and likewise of steps. More lines in a chart could not be told
+ * apart.
+ */
 const MAX_NAMES = 11;
 /** Limit on the intervals of a series. Beyond it, neighbouring intervals are merged. */
 const MAX_INTERVALS = 300;

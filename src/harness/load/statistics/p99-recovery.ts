@@ -8,13 +8,13 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 
-/** p99 is normal up to this many times its baseline. */
+/** The p99 counts as recovered if it is at most this many times the p99 of the baseline. */
 export const TOLERANCE = 1.2;
 
 const SLICE_MS = 100;
-/** Windows last a second. One begins every 100 ms. */
+/** Length of a window, in slices of 100 ms. A window therefore lasts a second, and one begins with every slice. */
 const WINDOW_SLICES = 10;
-/** All windows within this time must be normal. */
+/** Number of slices for which all windows must be normal before the p99 counts as recovered. */
 const HOLD_SLICES = 20;
 /** Minimum operations per second for a meaningful percentile. */
 const FEWEST_PER_SECOND = 20;
@@ -41,7 +41,7 @@ export class P99Recovery {
    * began.
    */
   #limitUs: number | undefined;
-  /** Operations due in each slice, after the baseline. A day takes 7 MB. */
+  /** Number of operations that were due in each 100 ms slice after the baseline. A day takes 7 MB. */
   #due = new Uint32Array(1_024);
   #lastDueMs = 0;
   #fast = new Uint32Array(1_024);
@@ -55,7 +55,10 @@ export class P99Recovery {
     if (this.#countDue(atMs, 1)) this.#lastDueMs = Math.max(this.#lastDueMs, atMs);
   }
 
-  /** Moves an operation that had think time from its schedule to `dueMs`, where `answered` counts it. */
+  /**
+   * Counts an operation that had think time as due at `dueMs` instead of at its scheduled time, because `answered` counts it
+   * there.
+   */
   postponed(dueMs: number, pausedMs: number): void {
     this.#hasPauses = true;
     this.#countDue(dueMs - pausedMs, -1);
@@ -85,7 +88,7 @@ export class P99Recovery {
     }
   }
 
-  /** Milliseconds that p99 must come back to; undefined without a baseline. */
+  /** The response time to which the p99 must return, in milliseconds. Undefined without a baseline. */
   get limitMs(): number | undefined {
     return this.#baseline.count < FEWEST_IN_BASELINE ? undefined : (this.#limitUs ?? this.#limitNow()) / 1_000;
   }
@@ -120,7 +123,10 @@ export class P99Recovery {
     return { kind: 'not-recovered' };
   }
 
-  /** Classifies a window. Few operations mean that users are waiting for responses, unless they have think time. */
+  /**
+   * Classifies the one-second window that begins at `slice`. A window with few operations counts as slow, because users are then
+   * waiting for responses, unless they may be in think time.
+   */
   #judgeWindow(slice: number): 'normal' | 'slow' | 'idle' {
     let [due, fast] = [0, 0];
     for (let at = slice; at < slice + WINDOW_SLICES; at++) {
@@ -131,13 +137,16 @@ export class P99Recovery {
     return due - fast <= mostSlowByChance(due) ? 'normal' : 'slow';
   }
 
-  /** Returns the limit from the baseline so far. With too few samples for a p99, the maximum is used. */
+  /**
+   * Returns the longest response time that counts as fast, from the baseline so far. With too few samples for a p99, it uses
+   * their maximum.
+   */
   #limitNow(): number {
     return (this.#baseline.percentile(99) ?? this.#baseline.max) * TOLERANCE;
   }
 
   #sliceOf(atMs: number): number {
-    // Adding and subtracting think time must not round an instant down into the slice before.
+    // The 1e-6 offsets rounding errors from adding and subtracting think time, which could move an instant into the slice before.
     const slice = Math.floor((atMs + 1e-6) / SLICE_MS);
     if (slice >= this.#due.length) {
       this.#due = grown(this.#due, slice + 1);
@@ -163,7 +172,7 @@ function grown(counts: Uint32Array<ArrayBuffer>, length: number): Uint32Array<Ar
  */
 export function mostSlowByChance(operations: number): number {
   const share = 0.01;
-  // Above this, the normal distribution is close enough, and the binomial's first term underflows.
+  // For many operations, use the normal approximation. It is close enough, and the binomial's first term would underflow.
   if (operations > 20_000) return Math.ceil(operations * share + 3.1 * Math.sqrt(operations * share * (1 - share)));
   let probability = (1 - share) ** operations;
   let cumulative = probability;

@@ -9,7 +9,10 @@ export interface PercentileWindow {
   readonly toS: number;
   /** Response time at the percentile, in microseconds. */
   readonly us: number;
-  /** Seconds that the window's samples span, which may exceed the window: see PercentileWindows. */
+  /**
+   * Number of seconds that the window's samples span. It exceeds the window's length if samples were borrowed from the one
+   * before.
+   */
   readonly seconds: number;
 }
 
@@ -30,7 +33,7 @@ export class PercentileWindows {
   readonly #chunkSize: number;
   #phase: Phase | undefined;
   #fromS = 0;
-  /** Samples of the open window, and as many before it as it may need. */
+  /** The samples of the current window, and the earlier samples that it may have to borrow. */
   #chunks: Chunk[] = [];
 
   constructor(percentile: number) {

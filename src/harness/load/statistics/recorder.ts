@@ -63,7 +63,7 @@ type Cell = { -readonly [K in keyof Measured]: Measured[K] };
 
 /** The operations of one load that have the same name and outcome. */
 interface Group {
-  /** One cell for each phase, in the order of PHASES. */
+  /** The measurements of each phase, in the order of PHASES. */
   readonly cells: (Cell | undefined)[];
   /** The shortest response time. */
   shortestMs: number;

@@ -53,7 +53,7 @@ const MAX_WAITING = 64 * 1_024;
 /** Bytes by which the log is truncated when the disk is full, so that the result of the run can be written. */
 const RESERVE_BYTES = 16 << 20;
 
-/** A length at which the file ends with a whole line. */
+/** A position at which the log can be truncated, because a line ends there. */
 interface Mark {
   readonly bytes: number;
   readonly requests: number;

@@ -16,7 +16,7 @@ export interface Sample {
   readonly atMs: number;
 }
 
-/** The samples with the same load, kind, name and phase. */
+/** A cell: the summary of all samples with the same load, kind, name and phase. */
 export interface SampleCell extends Pick<Sample, 'load' | 'kind' | 'name'> {
   readonly phase: Phase;
   count: number;
@@ -33,7 +33,7 @@ export class SampleRecorder {
     this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
   }
 
-  /** Records a sample, and returns its cell. The cell has another name if the limit on names was reached. */
+  /** Records a sample, and returns the cell that counts it. The cell is named '(other)' if the limit on names was reached. */
   add({ load, kind, name: given, value }: Sample, phase: Phase): SampleCell {
     // The key is unambiguous, because names of loads contain no spaces.
     const name = this.#names.of(`${load} ${kind}`, given);

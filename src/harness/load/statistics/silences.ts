@@ -32,7 +32,7 @@ export class Silences {
       this.#loads.set(name, load);
     }
     load.ended++;
-    // Generators report in turn, so events arrive slightly out of order.
+    // Take the maximum, because generators report in batches, so events arrive slightly out of order.
     load.lastMs = Math.max(load.lastMs, atMs);
     if (!failed) {
       load.successMs = Math.max(load.successMs, atMs);
@@ -51,9 +51,12 @@ export class Silences {
   }
 }
 
-/** A period without a success is long if it takes this share of a load's duration. Thresholds judge shorter ones. */
+/** A period without a success is reported if it takes this share of a load's duration. Shorter ones are left to thresholds. */
 const LONG = 0.1;
-/** Share of failures from which no silence is reported, because the default threshold then fails anyway. */
+/**
+ * If this share of a load's operations failed, periods without a success are not reported, because the default threshold fails
+ * the run anyway.
+ */
 const FEW_FAILURES = 0.01;
 
 /** Returns why the run is invalid: closed loops that had no success for a long time. Runs with faults are exempt. */

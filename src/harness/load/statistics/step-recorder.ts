@@ -13,7 +13,10 @@ export interface MeasuredStep extends RateStep {
   /** Operations due in the step that ended in an error. */
   readonly errors: number;
   readonly dropped: number;
-  /** Response times in microseconds of the chosen operation's successes due in the step. */
+  /**
+   * Response times, in microseconds, of the successes that were due in the step. If an operation was chosen, only that one
+   * counts.
+   */
   readonly responseTime: LatencyHistogram;
   /** Microseconds by which operations due in the step began late. */
   readonly lag: LatencyHistogram;

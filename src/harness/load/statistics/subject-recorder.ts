@@ -13,7 +13,7 @@ import type { Sample } from './sample-recorder.ts';
 
 /** The facts about a load's workload that the recorder needs. */
 export interface LoadSubjects {
-  /** Whether the operations are whole flows, unless they use the network themselves. */
+  /** Whether the load's operations are whole flows. An operation that is itself a network request does not count as a flow. */
   readonly isFlow: boolean;
   readonly connections?: AnyWorkloadKind['connections'];
 }
@@ -39,7 +39,7 @@ export class SubjectRecorder implements Listener {
     const { load, operation, exchange, code, scheduledMs, pausedMs = 0 } = event;
     const { isFlow = false, connections } = this.#loads[load] ?? {};
     const subject = findOrAdd(this.#operations, load, operation, isFlow ? 'iteration' : 'operation');
-    // A mix may have plain requests beside its flows.
+    // An operation with network measurements is a plain request. A `mix` workload may have those beside its flows.
     if (exchange !== undefined) subject.kind = 'operation';
     const startMs = scheduledMs - pausedMs;
     const isLost = connections !== undefined && code === connections.lostCode;
@@ -82,9 +82,9 @@ export class SubjectRecorder implements Listener {
   }
 
   /**
-   * Turns the oldest open connection from a success into a failure. Returns the time at which the
-   * failed operation counts as begun: a user that is idle during a fault notices only later that
-   * the fault has closed its connection.
+   * Handles a connection that the server has closed: the step that opened the oldest connection now counts as failed. Returns the
+   * time at which the failed operation counts as begun. That may be the start of a fault, because an idle user notices only later
+   * that the fault has closed its connection.
    */
   #loseConnection(event: Ended, step: string, startMs: number): number {
     const connections = this.#parts.get(event.load)?.get(step);

@@ -4,7 +4,10 @@
 import { InstantSet } from './instants.ts';
 import { firstWhere } from '../../../runtime/bisect.ts';
 
-/** Limit on the kept successes, which take 4 MB. Beyond it, only those sent 1 ms apart are kept, then 2 ms, and so on. */
+/**
+ * Maximum number of successes that are kept, which take 4 MB. Beyond it, they are thinned out: only those sent at least 1 ms
+ * apart are kept, then 2 ms, and so on.
+ */
 const MAX_FIRSTS = 262_144;
 
 export interface Wait {
@@ -16,8 +19,8 @@ export interface Wait {
 export class SuccessTimes {
   readonly #ended = new InstantSet();
   /**
-   * Successes that were sent later than all that succeeded before them, ascending. The first
-   * success among the operations sent after any instant is one of these.
+   * Send times, ascending, of the successes that were sent later than every success that ended before them. Only these are needed
+   * to find the first success among the operations sent after any instant.
    */
   #sentMs: number[] = [];
   #endedMs: number[] = [];
@@ -33,16 +36,16 @@ export class SuccessTimes {
   }
 
   /**
-   * When the first success ended among the operations sent at or after `ms`. Beyond `MAX_FIRSTS`,
-   * one sent in the first millisecond may be overlooked, then in the first two, and so on.
+   * Returns when the first success ended, among the operations sent at or after `ms`. Once the successes have been thinned out
+   * (see MAX_FIRSTS), one that was sent shortly after `ms` may be overlooked.
    */
   firstSentAfter(ms: number): number | undefined {
     return this.#endedMs[firstIndex(this.#sentMs, (sentMs) => sentMs >= ms)];
   }
 
   /**
-   * The longest wait from an instant in [fromMs, toMs] to `firstSentAfter` that instant, or to
-   * `untilMs` if there is none.
+   * Returns the longest wait for a success, over all instants in [fromMs, toMs]. The wait from an instant ends at
+   * `firstSentAfter` that instant, or at `untilMs` if no success follows.
    */
   longestWait(fromMs: number, toMs: number, untilMs: number): Wait {
     let longest = { sinceMs: fromMs, ms: 0 };

@@ -50,11 +50,13 @@ export interface Findings {
   readonly members?: MemberFigures | undefined;
   /** The members' use of resources. Undefined before the end. */
   readonly resources?: ResourceFigures | undefined;
-  /** The knee of a load that rises to saturation. Absent before the load's end, and without any step. */
+  /**
+   * The highest rate that the system sustained in a saturation test. Absent before the load's end, and if no step was measured.
+   */
   readonly knee?: Knee | undefined;
 }
 
-/** A figure of the members' metrics; undefined if no member has it. */
+/** Computes a threshold's value from the members' metrics. Returns undefined if no member has the metric. */
 export type MemberFigures = (
   tags: ThresholdTags,
   aggregation: Aggregation,
@@ -64,7 +66,7 @@ export type MemberFigures = (
 export type ResourceFigures = (metric: ResourceMetric, tags: ThresholdTags, expression: ThresholdExpression) => Observation;
 
 export interface Knee {
-  /** Highest rate that held, per second. 0 if no step held. */
+  /** Highest rate that the system sustained, per second. 0 if it sustained no step. */
   readonly rate: number;
   /** False if the true rate may be higher. */
   readonly exact: boolean;
@@ -107,9 +109,9 @@ export class LiveThresholds {
   }
 
   /**
-   * Thresholds that end the run now: crossed, past their delay, and with something measured. It
+   * Returns the thresholds that abort the run now: those that are crossed, are past their delay, and have a measurement. It
    * merges histograms, so call it once a second, not for every operation.
-   * @param faults their cost so far
+   * @param faults returns the impact of each fault so far
    */
   crossed(atMs: number, runningTime: RunningTime, faults: () => readonly FaultFigures[] = () => []): readonly Threshold[] {
     const crossed = this.#thresholds.filter((threshold) => {
@@ -153,7 +155,7 @@ function observeAtEnd(
 ): Observation | undefined {
   const { name, tags } = threshold.selector;
   if (!isTimed(threshold) || !isOnlyInWarmup(measurements, tags)) return observe(threshold, measurements, runningTime, findings);
-  // If the load went on, the rate after the warm-up is a true 0.
+  // If the load still ran after the warm-up, its rate there is really 0, so do not fall back to the warm-up.
   if ((name === 'operations' || name === 'requests') && runningTime(tags) > 0)
     return observe(threshold, measurements, runningTime, findings);
   const ofWarmup = { ...threshold, selector: { name, tags: { ...tags, phase: 'warmup' } } } as const;
@@ -177,7 +179,7 @@ function observe(
 ): Observation | undefined {
   const { name, tags } = threshold.selector;
   const seen = OF_REQUESTS.has(name) ? asRequests(measurements) : measurements;
-  // An endless stream has events before its request has ended.
+  // Do not report the operation as missing if it has stream samples. An endless stream has events, but its request never ends.
   const missing =
     samplesFor(measurements, () => OF_STREAMS.has(name), tags).length > 0 ? undefined : missingOperation(seen, tags);
   const figure = missing ?? figureOf(threshold, seen, runningTime, findings);
@@ -246,7 +248,7 @@ function figureOf(
   }
 }
 
-/** Returns the knee's rate. If only a lower bound is known, it is returned only for the operators > and >=. */
+/** Returns the highest sustained rate. If only a lower bound is known, it is returned only for the operators > and >=. */
 function kneeFor(knee: Knee | undefined, { operator }: ThresholdExpression): number | undefined {
   if (knee === undefined) return undefined;
   return knee.exact || operator === '>' || operator === '>=' ? knee.rate : undefined;
@@ -260,7 +262,7 @@ function ofFaults(
   aggregation: Aggregation,
 ): number | undefined {
   const figures = faults.filter((fault) => concerns(fault, tags)).map((fault) => fault.figures[metric]);
-  // Most faults cause no election, which is not a gap in the measurements.
+  // For `election`, skip faults without a value. Most faults cause no election, which is not a missing measurement.
   const wanted = metric === 'election' ? figures.filter((figure) => figure !== undefined) : figures;
   const values = wanted.flatMap((figure) => (figure?.isFinal === true ? [figure.ms] : [])).sort((a, b) => a - b);
   if (values.length === 0 || values.length < wanted.length) return undefined;
@@ -359,7 +361,7 @@ function withUntimed(observation: Observation | undefined, untimed: number): Obs
   return untimed === 0 ? observation : { ...observation, untimed };
 }
 
-/** Dropped arrivals would have waited as long or longer, so a percentile becomes a lower bound. */
+/** Marks a percentile as a lower bound if arrivals were dropped, because those would have waited as long or longer. */
 function withDrops(observation: Observation | undefined, dropped: number): Observation | undefined {
   if (observation === undefined || dropped === 0) return observation;
   const { bound, note, ...rest } = observation;

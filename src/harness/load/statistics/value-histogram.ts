@@ -8,7 +8,7 @@ const DIGITS = 4;
 const VALUES_ABOVE = 10;
 
 export class ValueHistogram {
-  /** Counts by rounded value: at most 9,000 for each power of ten. */
+  /** How often each rounded value occurred. There are at most 9,000 entries for each power of ten. */
   readonly #counts = new Map<number, number>();
   #sum = 0;
   count = 0;
@@ -69,7 +69,7 @@ export class ValueHistogram {
 function rounded(value: number): number {
   const exponent = DIGITS - 1 - Math.floor(Math.log10(Math.abs(value)));
   if (exponent > 300) return 0;
-  // Powers of ten above 1 are exact, and their inverses are not.
+  // For a negative exponent, divide by the positive power of ten. That power is exact in floating point, and its inverse is not.
   return exponent >= 0
     ? Math.round(value * 10 ** exponent) / 10 ** exponent
     : Math.round(value / 10 ** -exponent) * 10 ** -exponent;

@@ -21,7 +21,7 @@ export interface FinalReadContext {
   readonly invoke: Invoke;
   readonly drivers: ReadonlyMap<string, Driver> | undefined;
   readonly members: readonly KnownMember[];
-  /** How long the system may take to serve again. */
+  /** How long the final reads wait for the system to respond again after the faults. */
   readonly timeoutMs: number;
   readonly history: Pick<HistorySink, 'final' | 'ofMember'>;
   readonly clock: Clock;
@@ -29,12 +29,14 @@ export interface FinalReadContext {
 }
 
 const AGAIN_AFTER_MS = 200;
-/** Draining a queue that never becomes empty stops after this many timeouts, however many elements come out. */
+/** Limit on the total time for draining a queue that never becomes empty, as a multiple of the timeout. */
 const MAX_DRAIN_TIMEOUTS = 10;
 /** Matches the errors of a healthy member that redirects reads to another member. */
 const DECLINES = /\bHTTP_(30\d|421)\b|\bMOVED\b|not.{0,12}(leader|primary|master)/i;
 
-/** Appends the reads to the history. Resolves with the problem, if one could not be done. */
+/**
+ * Runs the final reads, and appends them to the history. Resolves with a description of the problem, if one could not be done.
+ */
 export async function readBack(reads: readonly PlannedOperation[], context: FinalReadContext): Promise<string | undefined> {
   const calls = reads.filter((read) => read.kind === 'call');
   for (const [load, own] of Map.groupBy(calls, (read) => read.load)) {
@@ -97,7 +99,8 @@ class FinalReads {
       await Promise.all(replicas.map((replica) => this.#ask(replica, open)));
       replicas = replicas.filter(({ reader }) => reader.wasReached());
       const answering = replicas.filter(({ failed }) => failed === undefined);
-      // A member that comes back late gets the whole time to catch up.
+      // Restart the deadline when a member responds for the first time, so that one that comes back late has the whole time to
+      // catch up.
       if (answering.some((replica) => !heard.has(replica))) untilMs = roundMs + (convergeWithin ?? CONVERGE_WITHIN_MS);
       for (const replica of answering) heard.add(replica);
       const isAwaited = replicas.some(({ failed }) => failed?.declines === false);
@@ -156,7 +159,10 @@ class FinalReads {
     }
   }
 
-  /** Drains a queue, also through every member, until no new element has come for `convergeWithin`. */
+  /**
+   * Takes all elements from a queue, through each member and through the normal client, until no new element has come for
+   * `convergeWithin`.
+   */
   async #drain(take: FinalRead): Promise<string | undefined> {
     const { invoke, timeoutMs, scenario } = this.#context;
     const { consistency, convergeWithin: quietMs = consistency === 'at-least-once' ? CONVERGE_WITHIN_MS : 0 } = this.#options;

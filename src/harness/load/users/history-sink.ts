@@ -10,7 +10,7 @@ import type { Call } from '../../workloads/action.ts';
 import { workloadKind } from '../../workloads/registry.ts';
 import { type Answer, isRefusal, type LoadEvent } from '../../workloads/operation.ts';
 
-/** First process number for operations after the load, far above the generator's numbers. */
+/** First process number for the final reads. It is far above the numbers that the load's operations use. */
 const FINAL_PROCESS = 1_000_000_000;
 
 export class HistorySink {
@@ -55,7 +55,7 @@ export class HistorySink {
     });
   };
 
-  /** Records an operation after the load, which `invoke` carries out. */
+  /** Runs a final read by calling `invoke`, and records it in the history. */
   async final(operation: Call, nowMs: () => number, invoke: () => Promise<Answer>): Promise<Answer> {
     const record = (type: NewHistoryEvent['type'], value: unknown): void => {
       const timeNs = Math.round(nowMs() * 1e6);
@@ -64,7 +64,8 @@ export class HistorySink {
     record('invoke', operation.value ?? null);
     const answer = await invoke();
     record(answer.outcome, answer.outcome === 'ok' ? resultOf(operation, answer.value) : null);
-    // As in Jepsen, a process does nothing more after an operation that may still happen.
+    // Use a new process number after an `info`. As in Jepsen, a process does nothing more after an operation with an unknown
+    // outcome.
     if (answer.outcome === 'info') this.#finalProcess++;
     return answer;
   }

@@ -13,11 +13,11 @@ const DELAY_RESOLUTION_MS = 10;
 /** Event loop delay in ms, and CPU time in us, of the thread that generates load. */
 export interface InstrumentSources {
   readonly delays: EventLoopDelays;
-  /** Delays since the last sample. Kept separately: Node's histograms cannot be subtracted. */
+  /** Event loop delays since the last sample. They have their own histogram, because Node's histograms cannot be subtracted. */
   readonly recentDelays: EventLoopDelays;
   /** CPU time of this thread. The process may use more, because it has workers. */
   cpuMicros(): number;
-  /** Share of time since `since` in which the event loop was busy, and the next `since`. */
+  /** Returns the share of time since `since` in which the event loop was busy, and the value to pass as `since` next time. */
   utilization(since?: EventLoopUtilization): readonly [share: number, now: EventLoopUtilization];
 }
 
@@ -45,7 +45,9 @@ export function nodeSources(): InstrumentSources {
   };
 }
 
-/** A thread's measurements of itself. The lag of its operations is in the events instead. */
+/**
+ * A generator thread's measurements of its own load. The schedule lag is not among them, because the operations' events carry it.
+ */
 export type ThreadLoad = Pick<Instrument, 'eventLoopDelay' | 'utilization' | 'cpu'>;
 
 /** Measures from construction, or from the last `begin`, until `stop`. */
@@ -107,7 +109,7 @@ export class InstrumentProbe {
 function threadLoad(delays: EventLoopDelays, elapsedMs: number, cpuMicros: number, utilization: number): ThreadLoad {
   return {
     eventLoopDelay: delays.count === 0 ? { p99: 0, max: 0 } : { p99: delayMs(delays.percentile(99)), max: delayMs(delays.max) },
-    // Node's two clocks may differ slightly.
+    // Clamp the share to 0..1, because Node computes it from two clocks that may differ slightly.
     utilization: Math.min(1, Math.max(0, utilization)),
     cpu: elapsedMs > 0 ? cpuMicros / 1_000 / elapsedMs : 0,
   };
@@ -185,7 +187,7 @@ export function instrumentProblems(
   return problems;
 }
 
-/** Names the worst moment, so that people can find it in the timeline. */
+/** Returns text that names the time at which `measure` was highest, so that users can find it in the timeline. */
 function worst(moments: readonly GeneratorMoment[], measure: (moment: GeneratorMoment) => number): string {
   const [first, ...others] = moments;
   if (first === undefined) return '';

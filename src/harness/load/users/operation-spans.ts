@@ -1,5 +1,5 @@
-// Builds the spans that need no measurement of their own: the operation, and its request if it is a single one. Other spans are
-// measured where they happen.
+// Builds spans from the recorded times of an operation: its own span, and that of its request if it is a single request. All
+// other spans are measured where they happen.
 
 import { drawRequest, type RequestSpan } from '../../workloads/request-span.ts';
 import type { Span, SpanEvent } from '../../../telemetry/span.ts';
@@ -65,7 +65,7 @@ export function operationSpans(
     events: met.flatMap((fault) => eventsOf(fault, fromMs, atMs, startedWallMs)),
     error,
   });
-  // A failure without an exchange was never sent.
+  // Build a request span only if the request may have been sent. A definite failure without network measurements was never sent.
   if (requestSpan !== undefined && (exchange !== undefined || outcome === 'info')) {
     const [startMs, endMs] = [startedWallMs + sentMs - (exchange?.waitMs ?? 0), startedWallMs + atMs];
     drawRequest(drawing, root, requestSpan, { spanId: requestSpanIdOf(traceId), startMs, endMs, error, exchange, roundTripMs });

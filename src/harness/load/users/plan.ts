@@ -21,7 +21,7 @@ export interface OperationPlan {
   finalReads(): PlannedOperation[];
 }
 
-/** The position of a plan in the run. From it, the plan derives integers from 1 that no other plan uses. */
+/** The position of a plan among all plans of the run. The plan uses it to derive integers >= 1 that no other plan uses. */
 export interface UniqueValues {
   /** Index of the plan, from 0. */
   readonly index: number;

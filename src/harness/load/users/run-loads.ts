@@ -93,7 +93,7 @@ class LoadRun {
 
   run(): Promise<LoadReport> {
     const { signal } = this.#options;
-    // A generator may have no part in any load.
+    // End at once if this generator has no share of any load.
     if (this.#loads.length === 0) this.#maybeEnd();
     if (signal?.aborted === true) {
       this.#stop();
@@ -173,7 +173,7 @@ class LoadRun {
     this.#cancelTick();
     this.#options.signal?.removeEventListener('abort', this.#stop);
     const durationMs = this.#clock.now() - this.#originMs;
-    // The last iterations may have left timers and promises behind, whose errors count too.
+    // If users' code ran, wait a moment before ending. Its timers and promises may still fail, and those errors count too.
     if (this.#loads.some((load) => load.runsUserCode)) this.#clock.schedule(LATE_FAILURE_WAIT_MS, () => this.#end(durationMs));
     else this.#end(durationMs);
   }
@@ -195,7 +195,7 @@ class LoadRun {
   }
 }
 
-/** Removes duplicate reads. Loads of one kind, and all generators, share the same objects. */
+/** Removes duplicate final reads. They occur because loads of the same kind, and all generators, work on the same objects. */
 export function withoutRepetitions(reads: readonly PlannedOperation[]): PlannedOperation[] {
   const objects = new Map(
     reads.map((read) => [read.kind === 'call' ? `${read.workload} ${read.operation} ${read.key}` : read, read]),

@@ -59,7 +59,7 @@ export class RunningLoad {
   readonly #users: VirtualUsers;
   readonly #executor: Executor;
   readonly #abort = new AbortController();
-  /** Maps this generator's count of operations to their numbers in the whole load. */
+  /** Maps the index of an operation in this generator to its index in the whole load. */
   readonly #iterationOf: (at: number) => number;
   /** Number of iterations of the whole load, if it has one. */
   readonly #plannedIterations: number | undefined;
@@ -69,7 +69,7 @@ export class RunningLoad {
   #cancelGrace: Cancel = () => {};
   #scheduled = 0;
   #dropped = 0;
-  /** Failures between operations. Each is recorded as an operation of its own. */
+  /** Number of failures that occurred between operations. Each is recorded as an operation of its own. */
   #lateFailures = 0;
 
   constructor(name: string, load: ValidLoad, share: Share, unique: UniqueValues, context: RunContext, onEnded: () => void) {
@@ -78,7 +78,7 @@ export class RunningLoad {
     this.#share = share;
     this.#context = context;
     this.#onEnded = onEnded;
-    // Every operation in flight may listen to this signal.
+    // Remove the limit on listeners, because every operation in flight may listen to this signal.
     setMaxListeners(0, this.#abort.signal);
     const stream = share.of === 1 ? name : `${name}/${share.index}`;
     const executor = executorOf(load);

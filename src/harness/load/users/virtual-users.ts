@@ -167,7 +167,7 @@ export class VirtualUsers implements Users {
     if (operation === undefined) return;
     this.#record(user, answer);
     if (answer.pauseAfterMs === undefined) return this.#onFree(user);
-    // The operation is recorded at its own time, but its user stays busy with it.
+    // Keep the user busy during the think time that follows its operation. The operation itself is already recorded.
     user.operation = operation;
     this.#busy++;
     user.cancelPause = this.#context.clock.schedule(answer.pauseAfterMs, () => {
@@ -204,7 +204,7 @@ export class VirtualUsers implements Users {
       process,
       atMs,
       operation,
-      // Think time is not latency, so the operation counts as if it had begun later.
+      // Think time is not latency, so shift the operation's start times later by that much.
       scheduledMs: Math.min(atMs, scheduledMs + pausedMs),
       // Service time begins when the client has a connection.
       sentMs: Math.min(atMs, user.sentMs + pausedMs + (exchange?.waitMs ?? 0)),
@@ -231,14 +231,14 @@ export class VirtualUser implements User, Caller {
   operation: PlannedOperation | undefined = undefined;
   /** Set while the user pauses after its operation has ended. */
   cancelPause: Cancel | undefined = undefined;
-  /** Number of the operation's trace: see OperationIds. */
+  /** Number from which OperationIds derives the trace id of the operation in flight. */
   trace: number | undefined = undefined;
   traceparent: string | undefined = undefined;
   scheduledMs = 0;
   sentMs = 0;
   /** Whether the history has the operation's `invoke` event. */
   isInHistory = true;
-  /** End of the last operation, and whether it was an error. */
+  /** When the user's last operation ended, and whether it ended in an error. */
   endedMs = 0;
   failed = false;
   readonly #ended: (user: VirtualUser, answer: Answer) => void;

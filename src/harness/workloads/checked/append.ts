@@ -65,7 +65,10 @@ export const append = defineWorkload({
 
   plan({ keys, mix, appendsPerKey, distribution: distributed }, { random, freshValue, ownKey }) {
     const pickSlot = chooser(keys, distributed, random);
-    /** State of each slot: the number of lists that it has replaced, and the number of appends to its current list. */
+    /**
+     * The lists in use, one for each slot. `generation` counts how often the slot got a new list, and `appends` counts the
+     * appends to its current list.
+     */
     const slots = Array.from({ length: keys }, () => ({ generation: 0, appends: 0 }));
     const keyOf = (slot: number, generation: number) => ownKey(generation * keys + slot);
     return {

@@ -61,7 +61,7 @@ export const bank = defineWorkload({
         execute(
           `update ${table('accounts')} set balance = balance - ${amount} where id = ${from}; update ${table('accounts')} set balance = balance + ${amount} where id = ${to}`,
         ).catch((error: unknown) => {
-          // The table's constraint undoes the whole transfer.
+          // A violated table constraint rolls back the whole transfer, so report it as refused.
           if ((error as { readonly code?: unknown }).code === 'constraint') return false;
           throw error;
         }),

@@ -33,13 +33,13 @@ export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawS
   /** The operations, keyed by their names in statistics and histories. */
   readonly operations: Readonly<Record<string, ClientOperation<Client>>>;
   readonly preparations?: Readonly<Record<string, Preparation<Client, Options<Shape>>>>;
-  /** Options that describe the objects. All loads of the kind must agree on them. Default: none. */
+  /** Names of the options that describe the objects in the system. All loads of this kind must agree on them. Default: none. */
   readonly sharedOptions?: readonly (string & keyof Shape)[];
-  /** Names of the operations that these options can plan. Default: all. */
+  /** Returns the names of the operations that a workload with these options can run. Default: all. */
   readonly operationNames?: (workload: Options<Shape>) => string[];
-  /** Support for Windtunnel's own cluster. Default: only with a user's client. */
+  /** Tables and client with which the workload runs on Windtunnel's own cluster. Default: it needs a user's client there. */
   readonly sql?: SqlSupport<Client, Options<Shape>>;
-  /** Support for etcd. */
+  /** Makes the client with which the workload runs on etcd. */
   readonly etcd?: (store: KeyValueStore) => Client;
   /** The history header, whose model selects the checker. Default: no checker. */
   readonly history?: (workload: Options<Shape>) => HistoryHeader;
@@ -112,7 +112,8 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     files: undefined,
     secretOptions: [],
     async errorCodes({ hasClient }, { isMeant, store }) {
-      // A refusal, such as a failed compare-and-set, has the same code with every client.
+      // A user's client may throw any error code, so none can be listed. The exception is a refusal, such as a failed
+      // compare-and-set, which has the same code with every client.
       if (hasClient === true && !REFUSALS.some(isMeant)) return undefined;
       if (store?.protocol !== 'etcd') return sqlErrorCodes();
       return { listed: (await import('../../systems/etcd/api/etcd-errors.ts')).ETCD_CODES, unlisted: GRPC_STATUSES.slice(1) };

@@ -4,10 +4,10 @@ import { failureOf, stackOf } from '../function-errors.ts';
 import { isHandedOver, ownedBy, type StrayErrorOwner } from '../stray-errors.ts';
 import { type LateErrorListener, UserCall } from '../user-call.ts';
 
-/** Limit on the distinct errors that are kept, because each may have its own message. Further errors are only counted. */
+/** Maximum number of distinct errors that are kept. Each may have its own message, so further errors are only counted. */
 const MAX_KINDS = 5;
 
-/** Collects the errors of one load, for the notes of the run. */
+/** Collects the errors that one load's clients threw outside their calls, to report them in the run's notes. */
 export class ClientCrashes {
   readonly #load: string;
   readonly #kinds = new Map<string, string | undefined>();

@@ -31,7 +31,7 @@ export function missingIn(client: object, { operations, preparations }: CheckedP
     (operation) => operation.isOptional !== true && !functionsOf(operation).some((name) => has.includes(name)),
   );
   const there = has.length === 0 ? 'it has none' : `it has ${has.join(', ')}`;
-  // Class instances may have extra helper methods.
+  // Report unknown function names only for plain objects, because class instances may have extra helper methods.
   const isPlain = Object.getPrototypeOf(client) === Object.prototype;
   const strange = isPlain ? has.find((name) => !known.includes(name)) : undefined;
   if (strange !== undefined)

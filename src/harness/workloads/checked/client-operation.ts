@@ -3,10 +3,10 @@ import type { Check } from '../checks.ts';
 import type { KeyValueStore, SqlSupport } from './databases.ts';
 
 interface CallArguments<Value> {
-  /** Name of the object in the system. */
+  /** Name under which the system stores the object that the operation works on, such as a register's key. */
   readonly key: string;
   readonly value: Value;
-  /** Returns the name of any object, by its number. */
+  /** Returns the name under which the system stores the object with this number, for operations on several objects. */
   readonly nameOf: (key: number) => string;
 }
 
@@ -32,16 +32,16 @@ export interface ClientOperation<Client> {
 /** The operations of a workload, by name. */
 export type ClientOperations<Client = unknown> = Readonly<Record<string, ClientOperation<Client>>>;
 
-/** Function names for an operation. A client needs one of them. */
+/** Returns the names of the client functions that can carry out an operation. A client needs one of them. */
 export function functionsOf({ usage }: Pick<ClientOperation<never>, 'usage'>): string[] {
   return [...usage.matchAll(/(\w+)\(/g)].map(([, name = '']) => name);
 }
 
-/** Codes of a `fail` that is not an error. The last one is for users' own workloads. */
+/** Error codes of refusals: a condition did not hold, and nothing went wrong. The last code is for users' own workloads. */
 export const REFUSALS = ['cas-mismatch', 'insufficient-funds', 'transaction-aborted', 'condition-not-met'] as const;
 type Refusal = (typeof REFUSALS)[number];
 
-/** Creates the objects that the operations need, with an optional function of the client. */
+/** Creates the objects that the operations need, such as accounts, by calling an optional function of the client. */
 export type Preparation<Client, Options> = (
   client: Client,
   workload: Options,
@@ -52,9 +52,11 @@ export interface CheckedParts<Valid, Client = unknown> {
   readonly operations: ClientOperations<Client>;
   /** The preparations, keyed by the names of the client's functions. */
   readonly preparations: Readonly<Record<string, Preparation<Client, Valid>>>;
-  /** Options that describe the objects. All loads of the kind must agree on them. */
+  /** Names of the options that describe the objects in the system. All loads of this kind must agree on them. */
   readonly sharedOptions: readonly string[];
-  /** Windtunnel's own clients. Without one, the workload needs a user's client on that system. */
+  /**
+   * `sql` and `etcd` are the built-in clients for those systems. If one is undefined, the workload needs a user's client there.
+   */
   readonly sql: SqlSupport<Client, Valid> | undefined;
   readonly etcd: ((store: KeyValueStore) => Client) | undefined;
   /** The history header, whose model selects the checker. */

@@ -1,6 +1,6 @@
-// Translates planned operations for an etcd cluster, and its responses into Jepsen outcomes. A register, an element of the set
-// and an account of the bank are one key each, and so is a whole list. An append or a transfer reads, writes if nothing has
-// changed since, and else tries again. The checkers rely on what is reported as a definite failure: see etcd-errors.ts.
+// Translates planned operations for an etcd cluster, and its responses into Jepsen outcomes. Each register, set element, bank
+// account and whole list is stored under one key. An append or a transfer reads, writes if nothing has changed since, and
+// otherwise tries again. The checkers trust every failure that is reported as definite: see etcd-errors.ts.
 
 import { known } from '../../../runtime/assert.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
@@ -129,7 +129,9 @@ class EtcdStore {
     };
   }
 
-  /** Reads, decides, and writes if nothing has changed since. Retries on conflict. */
+  /**
+   * Reads the keys, lets `decide` compute new values, and writes them if the keys have not changed since. Retries on conflict.
+   */
   async #change(keys: readonly Uint8Array[], decide: Parameters<KeyValueStore['change']>[1], limits: Limits): Promise<boolean> {
     for (const delayMs of backoffDelays(BACKOFF, this.#random)) {
       const found = await this.#readTogether(keys, limits);
@@ -209,7 +211,8 @@ class EtcdStore {
         if (!(error instanceof EtcdError)) throw error;
         const again = error.retryable && (repeatable || !error.maybeApplied);
         if (again && (await this.#pause(delays.next().value, limits))) continue;
-        // A failed read changed nothing, whatever the reason, even if a write was to follow.
+        // Report a failed read as "not applied", whatever the reason. Even if it was the first half of an update, nothing was
+        // written yet.
         throw repeatable ? new EtcdError(error.code, error.message, { maybeApplied: false, cause: error }) : error;
       }
     }

@@ -16,7 +16,7 @@ export interface LockClient {
   write?(key: string, value: number, token: number | undefined): Promise<unknown>;
 }
 
-/** One attempt of a user to acquire a lock, and then to hold it, write and release it. */
+/** A turn: one user's attempt to acquire a lock, and then to hold it, write and release it. */
 interface Turn {
   readonly owner: number;
   readonly key: number;
@@ -26,7 +26,10 @@ interface Turn {
   releases: number;
 }
 
-/** Attempts to release a lock. A lock that ignores leases stays taken until a release succeeds. */
+/**
+ * Maximum number of attempts to release a lock. Retrying matters, because a lock without a lease stays taken until it is
+ * released.
+ */
 const MAX_RELEASES = 3;
 
 export const lock = defineWorkload({
@@ -55,7 +58,7 @@ export const lock = defineWorkload({
       call: (client: LockClient, { key, value }) => client.acquire(key, value.owner, value.leaseMs),
       found: grantFrom,
     },
-    // Holding only waits. It sends nothing to the system.
+    // The operation `hold` only waits. It sends nothing to the system.
     hold: { usage: '', isOptional: true, isRead: true, includesPause: true, call: async () => {} },
     write: {
       usage: 'write(key, value, token)',
@@ -101,7 +104,10 @@ export const lock = defineWorkload({
   },
 });
 
-/** Returns false, true or the token. A bare number does not count as a token, because many systems return 1 for success. */
+/**
+ * Converts the result of `acquire` to false, true or the fencing token. A bare number does not count as a token, because many
+ * systems return 1 for success.
+ */
 function grantFrom(answer: unknown): boolean | number {
   const hasToken = typeof answer === 'object' && answer !== null && 'token' in answer;
   if (!hasToken && answer !== undefined) return Boolean(answer);

@@ -28,14 +28,14 @@ export interface LogClient {
   watch?(key: string, after: number | string | undefined, signal: AbortSignal): AsyncIterable<LogRecord>;
 }
 
-/** Records in the form in which the history stores them. */
+/** Records that were read from a log, as the [offset, value] pairs that the history stores. */
 export type Records = (readonly [offset: Offset, value: unknown])[];
 
 /** How long an operation of the load waits for the first record of a watch. */
 const WAIT_MS = 50;
 const SILENCE_MS = 1_000;
 const MAX_AT_ONCE = 1_000;
-/** Limit on the records of a final read, because they must fit into one line of the history. */
+/** Maximum number of records in the final read of one log, because they must fit into one line of the history. */
 const MAX_IN_A_LOG = 1_000_000;
 
 /** Converts a value to an offset. @param demand the start of the TypeError's message if the value is no offset */
@@ -113,7 +113,7 @@ class Watch {
     this.#after = after;
   }
 
-  /** Whether the watch is open, and continues after this offset. */
+  /** Whether the watch is still open, and its next record is the one after the offset `after`. */
   isAt(after: Offset | null): boolean {
     return !this.#abort.signal.aborted && this.#after === after;
   }
@@ -137,7 +137,7 @@ class Watch {
   }
 
   async #nextWithin(ms: number): Promise<IteratorResult<LogRecord> | undefined> {
-    // After a timeout the promise is kept, so the next call gets its record or its error.
+    // Keep the pending promise after a timeout, so that the next call gets its record or its error.
     const result = await withTimeout(systemClock, ms, (this.#next ??= this.#iterator.next()), () => undefined);
     if (result !== undefined) this.#next = undefined;
     return result;

@@ -64,7 +64,8 @@ export function pinnedTo(pin: Pin, context: ClientContext): ClientContext {
   return {
     ...context,
     address(service = last) {
-      // An abandoned client may still be searching for a leader.
+      // Do not pin a client that has been abandoned. It may still be searching for a leader, and must not mark the member as
+      // read.
       if (service !== pin.service || context.signal.aborted) return context.address(service);
       pin.isUsed = true;
       return pin.address;

@@ -97,7 +97,7 @@ export function sqlTransactions(given: SqlTransactionsOptions): TransactionsClie
         try {
           await execute('rollback');
         } catch {
-          // The connection is broken, and the first error says why.
+          // The connection is broken. Throw the transaction's original error, which says why.
           throw error;
         }
         if (isConflict(error)) return false;

@@ -31,7 +31,7 @@ import { OutOfTime, within } from '../within.ts';
 const SETUP_TIMEOUT_MS = 30_000;
 /** Time limit for closing all clients at the end. */
 const CLOSE_TIMEOUT_MS = 2_000;
-/** User number of the client that reads everything back. */
+/** Placeholder user number for the client of the final reads, which belongs to no virtual user. */
 const NOBODY = -1;
 /** Outcome for an abandoned operation. */
 const GIVEN_UP: Answer = { outcome: 'fail', code: DEADLINE_EXCEEDED };
@@ -64,7 +64,7 @@ export async function connectUserClients<Valid>(
 
 interface Live {
   readonly client: object & ClientLife;
-  /** Ends the client's requests and closes it. */
+  /** Cancels the client's pending requests, and closes the client. */
   readonly discard: () => void;
   readonly guard: Guard;
   readonly use: ClientUse;
@@ -87,7 +87,7 @@ class UserClients implements Driver<Call> {
   readonly #late: LateFailures<Call>;
   readonly #stopCatching: () => void;
   readonly #pin: Pin | undefined;
-  /** The clients that read single members. */
+  /** The clients for final reads that are each pinned to one member. */
   readonly #pinned: UserClients[] = [];
   readonly runsUserCode: boolean = true;
   without: readonly string[] = [];
@@ -183,7 +183,7 @@ class UserClients implements Driver<Call> {
     } catch (error) {
       reportUncaught(error, this.#load, this.#context.measures);
       const failure = failureOf(error);
-      // The error of one request says nothing about the operation's other requests.
+      // A definite failure of one request does not make the whole operation a definite failure, if it sent other requests too.
       const isOfOneRequest = error instanceof RequestError || error instanceof OutOfTime;
       const hasOthers = live !== undefined && (live.use.mayHaveWritten || live.use.underWay.size > 0);
       const isCertain = failure.outcome === 'fail' && !guard.hasCrashed && !(isOfOneRequest && hasOthers);
@@ -191,7 +191,8 @@ class UserClients implements Driver<Call> {
       if (isDefinite(error)) this.#giveBack(user, live);
       else live?.discard();
       const stack = this.#stacks.first(this.#load, failure, error);
-      // Even a refused connection leaves the outcome unknown, because the library may have made an earlier attempt.
+      // The operation counts as `fail` only if it cannot have changed anything. Even a refused connection leaves the outcome
+      // unknown, because the user's library may have made an earlier attempt.
       const changedNothing = isRead || !isCalled || isCertain;
       return { ...failure, outcome: changedNothing ? 'fail' : 'info', ...(stack !== undefined && { stack }) };
     }

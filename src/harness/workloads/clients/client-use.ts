@@ -12,11 +12,14 @@ export interface UserClients {
 }
 
 export interface ClientDefaults {
-  /** Requests are counted for this load. Undefined: they are not measured. */
+  /** The load whose statistics count the requests. If undefined, the requests are not measured. */
   readonly load: string | undefined;
   /** Time limit of a request, unless `clients` or the request has one. */
   readonly timeoutMs: number;
-  /** Whether redirects are followed, cookies are kept, and unnamed requests are measured. */
+  /**
+   * Whether the clients belong to a flow. Only then do they follow redirects, keep cookies and measure unnamed requests by
+   * default.
+   */
   readonly isFlow: boolean;
 }
 
@@ -57,7 +60,10 @@ export class ClientUse implements ClientDefaults {
     return { ms: this.timeoutMs, option: this.load === undefined ? 'setupTimeout' : 'operationTimeout' };
   }
 
-  /** Returns the user's promise for a request that has just begun. If nothing handles its rejection, that is a stray error. */
+  /**
+   * Tracks the promise of a request that has just begun, and returns the promise to give to the user's code. If that code does
+   * not handle a rejection, it is reported as a stray error.
+   */
   keep<T>(promise: Promise<T>): Promise<T> {
     if (this.underWay.size <= 1 || this.#promises.length >= MAX_KEPT) this.#promises = [promise];
     else this.#promises.push(promise);

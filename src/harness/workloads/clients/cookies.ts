@@ -37,7 +37,8 @@ export class UserCookies {
     for (const line of typeof lines === 'string' ? [lines] : lines) {
       const cookie = line.length > LONGEST_COOKIE ? undefined : Cookie.parse(line);
       if (cookie === undefined) continue;
-      // The library counts Max-Age from the last use, so that a busy user's cookie would never expire.
+      // Convert Max-Age to a fixed expiry time. tough-cookie counts it from the last use, so a busy user's cookie would never
+      // expire.
       const expiryMs = cookie.expiryTime(new Date(machineTime())) ?? Infinity;
       cookie.maxAge = null;
       cookie.expires = expiryMs > LATEST_MS ? 'Infinity' : new Date(Math.max(0, expiryMs));
@@ -79,7 +80,7 @@ export class UserCookies {
   #remove(key: string): void {
     const { domain, path, key: name } = this.#cookies.get(key) as Cookie;
     this.#cookies.delete(key);
-    // The store is in memory, and calls back at once.
+    // No need to wait for the callback: the cookie store is in memory, and calls back synchronously.
     this.#jar?.store.removeCookie(domain, path, name, () => {});
   }
 

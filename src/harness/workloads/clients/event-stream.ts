@@ -9,11 +9,11 @@ import type { Headers } from '../http/read-exchange.ts';
 import type { StreamEvent, StreamOptions } from './inputs.ts';
 import type { StreamTimes } from './stream-times.ts';
 
-/** The last event of OpenAI's interface, and of those that copy it. It carries no content. */
+/** Data of the event that ends a stream of OpenAI's API, and of APIs that copy it. It carries no content. */
 const DONE = '[DONE]';
 /** Memory that a kept event takes besides its data, so that empty events count too. */
 const BYTES_PER_EVENT = 100;
-/** Number of final characters that show whether a stream ended inside the name of a field. */
+/** Number of characters to keep from the end of a stream: enough to see whether it ended inside the name of a field. */
 const TAIL_LENGTH = '\nevent'.length;
 
 /** Error code of a stream that ended without any event. */
@@ -52,7 +52,7 @@ export class EventStream {
 
   constructor(options: StreamOptions, times: StreamTimes, maxBytes: number) {
     this.#options = options;
-    // Unbound, `onEvent` would run in the async context of the iteration that opened the connection.
+    // Bind `onEvent` to the current async context. Otherwise it would run in that of the iteration that opened the connection.
     this.#onEvent = typeof options.onEvent === 'function' ? AsyncLocalStorage.bind(options.onEvent) : options.onEvent;
     this.#times = times;
     this.#maxBytes = maxBytes;
@@ -115,7 +115,7 @@ export class EventStream {
     const parser = createParser({
       maxBufferSize: this.#maxBytes,
       onEvent: (message) => receive(message),
-      // Browsers ignore unknown fields too.
+      // Ignore the parser's other errors, such as unknown fields, as browsers do.
       onError: ({ type }) => {
         if (type === 'max-buffer-size-exceeded') throw new AnswerTooLarge('an event has', this.#maxBytes);
       },
@@ -125,23 +125,28 @@ export class EventStream {
       tail = (text.length < TAIL_LENGTH ? tail + text : text).slice(-TAIL_LENGTH);
       parser.feed(text);
     };
-    // Clients discard an event without its blank line (WHATWG HTML, "Interpreting an event stream").
+    // Detect a last event that lacks its closing blank line. Clients discard such an event (WHATWG HTML, "Interpreting an event
+    // stream").
     this.#finish = () => {
       if (isDone) return undefined;
       const lastLine = tail.split(/[\r\n]/).at(-1) as string;
       let isInside = lastLine !== '' && ['data', 'event'].some((field) => field.startsWith(lastLine));
-      // The parser hides an unfinished event, so complete it with an empty line of data. Comments, id and retry lose nothing.
+      // The parser does not report an unfinished event, so complete it with an empty data line, and see whether it had content.
+      // An unfinished comment, `id` or `retry` loses no event.
       receive = ({ data, event }) => void (isInside ||= data === '' ? event !== undefined : data !== `${DONE}\n`);
       parser.feed(`${lastLine === '' ? '' : '\n'}data:\n\n`);
       return isInside ? 'the blank line after it is missing' : undefined;
     };
   }
 
-  /** The last line needs no line break. Only in JSON Lines can we tell that it is incomplete. */
+  /**
+   * Handles the end of a stream of lines, whose last line needs no line break. Returns a message if that line is incomplete,
+   * which can be detected only in JSON Lines.
+   */
   #finishLines(isJsonType: boolean): string | undefined {
     const [first, last] = [this.#firstLine, this.#rest.trim()];
     if (last === '') return undefined;
-    // The lines of one indented JSON document are not JSON by themselves.
+    // Check that the first line is JSON by itself, to tell JSON Lines from a single indented JSON document.
     const isJsonLines =
       first === undefined ? (isJsonType ? /^[{["]/ : /^\{"/).test(last) : /^\s*[{[]/.test(first) && isJson(first);
     if (this.#needsEvents && isJsonLines && !last.endsWith(DONE) && !isJson(last)) return 'its last line is incomplete JSON';

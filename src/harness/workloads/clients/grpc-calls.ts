@@ -83,7 +83,7 @@ export class GrpcCalls {
     const endMs = clock.now();
     const exchange = { ...result.exchange, line: { method: path, url: channel.endpoint } };
     let answer = replies.judge({ ...result, exchange });
-    // A server may report its own deadline. The advice to raise the timeout would not help then.
+    // Advise raising the timeout only if the client's own deadline passed. It would not help if the server reported its deadline.
     if (answer.outcome !== 'ok' && answer.code === 'DEADLINE_EXCEEDED' && !result.isStated)
       answer = { ...answer, message: `${result.message}; ${adviseOnTimeout(timeout)}` };
     const code = answer.outcome === 'ok' ? undefined : answer.code;

@@ -34,7 +34,7 @@ export async function grpcSource(
 }
 
 export function grpcClient(source: GrpcSource, use: ClientUse): GrpcClient {
-  // One signal serves all calls of the user, because making one takes microseconds.
+  // All calls of a user share one AbortController, because creating one takes microseconds.
   let abort: AbortController | undefined;
   const call: GrpcClient['call'] = async (method, request = {}, options = {}) => {
     refuseUnknown(options, CALL_OPTIONS);

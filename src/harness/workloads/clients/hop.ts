@@ -36,7 +36,7 @@ export class Hop implements Caller, AnswerReader {
   readonly signal: AbortSignal = NEVER;
   readonly traceparent: string | undefined;
   readonly outgoing: Outgoing;
-  /** Never rejects. A redirect that is followed counts as ok. */
+  /** The outcome of the request. It never rejects. A redirect that is followed counts as ok. */
   readonly answer: Promise<Answer>;
   /** The HTTP status, or 0 until the response has begun. */
   status = 0;
@@ -146,7 +146,7 @@ export class Hop implements Caller, AnswerReader {
   }
 }
 
-/** Whether a response can be a stream. With 204, a server of events says that there are no more. */
+/** Whether a response can have a streamed body. A server of events sends 204 to say that there are no more events. */
 function hasContent(method: string, status: number): boolean {
   return method !== 'HEAD' && status < 300 && status !== 204 && status !== 205;
 }

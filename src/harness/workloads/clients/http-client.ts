@@ -168,7 +168,7 @@ export class ClientHttp implements FlowHttp {
     const body = keepsBody ? bodyOf(options) : undefined;
     const { expect } = options;
     if (body?.type !== undefined) headers['content-type'] ??= body.type;
-    // Without a length, a stream is sent in chunks, which WSGI servers and others do not read.
+    // Set the length if it is known. Otherwise a stream is sent with chunked encoding, which WSGI servers and others do not read.
     if (body?.length !== undefined) headers['content-length'] ??= String(body.length);
     if (cookies !== '') headers['cookie'] = headers['cookie'] === undefined ? cookies : `${headers['cookie']}; ${cookies}`;
     if (body === undefined && expect === undefined) return this.#shared.plainRequest(method, url, headers);
@@ -198,7 +198,7 @@ export class ClientHttp implements FlowHttp {
 function replyOf({ hop: { status, headers, body, outgoing } }: Received): FlowReply {
   return {
     status,
-    // The headers are copied, because equal responses share one object.
+    // Copy the headers before the user's code gets them, because responses with equal headers share one object.
     headers: { ...headers },
     url: outgoing.line.url,
     body,

@@ -17,7 +17,7 @@ export function withoutIds(path: string): string {
   return path.replace(IDS, '/:id');
 }
 
-/** Returns the body anew each time, because a form with files can be read only once. */
+/** Builds the request body from the options. Call it for each attempt, because a form with files can be read only once. */
 export function bodyOf({ json, form, body }: RequestOptions): HttpBody | undefined {
   if (body !== undefined) {
     const found = httpBodyOf(body);

@@ -94,7 +94,7 @@ export class SharedHttp {
   readonly isSameSite = (from: URL, to: URL): boolean =>
     (to.protocol === 'https:' && to.host === from.host) || this.siteOf(to.origin) === this.siteOf(from.origin);
 
-  /** Every request calls this, so a subclass can see where requests go. */
+  /** Returns the connection pool of an origin. Every request calls this, so a subclass can see where requests go. */
   connectionsTo(origin: string): HttpConnections {
     return this.transport.connectionsTo(origin);
   }

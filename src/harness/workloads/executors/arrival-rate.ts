@@ -31,7 +31,10 @@ export function userProblems(path: string, { preAllocatedVUs, maxVUs }: ArrivalD
   return maxVUs < preAllocatedVUs ? [`${path}.maxVUs must be at least preAllocatedVUs (${preAllocatedVUs}), not ${maxVUs}`] : [];
 }
 
-/** Returns one generator's share of the users. Arrivals are assigned one by one instead, to keep their timing. */
+/**
+ * Returns the load with one generator's share of the users. The rate is not divided: arrivals go to the generators in turn, which
+ * keeps their timing.
+ */
 export function partOfUsers<T extends ArrivalData>(load: T, share: Share): T {
   return { ...load, preAllocatedVUs: partOf(load.preAllocatedVUs, share), maxVUs: partOf(load.maxVUs, share) };
 }
@@ -57,7 +60,7 @@ export class ArrivalRate implements Executor {
   readonly #context: ExecutorContext;
   readonly #pacer: Pacer;
   readonly #free: User[] = [];
-  /** The next arrival, or after the last one the end of the load. */
+  /** The next thing to wait for: an arrival or, after the last arrival, the end of the load. */
   #next: { readonly kind: 'arrival' | 'end'; readonly atMs: number };
   #running = true;
 

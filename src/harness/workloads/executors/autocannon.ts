@@ -49,7 +49,7 @@ export const autocannon = defineExecutor({
   start: (load, context) => new EngineLoop(load, context),
 });
 
-/** Options of http workloads that autocannon lacks: internal name to public name. */
+/** Options of http workloads that autocannon does not support. Maps each internal name to the name that users write. */
 const UNKNOWN_TO_IT = {
   isMade: 'request',
   isChecked: 'check',
@@ -73,8 +73,8 @@ function requestProblems(path: string, workload: { readonly kind: string }): str
 }
 
 /**
- * A closed loop in which an engine sends the requests. The engine calls back before each one, so that they are scheduled, timed
- * and recorded like other operations.
+ * A closed loop in which a library (the engine), such as autocannon, sends the requests. The engine calls back before each one,
+ * so that they are scheduled, timed and recorded like other operations.
  */
 class EngineLoop implements Executor {
   readonly #load: Connections & LoadData;
@@ -93,7 +93,7 @@ class EngineLoop implements Executor {
 
   start(): void {
     this.#loop.start(this.#load.startTimeMs, () => {
-      // An error of the engine is a bug, and ends its thread.
+      // A rejection is not caught on purpose. An error of the engine is a bug, and should end the generator's thread.
       void this.#context.engine(() => this.#begin()).then(() => this.stop());
     });
   }

@@ -48,7 +48,10 @@ export interface ExecutorDefinition<
   lasting?(load: Data, durationMs: number): Data;
   /** Number of operations after which the load ends early, if any. */
   iterations?(load: Data): number | undefined;
-  /** Converts the index `at` of an operation in one part to its index in the whole load, from 0. Default: parts take turns. */
+  /**
+   * Converts the index `at` of an operation in one generator to its index in the whole load, from 0. Default: generators take
+   * turns.
+   */
   iterationOf?(load: Data, share: Share, at: number): number;
   /** Whether the load has failed if it did not complete its iterations. Default false. */
   readonly mustComplete?: boolean;

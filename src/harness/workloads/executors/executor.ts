@@ -12,7 +12,7 @@ export interface User {
   readonly index: number;
   /** The operation in flight. Undefined while the user is free. */
   readonly operation: unknown;
-  /** Start, end and failure of the last operation. */
+  /** When the user's last operation started and ended, and whether it failed. */
   readonly sentMs: number;
   readonly endedMs: number;
   readonly failed: boolean;
@@ -24,7 +24,7 @@ export interface Users {
   allocate(): User;
   /** Starts the next operation of the load, which was due at `scheduledMs`. */
   begin(user: User, scheduledMs: number): void;
-  /** Like `begin`, for an operation that the load's engine sends. */
+  /** Like `begin`, but for an operation that a library such as autocannon sends itself (see `Engine`). */
   beginForEngine(user: User, scheduledMs: number): void;
   /** Records the user's operation as `info`, and returns a free user that takes its place. */
   replace(user: User): User;
@@ -41,7 +41,7 @@ export interface ExecutorContext {
   elapsedMs(): number;
   /** Calls back at a time of `clock`, more exactly than its timers. */
   readonly setAlarm: SetAlarm;
-  /** Random numbers, with the same sequence in all parts of the load. Each part uses only its share. */
+  /** Random numbers, with the same sequence in all generators of the load. Each generator uses only its share of them. */
   readonly random: Random;
   /** The part of the load that this generator runs. */
   readonly share: Share;

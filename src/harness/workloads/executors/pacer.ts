@@ -1,10 +1,10 @@
 import type { SetAlarm } from '../../../runtime/alarms.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 
-/** A deadline this close counts as due, because clocks and sums of virtual time are not exact. */
+/** A deadline that is at most this far away counts as due, because clocks and sums of virtual time have rounding errors. */
 export const DUE_TOLERANCE_MS = 1e-6;
 
-/** Calls `onDue` once for each `arm`, never early. Only one wait at a time. */
+/** A timer that calls `onDue` once for each call of `arm`, and never early. It supports only one wait at a time. */
 export class Pacer {
   readonly #clock: Clock;
   readonly #setAlarm: SetAlarm;

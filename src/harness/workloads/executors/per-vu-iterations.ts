@@ -5,7 +5,10 @@ import { defineExecutor } from './executor-kind.ts';
 import { partOf } from './share.ts';
 import { MAX_ITERATIONS } from './shared-iterations.ts';
 
-/** Faults and the warm-up are scheduled relative to `maxDuration`. Failed iterations count as done. */
+/**
+ * The executor in which each user runs a fixed number of iterations. Failed iterations count as done. Faults and the warm-up are
+ * scheduled relative to `maxDuration`.
+ */
 export const perVuIterations = defineExecutor({
   kind: 'per-vu-iterations',
   summary: 'closed loop: each user does the same number of operations, and the load ends with the last one',
@@ -21,7 +24,8 @@ export const perVuIterations = defineExecutor({
   demand: ({ vus }) => ({ users: vus }),
   part: (load, share) => ({ ...load, vus: partOf(load.vus, share) }),
   iterations: ({ vus, iterations }) => vus * iterations,
-  // A part with an extra user has more iterations, so numbering round-robin between parts would leave gaps.
+  // Number the iterations user by user. A generator with an extra user runs more iterations, so taking turns between generators
+  // would leave gaps in the numbers.
   iterationOf({ vus }, share, at) {
     const own = partOf(vus, share);
     return Math.floor(at / own) * vus + (at % own) * share.of + share.index;

@@ -8,7 +8,7 @@ export interface RampingRate extends ArrivalData, Ramp {
   readonly startRate: number;
 }
 
-/** Arrival k comes exactly when the area under the rate reaches k. */
+/** The executor whose arrival rate changes in stages. Arrival k is due when the integral of the rate reaches k. */
 export const rampingArrivalRate = defineExecutor({
   kind: 'ramping-arrival-rate',
   summary: 'open loop, at a rate that follows its stages',

@@ -36,7 +36,7 @@ export const rampingVus = defineExecutor({
   }),
   problems: (path, load) => rampProblems(path, 'startVUs', load.startVUs, load),
   demand: (load) => ({ users: Math.max(1, highestOf(load.startVUs, load)) }),
-  // The load is not split here, because `stepsOfShare` splits each step.
+  // Every generator gets the whole load here. `stepsOfShare` later divides each change in the number of users among them.
   part: (load) => load,
   lasting: withRampOf,
   start: (load, context) => new RampingVus(load, context),
@@ -65,7 +65,7 @@ export function* userSteps(startVUs: number, stages: readonly ValidStage[]): Gen
   }
 }
 
-/** Returns the steps for one part of the users. */
+/** Yields the changes in the number of users for one generator's share of them. */
 export function* stepsOfShare(steps: Iterable<UserStep>, share: Share): Generator<UserStep, void> {
   let last: number | undefined;
   for (const { atMs, vus } of steps) {
@@ -109,7 +109,7 @@ class RampingVus implements Executor {
     this.#loop.freed(user);
   }
 
-  /** Takes all steps that are due, and waits for the next one. */
+  /** Applies all changes in the number of users that are due, and waits for the next one. */
   #follow(first: IteratorResult<UserStep, void>): void {
     const dueMs = this.#context.elapsedMs() + DUE_TOLERANCE_MS;
     let step = first;
@@ -139,7 +139,7 @@ class RampingVus implements Executor {
 
   #dismiss(index: number): void {
     const user = known(this.#users[index], 'a user that goes has come');
-    // If the user is only waiting to begin, `#mayBegin` parks it.
+    // A user without an operation needs no ramp-down. It is waiting to begin one, and `#mayBegin` will park it.
     if (user.operation === undefined) return;
     const endMs = this.#context.elapsedMs() + this.#load.gracefulRampDownMs;
     this.#rampDowns.set(

@@ -15,7 +15,7 @@ export type Arrivals = () => number | undefined;
 export function constantRate(ratePerMs: number, durationMs: number): RateProfile {
   return {
     expectedArrivals: ratePerMs * durationMs,
-    // Summing intervals would accumulate rounding errors.
+    // Compute each instant directly, because summing intervals would accumulate rounding errors.
     instantOf: (arrivals) => arrivals / ratePerMs,
   };
 }
@@ -65,11 +65,12 @@ export function rampingRate(startRate: number, stages: readonly ValidStage[], ti
 function msInto({ ratePerMs, slope, durationMs }: Ramp, arrivals: number): number {
   if (arrivals <= 0) return 0;
   const rateThen = Math.sqrt(Math.max(0, ratePerMs * ratePerMs + 2 * slope * arrivals));
-  // (rateThen - rate) / slope would be 0 / 0 for a constant rate, and inexact for similar ones.
+  // This form of the solution is stable. (rateThen - rate) / slope would be 0 / 0 for a constant rate, and inexact for a small
+  // slope.
   return Math.min(durationMs, (2 * arrivals) / (ratePerMs + rateThen));
 }
 
-/** Arrival k (from 0) comes when k arrivals are expected. The total is rounded up. */
+/** Returns evenly spaced arrivals. Arrival k (from 0) is due when k arrivals are expected. Their total is rounded up. */
 export function evenArrivals(profile: RateProfile): Arrivals {
   const total = Math.ceil(profile.expectedArrivals * (1 - ROUNDING));
   let next = 0;

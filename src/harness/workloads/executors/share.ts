@@ -1,6 +1,8 @@
 import type { Arrivals } from './schedule.ts';
 
-/** One of `of` parts of a load, from 0. Part k gets the items k, k + `of`, k + 2 `of` and so on. */
+/**
+ * One generator's part of a load: part number `index` (from 0) of `of` parts. It gets every `of`-th item, beginning at `index`.
+ */
 export interface Share {
   readonly index: number;
   readonly of: number;

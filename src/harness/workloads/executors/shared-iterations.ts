@@ -6,7 +6,10 @@ import { partOf } from './share.ts';
 
 export const MAX_ITERATIONS = 1_000_000_000;
 
-/** Faults and the warm-up are scheduled relative to `maxDuration`. Failed iterations count as done. */
+/**
+ * The executor in which all users together run a fixed number of iterations. Failed iterations count as done. Faults and the
+ * warm-up are scheduled relative to `maxDuration`.
+ */
 export const sharedIterations = defineExecutor({
   kind: 'shared-iterations',
   summary: 'closed loop: users share a number of operations, and the load ends with the last one',

@@ -4,7 +4,10 @@ import { type Duration, secondsAdvice } from '../../../runtime/duration.ts';
 
 /** Largest number that was probably meant as seconds. */
 const MAX_SECONDS = 10;
-/** Number of short fractional pauses before the warning. Random pauses in milliseconds are sometimes short by chance. */
+/**
+ * Number of short pauses with a fractional length that triggers the warning. One is not enough, because a random pause in
+ * milliseconds is sometimes short by chance.
+ */
 const JUDGED = 5;
 
 let short = 0;

@@ -7,7 +7,7 @@ type Kind = 'check' | 'rate';
 
 /** Returns why a value is not a valid condition, and what to write instead. Undefined if its truthiness can be used. */
 export function findConditionProblem(kind: Kind, name: unknown, value: unknown): string | undefined {
-  // k6 has check(response, { name: condition }).
+  // Detect k6's form, check(response, { name: condition }), and explain the form that is used here.
   if (typeof name !== 'string' && isObject(value) && Object.values(value).some(isUnevaluated))
     return `a ${kind} takes a name and true or false, not a value and an object of conditions: write ${kind}('status is 200', response.status === 200) for each`;
   const problem = describeProblem(kind, value);
@@ -22,7 +22,7 @@ function describeProblem(kind: Kind, value: unknown): string | undefined {
   if (isThenable(value)) return 'a promise: await it';
   if (isResponse(value) || isReply(value)) return 'a response: write a condition, such as response.status === 200';
   const isArray = Array.isArray(value);
-  // The fields of other objects, such as a Date or a Buffer, say nothing about what was meant.
+  // Inspect only arrays and plain objects. The fields of a Date or a Buffer, for example, say nothing about what the user meant.
   if (!isArray && !isPlain(value)) return undefined;
   const values: readonly unknown[] = isArray ? value : Object.values(value);
   if (values.length === 0)

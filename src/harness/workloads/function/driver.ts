@@ -110,10 +110,11 @@ export class FunctionDriver implements Driver<NumberedAction> {
       return { outcome: 'ok', ...flow.times };
     } catch (error) {
       const isUnderWay = use.underWay.size > 0;
-      // Wait for the requests, or a closed loop would start an unbounded number of them.
+      // Wait for the requests that are still in flight. Otherwise a closed loop would start an unbounded number of them.
       if (isUnderWay) await use.settle();
       call.end('failed');
-      // Using a promise as if it were the response causes a TypeError. The clients' own TypeErrors already name their cause.
+      // A TypeError while a request is in flight suggests a missing `await`: the function used a promise as if it were the
+      // response. The clients' own TypeErrors are excluded, because they already name their cause.
       const lacksAwait = isUnderWay && error instanceof TypeError && !isDefinite(error);
       return this.#describeFailure(
         error,

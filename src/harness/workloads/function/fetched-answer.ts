@@ -1,5 +1,5 @@
-// Finishes the Response that a step or a function returned. `fetch` resolves as soon as the headers arrive, with any status. A
-// real user also waits for the body, and needs a successful status.
+// Waits for the body of a `fetch` Response that a step or a function returned, and checks its status. `fetch` itself resolves as
+// soon as the headers arrive, with any status, but a real user waits for the body and needs a successful status.
 
 import { AnswerRoom } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
@@ -8,13 +8,16 @@ import { closeUnread } from './open-streams.ts';
 export interface BodyLimits {
   /** Signal that cancels the reading of the body. */
   readonly signal: AbortSignal;
-  /** Limit for a body that the user can read afterwards. Undefined to drop the body. */
+  /** Size limit in bytes for a body that is kept for the user's code to read. If undefined, the body is discarded. */
   readonly keptBytes: number | undefined;
-  /** Receives each event stream, whose end is not awaited. It must close them in time. */
+  /**
+   * Receives each Response that is an event stream. The end of such a stream is not awaited, so this callback must close it
+   * later.
+   */
   readonly onStream: (response: Response) => void;
 }
 
-/** A stream holds each piece as an object, so tiny ones count as this many bytes. */
+/** Minimum number of bytes that a chunk counts towards the size limit, because a stream holds each chunk as an object. */
 const MIN_PIECE_BYTES = 64;
 
 /**
@@ -50,7 +53,7 @@ function isEventStream({ headers }: Response): boolean {
 }
 
 async function endOfBody(response: Response, { signal, keptBytes, onStream }: BodyLimits): Promise<void> {
-  // The user's code has taken the body, or it is not a web stream, as with node-fetch.
+  // Skip a body that the user's code has taken, or that is not a web stream, as with node-fetch.
   if (!(response.body instanceof ReadableStream) || response.bodyUsed || response.body.locked) return;
   if (isEventStream(response)) return response.ok ? onStream(response) : closeUnread(response);
   const read = keptBytes === undefined ? response : response.clone();
@@ -60,7 +63,7 @@ async function endOfBody(response: Response, { signal, keptBytes, onStream }: Bo
   let problem: unknown;
   const giveUp = (reason: unknown) => {
     problem ??= reason;
-    // The connection is only closed when both copies are cancelled. Either may have failed already.
+    // Cancel both the Response and its clone, because only then is the connection closed. Either may have failed already.
     void Promise.allSettled([reader.cancel(), read === response || response.body?.cancel()]);
   };
   const abandon = () => giveUp(failure(CANCELLED, 'the body was not read to its end, because the operation was cancelled'));

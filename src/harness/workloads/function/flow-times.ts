@@ -57,7 +57,7 @@ export class FlowTimes {
     try {
       await inUserSpan('pause', () => sleep(this.#clock, delayMs, this.#signal));
     } finally {
-      // Simultaneous pauses count once.
+      // Add the paused time when the last pause ends, so that overlapping pauses count once.
       if (--this.#pauses === 0) this.#pausedMs += this.#clock.now() - this.#pausingSinceMs;
     }
   }

@@ -2,7 +2,9 @@ import type { Duration } from '../../../runtime/duration.ts';
 import type { GrpcClient, FlowHttp } from '../clients/inputs.ts';
 import type { IterationContext } from '../inputs.ts';
 
-/** An AbortSignal. That name needs the types of Node or of browsers, which some projects lack. */
+/**
+ * The type AbortSignal, if the user's project has it. It comes from the types of Node or of browsers, which some projects lack.
+ */
 type Signal = typeof globalThis extends { readonly AbortSignal: { readonly prototype: infer Known } }
   ? Known
   : { readonly aborted: boolean; throwIfAborted(): void };

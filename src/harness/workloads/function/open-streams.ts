@@ -10,7 +10,7 @@ export class OpenStreams {
   add({ user, iteration }: { readonly user: number; readonly iteration: number }, response: Response): void {
     const last = this.#byUser.get(user);
     if (last?.iteration === iteration) return void last.responses.push(response);
-    // An iteration may reuse the stream that an earlier one has opened.
+    // Close the streams of the user's previous iteration, except one that this iteration reuses.
     for (const earlier of last?.responses ?? []) if (earlier !== response) closeUnread(earlier);
     this.#byUser.set(user, { iteration, responses: [response] });
   }
@@ -22,6 +22,6 @@ export class OpenStreams {
 }
 
 export function closeUnread({ body }: Response): void {
-  // `cancel` rejects if the stream has a reader, or has failed.
+  // Ignore the rejection: `cancel` rejects if the stream has a reader, or has failed.
   body?.cancel().catch(() => {});
 }

@@ -125,7 +125,7 @@ class GrpcCall implements Waiting {
     stream.on('trailers', (received) => (this.#trailers = received));
     stream.on('data', (chunk: Buffer) => this.#receive(chunk));
     stream.on('end', () => this.#maybeFinish());
-    // The stream always closes after an error, and #close evaluates it.
+    // Only remember the error's code. The stream always closes after an error, and #close handles it then.
     stream.on('error', (error: NodeJS.ErrnoException) => (this.#errorCode = error.code));
     stream.on('close', () => this.#close(stream));
     for (const [at, frame] of frames.entries()) {
@@ -143,7 +143,7 @@ class GrpcCall implements Waiting {
   #beginAnswer(headers: ResponseHeaders, flags: number): void {
     this.#headers = headers;
     if ((flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0) this.#trailers = headers;
-    // The body of an error page holds no messages, and may have no end.
+    // End the call if the response is not gRPC, such as a proxy's error page. Its body holds no messages, and may never end.
     const other = statusOfOtherAnswer(headers);
     if (other !== undefined) this.#cancel(other.code, other.message);
   }

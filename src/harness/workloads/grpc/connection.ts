@@ -58,7 +58,8 @@ export class GrpcConnection {
     const session = connect(`${tls === undefined ? 'http' : 'https'}://${endpoint}`, {
       createConnection: () => this.#connect(),
       settings: { enablePush: false, initialWindowSize: STREAM_WINDOW_BYTES },
-      // The limit is in megabytes. Node refuses calls beyond it, so it is set high: only the scenario may limit the calls.
+      // This limit is in megabytes. Node refuses calls beyond it, so it is set high: only the scenario should limit concurrent
+      // calls.
       maxSessionMemory: 1_000_000,
     });
     this.#session = session;
@@ -98,11 +99,11 @@ export class GrpcConnection {
   }
 
   get hasRoom(): boolean {
-    // The session's `closed` and `destroyed` flags are set slightly before its events fire.
+    // Also check the session's `closed` and `destroyed` flags, which are set slightly before its events fire.
     return this.#state === 'ready' && !this.#session.closed && !this.#session.destroyed && this.#streams < this.#maxStreams;
   }
 
-  /** Milliseconds to connect, without TLS, and for TLS. Only the first call returns them. */
+  /** Returns the milliseconds that the TCP connect and the TLS handshake took. Later calls of this method return neither. */
   takeTimes(): { readonly connectMs?: number; readonly tlsMs?: number } {
     if (this.#timesTaken) return {};
     this.#timesTaken = true;
@@ -160,7 +161,7 @@ export class GrpcConnection {
   #connect(): Socket {
     const { endpoint, tls, clock } = this.#options;
     const { hostname, port } = new URL(`http://${endpoint}`);
-    // Only URLs have brackets around IPv6 addresses. URL omits the port if it is the default.
+    // Remove the brackets around an IPv6 address, which only URLs have. A URL omits the port if it is the default.
     const address = { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? 80 : Number(port) };
     const socket =
       tls === undefined
@@ -175,7 +176,7 @@ export class GrpcConnection {
           });
     socket.once('connect', () => (this.#connectedMs = clock.now()));
     socket.once('secureConnect', () => (this.#securedMs = clock.now()));
-    // A server may reject our certificate after the handshake. The session then never closes.
+    // Watch the socket too. If a server rejects the client's certificate after the handshake, the HTTP/2 session never closes.
     socket.once('error', (error) => {
       this.#fail(error);
       this.destroy();
@@ -187,7 +188,7 @@ export class GrpcConnection {
   #fail(error: NodeJS.ErrnoException): void {
     if (error.code === 'ERR_HTTP2_ERROR' && this.#state === 'connecting')
       this.#reason ??= 'the server does not speak HTTP/2, so it is not a gRPC server';
-    // The error for a name with several addresses has no message.
+    // Fall back to the code, because Node's error for a host name with several addresses has no message.
     this.#reason ??= plainMessage(error) || error.code || error.name;
   }
 

@@ -58,7 +58,8 @@ export async function connectGrpc(
     const { headers } = prepared;
     const invoke: Invoke<NumberedAction> = (operation, signal, timeoutMs = usualMs) =>
       call(prepared, operation, traced(headers), signal, timeoutMs);
-    // Only a scenario's functions need the async context of `invoke`. `send` avoids it, because it slows every stream event.
+    // Offer the faster `send` only if the scenario has no `request` or `check` function. Those need the async context that
+    // `invoke` sets up, which slows down every stream event.
     if (typeof own?.request === 'function' || own?.check !== undefined) return { invoke, close };
     const send = (operation: NumberedAction, caller: Caller): void => {
       const { signal, traceparent } = caller;

@@ -23,7 +23,7 @@ export const grpc: WorkloadKind<GrpcWorkload, z.output<typeof schema>, ValidGrpc
         return [
           `${path}.metadata['${key}'] must be a key of lower case letters, digits, '_', '.' and '-' that does not begin with 'grpc-'`,
         ];
-      // Values are not shown, because they may be secrets.
+      // These messages do not quote the metadata's values, because they may be secrets.
       if (key.endsWith('-bin'))
         return /^[\w+/-]*={0,2}$/.test(value) ? [] : [`${path}.metadata['${key}'] must be bytes in base64`];
       return /^[ -~]*$/.test(value) ? [] : [`${path}.metadata['${key}'] must be printable ASCII`];

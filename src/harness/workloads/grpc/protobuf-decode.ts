@@ -28,7 +28,9 @@ export function decodeMessage(bytes: Uint8Array, { message, types }: MessageType
   }
 }
 
-/** Shows a google.protobuf.Any of unknown type without fields. The library would throw. */
+/**
+ * Returns a type registry that decodes a google.protobuf.Any of unknown type as a message without fields, instead of throwing.
+ */
 function lenient(types: Registry): Registry {
   const getMessage = (name: string) => types.getMessage(name) ?? { ...EmptySchema, typeName: name };
   return Object.create(types, { getMessage: { value: getMessage } }) as Registry;

@@ -59,7 +59,7 @@ class Builder {
         this.#unknownField(key, type, path);
         continue;
       }
-      // JSON's null means absent.
+      // Skip a field that is null, which in protobuf's JSON means absent, except for a google.protobuf.Value.
       if (each === null && field.message?.typeName !== 'google.protobuf.Value') continue;
       const only = field.oneof?.name ?? field.name;
       const other = seen.get(only);
@@ -155,7 +155,7 @@ const FREE_FORM: ReadonlySet<string> = new Set(['Struct', 'ListValue', 'Value'].
 
 interface Scalar {
   readonly what: string;
-  /** Returns the value for the library, or undefined if it is invalid. */
+  /** Converts a value to the form that the protobuf library needs. Returns undefined if the value is invalid. */
   readonly read: (value: unknown) => unknown;
 }
 

@@ -130,7 +130,7 @@ function fieldOf(field: protobuf.Field, oneofs: readonly protobuf.OneOf[]): Fiel
   };
 }
 
-/** The type of a map's entries. */
+/** Returns the message type that describes one entry of a map field. */
 function entryOf(field: protobuf.Field & protobuf.MapField): Message {
   const key = { name: 'key', number: 1, label: Label.OPTIONAL, type: scalarOf(field.keyType) };
   const value = { name: 'value', number: 2, label: Label.OPTIONAL, ...typeOf(field) };

@@ -58,7 +58,7 @@ export async function describeService(channel: GrpcChannel, clock: Clock, servic
     for (const each of fileDescriptorResponse?.fileDescriptorProto ?? []) {
       const descriptor = Buffer.from(each, 'base64');
       const file = fromBinary(FileDescriptorProtoSchema, descriptor);
-      // Servers repeat the imports in every response.
+      // Skip files that are already known, because servers repeat the imports in every response.
       if (files.has(file.name)) continue;
       files.set(file.name, file);
       bytes += descriptor.length;
@@ -67,7 +67,7 @@ export async function describeService(channel: GrpcChannel, clock: Clock, servic
     }
   };
   await add({ fileContainingSymbol: service });
-  // A server may send imported files along, or wait until they are asked for.
+  // Ask for each import that is still missing. Some servers send imported files along, and others only on request.
   for (const file of files.values())
     for (const name of file.dependency) {
       if (!files.has(name)) await add({ fileByFilename: name });

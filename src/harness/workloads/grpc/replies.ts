@@ -73,7 +73,7 @@ export class Replies {
       return this.#count === 0 && !this.#method.replyStream
         ? { outcome: 'info', code: 'INTERNAL', message: 'the server sent the status OK and no reply', exchange }
         : { outcome: 'ok', exchange };
-    // A server that has replied has begun its work, whatever status follows.
+    // A call counts as refused only if no reply came. A server that has replied has begun its work, whatever status follows.
     const isRefusal = !wasSent || (isStated === true && this.#count === 0 && REFUSALS.has(code));
     return {
       outcome: isRefusal ? 'fail' : 'info',

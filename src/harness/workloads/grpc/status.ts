@@ -9,8 +9,8 @@ export interface Status {
   /** The server's status message, or a description of the problem. May be ''. */
   readonly message: string;
   /**
-   * Whether a gRPC server sent this code. A derived code says nothing about what the server did: a proxy whose error page is
-   * missing may respond with 404 after the server died during the call.
+   * Whether the gRPC server itself sent this status code. False if the client inferred the code, for example from an HTTP status.
+   * An inferred code says nothing about what the server did: a proxy may respond with 404 after the server died during the call.
    */
   readonly isStated?: boolean;
 }
@@ -48,7 +48,7 @@ const OF_RESET: ReadonlyMap<number, grpcStatus> = new Map([
 export function statusOfOtherAnswer(headers: ResponseHeaders): Status | undefined {
   const { ':status': status, 'content-type': type } = headers;
   if (status === 200 && /^application\/grpc($|[+;])/.test(type ?? '')) return undefined;
-  // The mapping applies only to responses without grpc-status. Proxies can be configured to add that header.
+  // Prefer a grpc-status header, which proxies can be configured to add. The HTTP status is mapped only if there is none.
   const { code, message, isStated } = statusOfTrailers(headers);
   if (isStated === true && code !== grpcStatus.OK) return { code, message };
   const content = type === undefined ? 'no content type' : `the content type ${shortened(type)}`;
@@ -96,7 +96,7 @@ export function statusOfBreak(errorCode: string | undefined): Status {
   return { code: grpcStatus.UNAVAILABLE, message: `the connection broke during the call${why}` };
 }
 
-/** grpc-message is percent-encoded. */
+/** Decodes the header grpc-message, which is percent-encoded. */
 function decoded(text: string): string {
   return attempt(() => decodeURIComponent(text)) ?? text;
 }

@@ -47,10 +47,10 @@ export async function listGrpcFiles({ proto, importPaths, tls }: ValidGrpcTransp
   return [...protos, ...pemFiles(tls)];
 }
 
-/** Returns the options with the paths that `place` gives for their files. */
+/** Returns the options with each file path replaced by the result of `place`, for a generator on another machine. */
 export function moveGrpcFiles<Options extends ValidGrpcTransport>(options: Options, place: (path: string) => string): Options {
   const { proto, importPaths, tls } = options;
-  // Imports are also looked up in the working directory.
+  // Add the working directory to the import paths, because imports are also looked up there.
   const protos = proto !== undefined && { proto: place(proto), importPaths: [...importPaths, process.cwd()].map(place) };
   return { ...options, tls: tlsAt(tls, place), ...protos };
 }

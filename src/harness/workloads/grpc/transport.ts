@@ -12,7 +12,7 @@ import type { ValidGrpcTransport } from './transport-options.ts';
 
 export interface DescribedServices {
   readonly services: Services;
-  /** The .proto file or the server that has described them, for messages. */
+  /** The .proto file or the server that described the services. Error messages name it. */
   readonly source: string;
 }
 

@@ -3,7 +3,7 @@
 export const ANSWER_TOO_LARGE = 'ANSWER_TOO_LARGE';
 export const DEFAULT_MAX_ANSWER_BYTES = 32 * 2 ** 20;
 
-/** All responses that a thread is receiving may together take this many times the limit of one. */
+/** Limit for the memory of all responses that a thread is receiving, as a multiple of the limit for one response. */
 const TOGETHER = 8;
 /** A response up to this size is exempt from the limit for all responses together. */
 const SMALL_BYTES = 64 * 2 ** 10;
@@ -68,7 +68,10 @@ export class KeptBody {
     this.#room = new AnswerRoom(maxBytes);
   }
 
-  /** Adds as much of the piece as the limit allows. Throws only if the limit is above SMALL_BYTES. */
+  /**
+   * Adds as much of the piece as fits into the size limit, and drops the rest. It can throw only if that limit is above
+   * SMALL_BYTES.
+   */
   addBeginning(piece: Buffer): void {
     if (this.#room.leftBytes > 0) this.add(piece.subarray(0, this.#room.leftBytes));
   }

@@ -10,7 +10,7 @@ import { REDIRECTS } from './redirect-rules.ts';
 import { plainMessage } from '../tls.ts';
 
 export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'> & {
-  /** Values of this request that a message must not repeat. */
+  /** Secret values of this request, which error messages must not quote. */
   readonly secrets?: readonly string[];
 };
 
@@ -54,7 +54,10 @@ const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
 /** Limit in characters for a message or a location that is quoted from a response. */
 const LONGEST_MESSAGE = 200;
 
-/** Returns a location without the user, the query and parameters such as ';jsessionid=', which may be secret. */
+/**
+ * Returns a redirect's location for messages, without the user name, the query and parameters such as ';jsessionid=', which may
+ * be secret.
+ */
 export function shownPlace({ secrets }: JudgedRequest, location: string): string {
   const place = location
     .replace(/[?#].*/s, '')

@@ -53,7 +53,7 @@ export interface ConnectionOptions {
 interface Pending {
   readonly settle: (answer: Answer) => void;
   readonly sentMs: number;
-  /** Number of pieces that the connection had received before the request was sent. */
+  /** Number of data chunks that the connection had received when the request was sent. */
   readonly sentAfter: number;
 }
 
@@ -104,7 +104,7 @@ export class AutocannonConnection {
   }
 
   #sendNext(): void {
-    // This connection is ending, so the next one sends the request.
+    // Send nothing on a connection that is ending. The connection that replaces it sends the next request.
     if (this.#state.over || this.#state.saidClose) return;
     const settle = this.#options.begin();
     if (settle !== undefined) {
@@ -117,7 +117,7 @@ export class AutocannonConnection {
   #receive(status: number): void {
     const state = this.#state;
     const [oldest] = this.#pending;
-    // The response is unsolicited, premature or informational (1xx).
+    // Treat the response as invalid if no request is pending, if it arrived before its request was sent, or if it is a 1xx.
     if (oldest === undefined || (oldest.sentAfter === state.pieces && !state.over) || status < 200) {
       state.invalid = true;
       state.over = true;
@@ -147,7 +147,7 @@ export class AutocannonConnection {
     const client = this.#client;
     const { conn } = client;
     if (conn === undefined) {
-      // autocannon's timer starts at the last request, and warns of negative times when late.
+      // Disable autocannon's own timeout timer. It starts at the last request, and warns of negative times when it is late.
       client.timeoutTicker?.clear();
       client.timeoutTicker = { reschedule() {}, clear() {} };
       this.#makeConnection();
@@ -161,7 +161,7 @@ export class AutocannonConnection {
     client.pipelinedRequests.clear();
     this.#giveUp(reason ?? state.failure ?? 'ECONNRESET');
     if (state.answers > 0) this.#makeConnection();
-    // Pauses like other closed loops. See REFUSED_PAUSE_MS.
+    // Wait before reconnecting, as other closed loops do after a refused request. See REFUSED_PAUSE_MS.
     else this.#cancelPause = this.#options.clock.schedule(REFUSED_PAUSE_MS, () => this.#makeConnection());
   }
 

@@ -69,7 +69,7 @@ export function prepareAutocannon(request: ValidHttp, context: DriverContext): S
         new AutocannonConnection(client, { request, timeoutMs, clock, begin, onClosed }).attach();
       },
     });
-    // The connections closed at once, because there was nothing to send.
+    // Stop if all connections have closed already, which happens when there was nothing to send.
     if (left === 0) run.stop();
     signal.addEventListener('abort', closeAll, { once: true });
     if (signal.aborted) closeAll();

@@ -6,7 +6,7 @@ import { encodeMultipart, type FormPart } from './multipart.ts';
 export interface HttpBody {
   /** Default for the header content-type. Undefined for none. */
   readonly type: string | undefined;
-  /** An iterable is sent in pieces, and only once unless it is a `BlobContent`. */
+  /** The content of the body. An iterable is sent in pieces, and can be sent only once unless it is a `BlobContent`. */
   readonly content: string | Uint8Array | AsyncIterable<Uint8Array>;
   /** Size of an iterable in bytes, if that is known before it is read. */
   readonly length?: number | undefined;

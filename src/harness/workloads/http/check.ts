@@ -22,7 +22,7 @@ export type HttpCheck = (request: JudgedRequest, received: ReceivedAnswer, done:
 export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck {
   const run: HttpCheck = (request, received, done) => {
     const { status, headers, body, compressed } = received;
-    // The request was processed, even if its response is wrong.
+    // Report a failed check as "sent", because the server processed the request even if its response is wrong.
     const wrong = (message: string) => done(unanswered(request, CHECK_FAILED, true, message));
     const judge = (verdict: unknown) => {
       const problem = findCheckProblem(verdict);
@@ -61,7 +61,9 @@ export function findCheckProblem(verdict: unknown): string | undefined {
   return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : judgeConditions(verdict);
 }
 
-/** Finds the problem of an object or list of conditions, which as a whole would always count as true. */
+/**
+ * Returns the problem if a check returned an object or a list of conditions. As a whole, such a value would always count as true.
+ */
 function judgeConditions(verdict: unknown): string | undefined {
   const isCollection = Array.isArray(verdict) || Object.getPrototypeOf(verdict) === Object.prototype;
   const conditions: [string, unknown][] = isCollection ? Object.entries(verdict as object) : [];

@@ -40,7 +40,7 @@ export class HttpConnections {
   readonly idleCloses = new IdleCloses();
   readonly #options: HttpConnectionsOptions;
   readonly #all = new Set<HttpConnection>();
-  /** Free request slots. A connection appears once for each further request that it can take. */
+  /** Free request slots. A connection appears in this list once for each additional request that it can take. */
   readonly #free: HttpConnection[] = [];
   readonly #waiting = new Set<Waiting>();
   readonly #connecting = new Set<HttpConnection>();
@@ -100,7 +100,7 @@ export class HttpConnections {
     return this.#all.size < (this.#options.maxConnections ?? Infinity) && this.#connecting.size < MAX_CONNECTING;
   }
 
-  /** Serves waiting requests after an attempt to connect has succeeded or failed. */
+  /** Serves the waiting requests when a connection attempt has ended, whether it succeeded or failed. */
   #made(connection: HttpConnection): void {
     this.#connecting.delete(connection);
     while (this.#waiting.size > 0 && (this.#free.length > 0 || this.#mayMake)) this.take(this.#next() as Waiting);
@@ -137,7 +137,7 @@ export class HttpConnections {
     for (const connection of made) {
       connection.room = room;
       this.#all.add(connection);
-      // HTTP/2 connections are few, and are made with their first request.
+      // Only HTTP/1.1 connections count towards MAX_CONNECTING. HTTP/2 connections are few, and connect with their first request.
       if (!http2) this.#connecting.add(connection);
     }
     for (let place = 0; place < room; place++) this.#free.push(...made);
@@ -159,7 +159,7 @@ interface ConnectionEvents {
 
 /** One connection of the pool. It connects with the first request, and again after the server has closed the connection. */
 export class HttpConnection {
-  /** Milliseconds it took to connect. Undefined once a request has reported it. */
+  /** Milliseconds that it took to connect. Reset to undefined once a request has reported this time. */
   connectMs: number | undefined = undefined;
   tlsMs: number | undefined = undefined;
   /** Number of concurrent requests that this connection may have. */
@@ -193,7 +193,7 @@ export class HttpConnection {
       connect: connector(),
       allowH2: true,
       h2Options: { maxConcurrentStreams: MAX_STREAMS },
-      // Operations have their own deadlines.
+      // Turn off undici's timeouts, because operations have their own deadlines.
       headersTimeout: 0,
       bodyTimeout: 0,
       keepAliveTimeout: LONGEST_IDLE_MS,

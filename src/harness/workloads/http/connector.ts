@@ -76,7 +76,7 @@ function tunnel(socket: Socket, to: URL, proxy: string, onError: buildConnector.
     .on('error', (error) => onError(error, null))
     .on('connect', ({ statusCode = 0 }, _, early) => {
       if (statusCode >= 200 && statusCode <= 299) {
-        // An HTTP/2 server may send data first, so put those bytes back.
+        // Put back the bytes that followed the proxy's response, because an HTTP/2 server may send data first.
         if (early.length > 0) socket.unshift(early);
         onOpen();
         return;

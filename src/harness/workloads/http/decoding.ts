@@ -67,7 +67,7 @@ export function decodeBodyText(body: Buffer, headers: Headers): string {
   try {
     return new TextDecoder(charset).decode(body);
   } catch {
-    // The charset is unknown.
+    // The charset is unknown, so decode the body as if it named none.
     return decodeSavedText(body);
   }
 }

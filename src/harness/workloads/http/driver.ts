@@ -142,8 +142,9 @@ export class HttpDriver implements Driver<NumberedAction> {
 }
 
 /**
- * Renames an operation after the method that `request()` has chosen, which the plan cannot know. The
- * plan makes an object for each such operation, and that object is recorded even if it is cut off.
+ * Names an operation after the HTTP method that the user's `request()` has chosen, which was not known when it was planned.
+ * Changing the object is safe, because each such operation has its own, and that object is recorded even if the operation is cut
+ * off.
  */
 function listUnder(method: string, operation: NumberedAction): void {
   Object.assign(operation, { operation: method, isRead: onlyReads(method) });

@@ -25,7 +25,10 @@ export function httpErrorCodes(workload: ValidHttp, { outcome }: CodeQuestion): 
   };
 }
 
-/** Returns the codes of the statuses that fail with this outcome. If `request()` chooses the method, returns all. */
+/**
+ * Returns the error codes, such as HTTP_503, of the statuses that fail with the outcome `wanted`. If `request()` chooses the
+ * method, it returns the codes of all statuses.
+ */
 function errorStatuses(workload: ValidHttp, wanted: string | undefined): string[] {
   const isError = (status: number) => {
     const { outcome } = answered(workload, status);

@@ -1,5 +1,5 @@
-// One HTTP request and its response, called back by a connection. Loads make tens of thousands of
-// exchanges a second, so an exchange has no promise, closure or timer of its own.
+// One HTTP request and its response. A connection drives it through callbacks. Loads make tens of thousands of exchanges a
+// second, so an exchange has no promise, closure or timer of its own.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';

@@ -2,11 +2,11 @@
 
 /** Shortest plausible keep-alive timeout. Hardly any server closes an idle connection sooner. */
 const SHORTEST_KEEP_ALIVE_MS = 500;
-/** Allowance for the delay with which busy processes on both sides notice incoming data. */
+/** Milliseconds by which a connection's close may be noticed late, because the client or the server is busy. */
 const LATE_MS = 25;
-/** Idle times that differ by less than this fraction count as equal, because timers are late on busy machines. */
+/** Relative difference below which two idle times count as equal, because timers fire late on busy machines. */
 const SAME = 0.1;
-/** After a server has dropped a request, closed connections count as dropped requests for this long. */
+/** Once a server has dropped a request, every connection that it closes within this time counts as a dropped request too. */
 const SUSPICION_MS = 10_000;
 
 /** Observations about the connections to one server. All times are in milliseconds. */

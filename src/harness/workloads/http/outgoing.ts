@@ -86,7 +86,9 @@ export class Outgoing {
     });
   }
 
-  /** The values of this request that a message must not repeat. Computed on demand, because only failures need them. */
+  /**
+   * The secret values of this request, which error messages must not quote. Computed on demand, because only failures need them.
+   */
   get secrets(): readonly string[] {
     if (this.#secrets !== undefined) return this.#secrets;
     const { path, headers, body } = this.#parts;
@@ -125,7 +127,7 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
   const { method = body !== undefined && workload.body === undefined && workload.method === 'GET' ? 'POST' : workload.method } =
     rest;
   if (!isMethod(method)) throw new TypeError(`the method that request() returned must be one such as GET or PUT, not ${method}`);
-  // Without a length, a stream is sent in chunks, which WSGI servers and others do not read.
+  // Set the length if it is known. Otherwise a stream is sent with chunked encoding, which WSGI servers and others do not read.
   const length = body?.length === undefined ? undefined : { 'content-length': String(body.length) };
   const all = withType(withHeaders(workload.headers, headers ?? {}), body?.type);
   return new Outgoing({

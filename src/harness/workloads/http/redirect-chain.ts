@@ -62,7 +62,7 @@ export class RedirectChain {
     const { method, url, keepsBody, isForeign } = this.#target;
     const policy = this.#policy;
     this.#exchange = addExchanges(this.#exchange, exchange);
-    // Servers respond with 301, 302 or 303 after a write too. Only 307 and 308 say that they have not acted.
+    // A write that is redirected with 301, 302 or 303 may have been applied. Only 307 and 308 say that the server has not acted.
     this.#mayHaveWritten ||= !onlyReads(method) && status < 307;
     if (this.#count >= policy.maxRedirects) throw new Error(`there were more than ${policy.maxRedirects} redirects`);
     const next = resolveLocation(location, url);

@@ -1,4 +1,4 @@
-// Addresses and bytes of an http workload's requests.
+// Finds the URLs to which an http workload sends its requests.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { ScenarioError } from '../../result/options/options.ts';

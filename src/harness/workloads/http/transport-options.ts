@@ -39,20 +39,22 @@ export interface ValidHttpTransport {
 const MUST_BE_ADDRESS = 'must be an IP address';
 const MUST_BE_PROXY = "must be the URL of an HTTP proxy such as 'http://127.0.0.1:3128'";
 
-// The message for a URL object must not begin with 'must'. Such messages quote the value, which would show the password.
+// The error message for a URL object must not begin with 'must'. The scenario's validation appends the value to such messages,
+// which would show the password.
 const proxyText = z.string({
   error: ({ input }) => (input instanceof URL ? 'has to be text: pass the href of the URL object' : MUST_BE_PROXY),
 });
 
 const proxy = proxyText.check(({ value, issues }) => {
   const message = findProxyProblem(value);
-  // The message quotes `input`. In a malformed URL, anything before the last '@' may be a password.
+  // Mask `input`, because the error message quotes it. In a malformed URL, anything before the last '@' may be a password.
   if (message !== undefined) issues.push({ code: 'custom', message, input: value.replace(/^(\w+:\/\/)?.*@/s, `$1${HIDDEN}@`) });
 });
 
 function findProxyProblem(url: string): string | undefined {
   if (!url.startsWith('http://')) return MUST_BE_PROXY;
-  // These characters end the host, so the password would be stored as a path or query, where nothing hides it.
+  // Refuse these characters before the '@'. They end the host, so the password would be parsed as a path or query, and not be
+  // masked.
   if (/[/?#].*@/s.test(url.slice('http://'.length))) return "must have '/', '?' and '#' percent-encoded in its name and password";
   return URL.canParse(url) ? undefined : 'must be a URL';
 }

@@ -56,7 +56,7 @@ export class HttpTransport {
     return connections;
   }
 
-  /** Returns the list that times out all requests with this timeout, with a single timer. */
+  /** Returns the deadline list for this timeout. It times out all requests with that timeout with a single timer. */
   deadlinesFor(timeoutMs: number): Deadlines {
     let deadlines = this.#deadlinesByTimeoutMs.get(timeoutMs);
     if (deadlines === undefined) {

@@ -1,5 +1,5 @@
-// Translates planned operations into SQL for Windtunnel's smart client, and its responses into Jepsen outcomes. The checkers rely
-// on what is reported as a definite failure.
+// Translates planned operations into SQL for the client of Windtunnel's reference cluster, and its responses into Jepsen
+// outcomes. The checkers trust every failure that is reported as definite.
 
 import { known } from '../../../runtime/assert.ts';
 import { readAccess } from '../../../reference/rpc/access-files.ts';
@@ -13,7 +13,7 @@ import type { Closable, Invoke, SharedContext } from '../driver.ts';
 import type { SqlAction } from './sql.ts';
 
 export interface SqlStore extends SqlDatabase, Closable {
-  /** Runs the statements that no other load has run. @throws RpcError */
+  /** Runs setup statements, such as `create table`, and skips those that another load has already run. @throws RpcError */
   setUp(statements: readonly string[]): Promise<void>;
   /** Runs a statement of the `sql` workload. */
   readonly invoke: Invoke<SqlAction>;
@@ -56,7 +56,7 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
     },
     invoker({ sql, operations }) {
       const support = known(sql, 'a valid workload has a client for SQL');
-      // The operations of a load have the same signal and timeout, so they can share a client.
+      // Cache the last client. The operations of a load have the same signal and timeout, so they can share it.
       let last: { readonly signal: AbortSignal; readonly limitMs: number; readonly client: unknown } | undefined;
       return async (operation, signal, limitMs = timeoutMs) => {
         if (last?.signal !== signal || last.limitMs !== limitMs)

@@ -7,7 +7,7 @@ const QUOTE = 0x22;
 
 export interface Dialect {
   readonly delimiter: string;
-  /** Whether spaces around values are trimmed. */
+  /** Whether to remove the spaces around values. */
   readonly trims: boolean;
 }
 

@@ -10,7 +10,7 @@ import { allocateIndex, nextLine } from './file-text.ts';
 import type { RowOptions } from './options.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
-/** Number of lines by which the delimiter is chosen. */
+/** Number of lines that are sampled to detect the delimiter. */
 const SAMPLE = 200;
 
 interface Line {
@@ -32,7 +32,7 @@ export interface CsvLayout extends Dialect {
 
 /** Checks every row, and returns their offsets. */
 export function indexCsv(bytes: Buffer, options: RowOptions): { readonly starts: Uint32Array; readonly csv: CsvLayout } {
-  // Excel reads the delimiter from such a first line.
+  // Honour a first line such as `sep=;`, with which a file tells Excel its delimiter.
   const named = /^"?sep=(.)"?[ \t,;]*(?:\r|\n)/i.exec(bytes.toString('utf8', 0, Math.min(nextLine(bytes, 0), 1 << 16)))?.[1];
   const fromLine = options.headerLine ?? (named === undefined ? 1 : 2);
   const delimiter = options.delimiter ?? named ?? delimiterOf(bytes, fromLine);
@@ -47,7 +47,7 @@ export function indexCsv(bytes: Buffer, options: RowOptions): { readonly starts:
   const numbers = (options.numbers ?? []).flatMap((name) => columnOf(name, names) ?? []);
   const csv = { delimiter, trims, names, numbers, decimal: options.decimal };
   const { starts, filledColumns, last, problem } = scanRows(lines, header, csv, allocateIndex(bytes));
-  // A wrong header explains the problems of rows, so it is reported first.
+  // Check the header before reporting a wrong row, because a wrong header is often the cause.
   if (options.columns === undefined && header !== undefined) checkNames(names, header.line, filledColumns);
   const unknown = options.numbers?.find((name) => columnOf(name, names) === undefined);
   if (unknown !== undefined) throw new Error(`numbers: ${noColumn(unknown, names)}`);
@@ -76,7 +76,7 @@ function scanRows(lines: Iterable<Line>, header: Line | undefined, csv: CsvLayou
   for (last of lines) {
     const { cells, line, start } = last;
     for (let column = 0; column < names.length; column++) filledColumns[column] ||= isFilled(cells[column] ?? '');
-    // Files that were joined repeat their header.
+    // Skip a row that repeats the header, as in files that were concatenated.
     if (problem !== undefined || (needed > 1 && header?.cells.every((cell, column) => cell === cells[column]) === true)) continue;
     try {
       if (cells.length < needed || cells.findLastIndex(isFilled) >= needed) throw widthProblem(line, cells, needed, delimiter);
@@ -196,7 +196,7 @@ function checkNames(names: readonly string[], line: number, filledColumns: reado
     );
 }
 
-/** Whether the first name is a number. Later names are not judged, because columns may be named after years. */
+/** Whether the first column's name is a number, which suggests a row of values. Later columns may be named after years. */
 function isNumeric(names: readonly string[]): boolean {
   return /^-?[\d.,]+$/.test(names.find((name) => name !== '') ?? '');
 }
@@ -223,7 +223,7 @@ function noColumn(name: string, names: readonly string[]): string {
   return `there is no column '${name}'${didYouMean(name, known) || `; there are ${known.join(', ')}`}`;
 }
 
-/** Names that the language and its libraries look for in any object. */
+/** Matches property names that JavaScript and its libraries probe on any object. Reading them must not throw. */
 const PROBES = /^(then|toJSON|inspect|length|nodeType|asymmetricMatch|[$@_]{2}.*)$/;
 
 /**

@@ -1,5 +1,5 @@
-// The text of a data file, as UTF-8 in memory that threads share. A large file never becomes one string. Pages of shared memory
-// that are never written take no memory, so sizes are upper bounds.
+// Holds the text of a data file as UTF-8, in memory that threads share. A large file never becomes one string. Buffers are
+// allocated at their largest possible size, because pages of shared memory that are never written take no memory.
 
 import { isUtf8 } from 'node:buffer';
 import { encodingOf } from '../../../runtime/saved-text.ts';
@@ -7,7 +7,10 @@ import { encodingOf } from '../../../runtime/saved-text.ts';
 const [LF, CR, CTRL_Z] = [0x0a, 0x0d, 0x1a];
 const BYTE_ORDER_MARK = Buffer.from('\uFEFF');
 const CHUNK_BYTES = 1 << 15;
-/** One byte of windows-1252, such as the euro sign, may become three of UTF-8. */
+/**
+ * Largest factor by which a file grows when converted to UTF-8. One byte of windows-1252, such as the euro sign, may become
+ * three.
+ */
 const MAX_GROWTH = 3;
 
 export function sharedBytes(size: number): Buffer {

@@ -120,7 +120,10 @@ export function iterationsWithRows(tables: readonly Table[]): number | undefined
   return counts.length === 0 ? undefined : Math.min(...counts);
 }
 
-/** Reports files with too few rows. @param iterations that the load must complete, if any */
+/**
+ * Returns a message for each data file that has too few rows.
+ * @param iterations number of iterations that the load must complete, if any
+ */
 export function rowProblems(load: string, tables: readonly Table[], users: number, iterations: number | undefined): string[] {
   return tables.flatMap(({ name, file, order, per, rows }) => {
     const needed = per === 'user' ? users : (iterations ?? 0);

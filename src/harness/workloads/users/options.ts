@@ -34,7 +34,7 @@ export const loadFileOptions = {
 
 export type ValidDataFile = Readonly<z.output<typeof dataFile>>;
 
-/** How to read a file. */
+/** The options that say how to parse a data file. */
 export type RowOptions = Omit<ValidDataFile, 'order' | 'per'>;
 
 /** The options `data` and `files` after validation. Paths are relative to the folder of the scenario. */
@@ -52,7 +52,7 @@ export function pathsOfLoad({ data = {}, files = {} }: ValidLoadFiles = {}): str
   return [...Object.values(data).map(({ file }) => file), ...Object.values(files)];
 }
 
-/** Returns the options with the paths that `place` gives. */
+/** Returns the options with each file path replaced by the result of `place`, for a generator on another machine. */
 export function loadFilesAt({ data, files }: ValidLoadFiles, place: (path: string) => string): ValidLoadFiles {
   const mapped = <T>(all: Readonly<Record<string, T>>, change: (each: T) => T) =>
     Object.fromEntries(Object.entries(all).map(([name, each]) => [name, change(each)]));

@@ -11,7 +11,9 @@ import type { RowOptions } from './options.ts';
 
 const OF_CSV = ['numbers', 'decimal', 'delimiter', 'columns', 'headerLine'] as const;
 
-/** Limits on the first rows, which are parsed once before the load begins. All other rows are parsed at each use. */
+/**
+ * Limits on the leading rows of a file that are parsed once before the load and cached. All other rows are parsed at each use.
+ */
 const MAX_KEPT_ROWS = 10_000;
 const MAX_KEPT_BYTES = 2 ** 20;
 
@@ -76,7 +78,7 @@ export function openRows(content: FileContent, file: string): Rows {
 }
 
 function indexedRows({ bytes: view, starts, csv }: IndexedFile, file: string): Rows {
-  // A Buffer arrives in another thread as a plain Uint8Array.
+  // Wrap the bytes in a Buffer again, because a Buffer arrives in another thread as a plain Uint8Array.
   const bytes = Buffer.from(view.buffer, view.byteOffset, view.length);
   const read = csv === undefined ? (start: number) => parsed(lineAt(bytes, start)) : csvRowReader(bytes, csv, file);
   return { length: starts.length, at: (index) => read(starts[index] as number) };

@@ -28,7 +28,7 @@ export class Tokens {
     const held = this.#held.get(name);
     const isRefused = refused !== undefined && held?.value === refused;
     if (held !== undefined && !isRefused && this.#clock.now() < held.renewAtMs) return held.promise;
-    // The token's lifetime may have begun as soon as the request was sent.
+    // Count the token's lifetime from the moment of the request, because the server may have started it that early.
     const askedMs = this.#clock.now();
     const promise = (async () => checked(await renew()))().then(
       ({ value, lifeMs }) => {

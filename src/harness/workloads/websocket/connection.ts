@@ -1,4 +1,4 @@
-// One user's WebSocket, on which one thing at a time is awaited.
+// The WebSocket of one virtual user. It supports only one pending wait at a time, such as for a message.
 
 import type { Socket } from 'node:net';
 import { type ClientOptions, WebSocket } from 'ws';
@@ -160,7 +160,7 @@ const NO_MESSAGE = messageOf(Buffer.alloc(0));
 function isMatch(matches: Matches, message: WebSocketMessage): boolean {
   try {
     const verdict = matches(message);
-    // A promise would match every message.
+    // Refuse an async function, because its promise is truthy and would match every message.
     if (!(verdict instanceof Promise)) return Boolean(verdict);
     verdict.catch(() => undefined);
     throw new TypeError('a function that matches messages must not be async');

@@ -34,10 +34,10 @@ export class WebSocketDriver implements Driver<NumberedAction> {
   readonly #nextUrl: () => string;
   /** The open connections, by user. */
   readonly #connections = new Map<number, Connection>();
-  /** The last operation of each user whose connection is between two operations. */
+  /** The users whose connection is idle, each with its last operation. If the connection is lost, the failure gets that name. */
   readonly #idle = new Map<number, NumberedAction>();
   #onFailure: FailureListener<NumberedAction> | undefined;
-  /** Ends the wait of each operation in flight. */
+  /** One function for each operation in flight, which makes it stop waiting and fail with the given reason. */
   readonly #stops = new Set<(reason: Error) => void>();
 
   /** @throws ScenarioError */
@@ -74,7 +74,7 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     this.close();
   }
 
-  /** Counts an idle connection that has ended. Its user may have no further operation that would notice. */
+  /** Reports a failure if the user's idle connection has ended. The user may run no further operation that would notice it. */
   #reportIfLost(user: number): void {
     const [operation, reason] = [this.#idle.get(user), this.#connections.get(user)?.endReason];
     if (operation === undefined || reason === undefined || this.#onFailure === undefined) return;
@@ -143,7 +143,7 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     const options = { ...this.#options, headers: { ...(traceparent !== undefined && { traceparent }), ...headers } };
     const connection = new Connection(this.#nextUrl(), protocols, options);
     this.#connections.set(user, (progress.connection = connection));
-    // Unread messages can still be received. The operation after them fails.
+    // If the connection ends with unread messages, let operations receive those first. The next operation after them fails.
     connection.onEnd = () => void (connection.hasUnread || this.#reportIfLost(user));
     await connection.open();
     await this.#written.opened?.({

@@ -34,7 +34,7 @@ export const websocket: WorkloadKind<WebSocketWorkload, z.output<typeof schema>,
   files: { paths: ({ tls }) => pemFiles(tls), moved: (workload, place) => ({ ...workload, tls: tlsAt(workload.tls, place) }) },
   // Browsers cannot set headers, so many servers take a token as a subprotocol.
   secretOptions: ['protocols'],
-  // `opened` may throw anything.
+  // With an `opened` function, any error code is possible, because that function may throw anything.
   errorCodes: ({ hasOpened, hasUntil }) =>
     hasOpened
       ? undefined

@@ -18,7 +18,7 @@ import { loadFilesAt, pathsOfLoad } from '../../../workloads/users/options.ts';
 import { GeneratorError } from '../generator.ts';
 import { MAX_MESSAGE_BYTES, type ShippedFile, type ShippedPackage } from './agent-protocol.ts';
 
-/** Prefix of paths below the folder of the run, which only the agent knows. */
+/** Prefix that marks a path as relative to the run's folder on the agent. Only the agent knows where that folder is. */
 const RUN_FOLDER = 'run-folder:';
 
 /** Size limit for all files together. They go in one message, which also needs room for their paths. */
@@ -122,12 +122,13 @@ function aliasFiles(): ShippedFile[] {
 /** Returns a link to the agent's Windtunnel folder, because scenarios in a checkout of Windtunnel import its modules by path. */
 function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
   const way = relative(root, OUR_FOLDER).split(sep);
-  // The agent links its packages already, and no file may be written through a link.
+  // Make no link if Windtunnel is outside the root, or is an installed package, which the agent links already. Also make none if
+  // a shipped file lies inside it, because no file may be written through a link.
   if (way.includes('..') || way.includes('node_modules') || paths.some((path) => path.startsWith(OUR_FOLDER))) return [];
   return [{ path: OUR_FOLDER, content: 'windtunnel' }];
 }
 
-/** Replaces the paths in `data` by those that the files have in `folder`. */
+/** Returns `data` with each path that begins with RUN_FOLDER replaced by the real path below `folder`. */
 export function located<T>(data: T, folder: string): T {
   if (typeof data === 'string') return (data.startsWith(RUN_FOLDER) ? join(folder, data.slice(RUN_FOLDER.length)) : data) as T;
   if (Array.isArray(data)) return data.map((each: unknown) => located(each, folder)) as T;

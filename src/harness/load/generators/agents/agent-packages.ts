@@ -1,4 +1,4 @@
-// Gives a scenario its packages on an agent, and says which ones the agent lacks.
+// Makes the npm packages that a scenario imports available on an agent, and reports the ones that the agent lacks.
 
 import { existsSync } from 'node:fs';
 import { mkdir, symlink } from 'node:fs/promises';
@@ -60,7 +60,10 @@ export function judgePackages(reports: readonly AgentReport[], scenario: string 
   return sentences(notes);
 }
 
-/** Explains a generator's error about a package whose import could not be foreseen. */
+/**
+ * Adds advice to a generator's error about a missing package, whose import was not found when the scenario's files were
+ * collected.
+ */
 export function withPackageAdvice(error: unknown, scenario: string | undefined): unknown {
   if (!(error instanceof GeneratorError)) return error;
   const [, generator, name] = NOT_FOUND.exec(error.message) ?? [];
@@ -76,7 +79,7 @@ function rebuild(scenario = 'SCENARIO'): string {
 }
 
 /**
- * Joins each text with the agents to which it applies.
+ * Makes one sentence of each text, which names the agents to which the text applies.
  * @param texts the names of the agents, by text
  */
 function sentences(texts: ReadonlyMap<string, readonly string[]>): string[] {

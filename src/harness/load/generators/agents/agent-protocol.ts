@@ -9,7 +9,7 @@ import type { FromGenerator, GeneratorData, ToGenerator } from '../protocol.ts';
 /** A file that generators need. Its path is relative to the folder of the run. */
 export interface ShippedFile {
   readonly path: string;
-  /** 'windtunnel' stands for the folder of Windtunnel's own modules, which the agent has. */
+  /** The file's bytes, or 'windtunnel' for a link to the folder of the agent's own Windtunnel modules. */
   readonly content: Uint8Array | 'windtunnel';
 }
 
@@ -28,7 +28,7 @@ export interface ShippedPackage {
 export interface PackageReport {
   /** Whether the agent runs in an image of `windtunnel image`. */
   readonly isImage: boolean;
-  /** The packages of which the agent has another version, or none. */
+  /** The wanted packages that the agent lacks, or has in another version. */
   readonly differences: readonly { readonly wanted: ShippedPackage; readonly version: string | undefined }[];
 }
 
@@ -40,19 +40,19 @@ export type ToAgent =
   | { readonly type: 'tell'; readonly generator: number; readonly message: ToGenerator }
   | { readonly type: 'terminate'; readonly generator: number }
   | { readonly type: 'read'; readonly path: string }
-  /** The last message of an orderly run. */
+  /** Ends the run normally. It is the last message to the agent. */
   | { readonly type: 'release' };
 
 export type FromAgent =
   | ({ readonly type: 'hello' } & AgentFacts)
-  /** The response to 'files'. */
+  /** The agent's report on its packages, in response to the message 'files'. */
   | ({ readonly type: 'packages' } & PackageReport)
   /** Reading of the agent's monotonic clock, in milliseconds. */
   | { readonly type: 'time'; readonly machineMs: number }
   | { readonly type: 'heard'; readonly generator: number; readonly message: FromGenerator }
   | { readonly type: 'ended'; readonly generator: number; readonly reason: string }
   | { readonly type: 'terminated'; readonly generator: number }
-  /** The next part of a file. The last one is empty. */
+  /** The next part of a file that the agent sends back. An empty part marks the end of the file. */
   | { readonly type: 'part'; readonly path: string; readonly content: Uint8Array }
   | { readonly type: 'failed'; readonly reason: string };
 

@@ -25,12 +25,12 @@ export interface AgentOptions {
   readonly tls?: ServerTls | undefined;
   readonly version: string;
   readonly clock: Clock;
-  /** Idle time after which `idle` resolves. After a broken run, at most 30 s. Default: never. */
+  /** Time without a run after which `idle` resolves. After a run that broke off, it is at most 30 s. Default: no limit. */
   readonly idleLimitMs?: number | undefined;
   readonly onRun: (text: string) => void;
 }
 
-/** Idle limit after a broken run. The controlling process is then probably gone, or it reconnects soon. */
+/** How long the agent waits for a new run after one broke off. The controlling process is probably gone, or reconnects soon. */
 const LOST_LIMIT_MS = 30_000;
 
 /** Name of the subfolder of a run's folder that holds the scenario's files. */
@@ -105,7 +105,7 @@ class AgentRun {
   readonly #folder = makeTemporaryFolder('agent');
   readonly #generators = new Map<number, GeneratorWire>();
   #isClosed = false;
-  /** Resolves when the run's threads and files are gone, and tells whether the end was orderly. */
+  /** Resolves when the run's threads have ended and its files are removed. The value says whether the run ended normally. */
   readonly over: Promise<'is over' | 'broke off'>;
 
   constructor(stream: Stream, facts: AgentFacts) {
@@ -197,7 +197,9 @@ class AgentRun {
   }
 }
 
-/** Makes all packages of the agent's own folder available, also to imports that are computed. */
+/**
+ * Links the node_modules of the agent's working directory into the run's folder, so that computed imports find its packages too.
+ */
 async function linkOwnPackages(folder: string): Promise<void> {
   const packages = resolve('node_modules');
   await symlink(packages, join(folder, 'node_modules'), 'junction').catch((error: NodeJS.ErrnoException) => {

@@ -20,11 +20,14 @@ export interface AgentAddress {
   readonly access: ClientAccess;
   /** Name of the agent's pod, if `endpoint` is a tunnel to it. */
   readonly pod?: string | undefined;
-  /** Asks the agent's platform why the agent has stopped. Resolves with undefined if that is not known. Never rejects. */
+  /**
+   * Asks the platform that runs the agent, such as Kubernetes, why it has stopped. Resolves with undefined if that is not known.
+   * Never rejects.
+   */
   readonly whyGone?: (() => Promise<string | undefined>) | undefined;
 }
 
-/** Number of times that the agent's clock is read at the start. */
+/** Number of times that the agent's clock is read on connecting, to measure its offset. */
 const READINGS = 30;
 const READ_EVERY_MS = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
@@ -50,7 +53,10 @@ export class Agent {
   /** Files that are being received, by their path at the agent. */
   readonly #files = new Map<string, { readonly part: (content: Uint8Array) => void; readonly fail: (error: Error) => void }>();
   #facts: AgentFacts | undefined;
-  /** Send times of pending clock requests. Responses may wait behind batches. */
+  /**
+   * When each unanswered request for the agent's clock was sent. Several may be pending, because responses queue behind event
+   * batches.
+   */
   readonly #askedMs: number[] = [];
   #heardTime = () => {};
   #first: ClockOffset | undefined;
@@ -130,10 +136,7 @@ export class Agent {
     return this.#report.promise.finally(cancel);
   }
 
-  /**
-   * Returns the wire to a generator on this agent.
-   * @param folder receives the generator's histories
-   */
+  /** Returns the message channel to a generator on this agent. @param folder receives the generator's histories */
   generator(index: number, data: GeneratorData, folder: string): GeneratorWire {
     return {
       listen: (listener) => {

@@ -20,13 +20,13 @@ export interface AgentsContext {
   readonly onStep: (step: string) => void;
 }
 
-/** Provides a run with agents of its own, until they are disposed. */
+/** Provides the agents for a run. Disposing the result stops the agents that were started for it. */
 export type AgentsSource = (context: AgentsContext) => Promise<AgentsOptions & AsyncDisposable>;
 
-/** Limit for the drift between clocks. Beyond it, times cannot be compared. */
+/** Largest allowed drift of an agent's clock during a run. Beyond it, times from different machines cannot be compared. */
 const MAX_DRIFT_MS = 5;
 
-/** Connects with all agents, or with none. @throws GeneratorError */
+/** Connects to all agents. If one cannot be reached, no connection stays open. @throws GeneratorError */
 export async function connectAgents(
   { addresses, version }: AgentsOptions,
   clock: Clock,
@@ -70,7 +70,7 @@ export async function supplyAgents(
 export function withCauses(failures: readonly string[], agents: readonly Pick<Agent, 'name' | 'address'>[]): Promise<string[]> {
   return Promise.all(
     failures.map(async (failure) => {
-      // A generator's name ends with that of its agent.
+      // Find the agent by its name, which appears in parentheses in the failed generator's name.
       const cause = await agents.find(({ name }) => failure.includes(`(${name})`))?.address.whyGone?.();
       return cause === undefined ? failure : `${failure}; ${cause}`;
     }),

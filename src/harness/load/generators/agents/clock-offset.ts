@@ -22,7 +22,7 @@ export function better(a: ClockOffset | undefined, b: ClockOffset): ClockOffset 
   return a === undefined || b.errorMs < a.errorMs ? b : a;
 }
 
-/** The smallest drift that explains both offsets, given their errors. 0 if they agree. */
+/** Returns the smallest clock drift that explains both measured offsets, given their errors. It is 0 if they agree. */
 export function driftBetween(before: ClockOffset, after: ClockOffset): number {
   return Math.max(0, Math.abs(after.offsetMs - before.offsetMs) - before.errorMs - after.errorMs);
 }

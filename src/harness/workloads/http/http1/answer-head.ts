@@ -36,7 +36,7 @@ export function answerHeadOf(text: string): AnswerHead {
   if (status === undefined) throw notHttp('the status line is missing');
   const headers = headersOf(lines);
   const head = { status: Number(status), headers, length: lengthOf(headers), keepsMs: keepsMsOf(headers, minor === '1') };
-  // Do not cache a head with repeated headers, because their arrays could be changed through another response.
+  // Do not cache a head with repeated headers. Their values are arrays, which one response could change for all that share them.
   if (Object.keys(headers).length === lines.length) [lastText, lastHead] = [text, head];
   return head;
 }

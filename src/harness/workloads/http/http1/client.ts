@@ -59,7 +59,7 @@ export class Http1Client implements Controller, AnswerListener {
   readonly #reader = new AnswerReader(this);
   #socket: Socket | undefined = undefined;
   #connecting: Socket | undefined = undefined;
-  /** Host header for which a secure connection was made, because it names the certificate. */
+  /** The Host header for which the current TLS connection was opened. The server's certificate was checked against that name. */
   #secureHost: string | undefined = undefined;
   #usableUntilMs = Infinity;
   #isIdle = false;
@@ -226,12 +226,15 @@ export class Http1Client implements Controller, AnswerListener {
   }
 }
 
-/** Whether bytes may follow that are not a response: another protocol, or a body that must not exist. */
+/**
+ * Whether the connection is unsafe to reuse, because the next bytes may not be a response: the server may have switched
+ * protocols, or may send a body that must not exist.
+ */
 function leavesDoubt({ status, length }: AnswerHead): boolean {
   return status < 200 || (status === 204 && length !== 0 && length !== 'until closed');
 }
 
-/** An IPv6 address without its brackets. */
+/** Returns the host name without the brackets of an IPv6 address. */
 function bare(hostname: string): string {
   return hostname.replace(/^\[(.*)\]$/, '$1');
 }

@@ -16,9 +16,9 @@ export interface RequestParts {
 export interface RequestText {
   /** The request line and the headers, in Latin-1. More headers may follow. */
   readonly head: string;
-  /** The empty line, and a small body. */
+  /** The empty line that ends the headers, followed by the body if it is small. */
   readonly tail: string;
-  /** A body that is not in `tail`. */
+  /** The body, if it is too large for `tail` or is a stream. */
   readonly body: Buffer | Readable | undefined;
   /** Bytes that the body must have. Undefined if it is sent in chunks. */
   readonly length: number | undefined;
@@ -47,7 +47,7 @@ export function requestTextOf({ method, path, host, headers, body }: RequestPart
   let [lines, connection, isChunked] = ['', 'keep-alive', false];
   let stated: number | undefined;
   for (const name of Object.keys(headers)) {
-    // Plain JavaScript may give numbers and lists, and leave a header out with undefined.
+    // The value may not be a string: callers in plain JavaScript may pass numbers and lists, or undefined to leave a header out.
     const given = headers[name] as unknown;
     if (!TOKEN.test(name)) throw new errors.InvalidArgumentError('invalid header key');
     const key = name.toLowerCase();
