@@ -67,7 +67,7 @@ test.each([
   [['json', 'html=-'], /two reports would go to standard output/],
   [['json=@/a', 'text=@/./a'], /two reports would go to \/.*\/a:/],
   [['text=@/run.json'], /the name run.json is reserved for results/],
-  [['text=@'], /cannot write .*: it is a folder/],
+  [['text=@'], /cannot write .*: the path is a folder/],
   [['text=@/run.json/a'], /cannot write .*run.json\/a: E/],
 ])('--reporter %j is refused, and the result stays', async (reporters, problem) => {
   const args = reporters.flatMap((word) => ['--reporter', word.replace('@', folder)]);

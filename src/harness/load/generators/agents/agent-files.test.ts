@@ -32,5 +32,5 @@ test('files beyond the limit are refused, and the largest is named', async () =>
   writeFileSync(ca, '');
   const scenario = scenarioOf({ web: closedLoop(1, '5s', { workload: { kind: 'http', url: '/', tls: { ca } } }) });
   truncateSync(ca, 70 * 2 ** 20);
-  await expect(shipmentOf(scenario)).rejects.toThrow(`have 70.0 MiB, but the limit for agents is 63 MiB; the largest is ${ca}`);
+  await expect(shipmentOf(scenario)).rejects.toThrow(`total 70.0 MiB, but the limit for agents is 63 MiB; the largest is ${ca}`);
 });
