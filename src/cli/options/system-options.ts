@@ -4,7 +4,7 @@ import { etcd, external, reference, type System } from '../../harness/scenario/s
 import { choice, flag, type Invocation, text, UsageError, grouped } from '../command.ts';
 
 const KINDS = ['process', 'docker', 'compose', 'etcd', 'external'] as const;
-/** Flags that are valid only with certain values of --target. */
+/** For each value of --target, the flags that are valid only with that value. */
 const BELONGS: Readonly<Record<string, readonly string[]>> = {
   external: ['endpoint', 'http-endpoint', 'protocol', 'ca', 'token-file'],
   docker: ['image', 'cpus', 'memory', 'net-admin'],

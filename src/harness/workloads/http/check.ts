@@ -62,7 +62,8 @@ export function findCheckProblem(verdict: unknown): string | undefined {
 }
 
 /**
- * Returns the problem if a check returned an object or a list of conditions. As a whole, such a value would always count as true.
+ * Judges an object or a list of conditions that a check returned, one by one. As a whole, such a value would always count as
+ * true. Returns the problem, if any.
  */
 function judgeConditions(verdict: unknown): string | undefined {
   const isCollection = Array.isArray(verdict) || Object.getPrototypeOf(verdict) === Object.prototype;
