@@ -4,7 +4,7 @@ import { etcd, external, reference, type System } from '../../harness/scenario/s
 import { choice, flag, type Invocation, text, UsageError, grouped } from '../command.ts';
 
 const KINDS = ['process', 'docker', 'compose', 'etcd', 'external'] as const;
-/** Options that need a certain kind of system. */
+/** For each value of --target, the flags that are valid only with that value. */
 const BELONGS: Readonly<Record<string, readonly string[]>> = {
   external: ['endpoint', 'http-endpoint', 'protocol', 'ca', 'token-file'],
   docker: ['image', 'cpus', 'memory', 'net-admin'],
@@ -74,7 +74,7 @@ export function systemOf(invocation: Invocation): System | undefined {
       throw new UsageError(`--${stray} requires --target ${owner}${kind === undefined ? '' : `, not ${kind}`}`);
   }
   if (detail !== undefined && kind !== 'etcd' && kind !== 'compose')
-    throw new UsageError(`--target ${kind} takes no '=${detail}'; only etcd has a program, and compose a project`);
+    throw new UsageError(`--target ${kind} takes no '=${detail}'; only etcd=PATH and compose=PROJECT take a value`);
   switch (kind) {
     case 'process':
       return reference();
@@ -82,7 +82,7 @@ export function systemOf(invocation: Invocation): System | undefined {
       const [image, cpus, memory] = ['image', 'cpus', 'memory'].map((name) => text(invocation, name));
       const containers = {
         ...(image !== undefined && { image }),
-        // Validation of the scenario reports a malformed number.
+        // A malformed --cpus is not checked here. The scenario's validation reports it.
         ...(cpus !== undefined && { cpus: Number(cpus) }),
         ...(memory !== undefined && { memory }),
         netAdmin: flag(invocation, 'net-admin'),

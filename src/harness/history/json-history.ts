@@ -43,7 +43,8 @@ export async function* readJsonObjects(source: HistorySource, last: boolean): As
   /** Checks the text between two objects, and counts its lines. */
   const pass = (to: number, allowed: RegExp) => {
     const between = text.slice(end, to);
-    if (!allowed.test(between)) throw new HistoryFormatError(source.name, number, between.trim(), 'not an operation');
+    if (!allowed.test(between))
+      throw new HistoryFormatError(source.name, number, between.trim(), 'this text is not an operation');
     number += linesIn(between);
   };
   for (const [begin, behind] of objectsIn(text)) {
@@ -69,7 +70,7 @@ function linesIn(text: string): number {
   return lines;
 }
 
-/** Where the outermost objects begin and end. The last one may be cut off. */
+/** Yields the offsets at which the outermost JSON objects begin and end. The last object may be cut off. */
 function* objectsIn(text: string): Generator<readonly [begin: number, end: number]> {
   let depth = 0;
   let begin = 0;

@@ -100,7 +100,7 @@ export class HistoryWriter {
    */
   append(event: NewHistoryEvent): boolean {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#closing !== undefined) throw new HistoryWriteError(`${this.path} is closed`);
+    if (this.#closing !== undefined) throw new HistoryWriteError(`cannot append an event: the history ${this.path} is closed`);
     const line = JSON.stringify({ index: this.#count, ...event, value: event.value ?? null });
     if (this.#buffered + line.length > 2 * this.#maxBuffered) {
       throw new HistoryWriteError(
@@ -146,7 +146,7 @@ export class HistoryWriter {
     this.#lines = [];
     this.#writingSize = this.#waiting;
     this.#waiting = 0;
-    // Never rejects: a failure is kept for the next caller.
+    // This promise never rejects. A write error is stored, and thrown to the next caller.
     this.#writing = this.#file.append(text).then(
       () => this.#finishWriting(),
       (error: unknown) => {

@@ -59,7 +59,7 @@ export class Replies {
       this.#keptBytes += message.length + OVERHEAD_BYTES;
       if (this.#keptBytes > maxBytes)
         throw new FrameError(
-          `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; the option replies ends a call earlier`,
+          `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; set the option 'replies' to end the call after fewer replies`,
           true,
         );
       this.#kept.push(message);
@@ -73,7 +73,7 @@ export class Replies {
       return this.#count === 0 && !this.#method.replyStream
         ? { outcome: 'info', code: 'INTERNAL', message: 'the server sent the status OK and no reply', exchange }
         : { outcome: 'ok', exchange };
-    // A server that has replied has begun its work, whatever status follows.
+    // A call counts as refused only if no reply came. A server that has replied has begun its work, whatever status follows.
     const isRefusal = !wasSent || (isStated === true && this.#count === 0 && REFUSALS.has(code));
     return {
       outcome: isRefusal ? 'fail' : 'info',

@@ -62,13 +62,15 @@ export class RedirectChain {
     const { method, url, keepsBody, isForeign } = this.#target;
     const policy = this.#policy;
     this.#exchange = addExchanges(this.#exchange, exchange);
-    // Servers respond with 301, 302 or 303 after a write too. Only 307 and 308 say that they have not acted.
+    // A write that is redirected with 301, 302 or 303 may have been applied. Only 307 and 308 say that the server has not acted.
     this.#mayHaveWritten ||= !onlyReads(method) && status < 307;
     if (this.#count >= policy.maxRedirects) throw new Error(`there were more than ${policy.maxRedirects} redirects`);
     const next = resolveLocation(location, url);
     const isGet = becomesGet(method, status);
     if (keepsBody && !isGet && !policy.canResendBody)
-      throw new Error(`a redirect with ${status} asks for the body again, but it was a stream`);
+      throw new Error(
+        `a redirect with ${status} asks for the body again, but the body was a stream, which can be sent only once`,
+      );
     this.#count++;
     this.#target = {
       method: isGet ? 'GET' : method,

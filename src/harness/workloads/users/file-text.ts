@@ -1,5 +1,5 @@
-// The text of a data file, as UTF-8 in memory that threads share. A large file never becomes one string. Pages of shared memory
-// that are never written take no memory, so sizes are upper bounds.
+// Holds the text of a data file as UTF-8, in memory that threads share. A large file never becomes one string. Buffers are
+// allocated at their largest possible size, because pages of shared memory that are never written take no memory.
 
 import { isUtf8 } from 'node:buffer';
 import { encodingOf } from '../../../runtime/saved-text.ts';
@@ -7,7 +7,10 @@ import { encodingOf } from '../../../runtime/saved-text.ts';
 const [LF, CR, CTRL_Z] = [0x0a, 0x0d, 0x1a];
 const BYTE_ORDER_MARK = Buffer.from('\uFEFF');
 const CHUNK_BYTES = 1 << 15;
-/** One byte of windows-1252, such as the euro sign, may become three of UTF-8. */
+/**
+ * Largest factor by which a file grows when converted to UTF-8. One byte of windows-1252, such as the euro sign, may become
+ * three.
+ */
 const MAX_GROWTH = 3;
 
 export function sharedBytes(size: number): Buffer {
@@ -23,9 +26,10 @@ export function toUtf8(bytes: Buffer, named: string | undefined): Buffer {
 /** Returns the file's encoding, or undefined for valid UTF-8. */
 function detectEncoding(bytes: Buffer, named: string | undefined): string | undefined {
   const start = bytes.toString('hex', 0, 4);
-  if (start === '504b0304' || start === 'd0cf11e0') throw new Error('it is a workbook or an archive: save it as "CSV UTF-8"');
-  if (start.startsWith('1f8b')) throw new Error('it is compressed with gzip: unpack it');
-  if (start === 'fffe0000' || start === '0000feff') throw new Error('it is UTF-32: save it as UTF-8');
+  if (start === '504b0304' || start === 'd0cf11e0')
+    throw new Error('the file is a workbook or an archive: save it as "CSV UTF-8"');
+  if (start.startsWith('1f8b')) throw new Error('the file is compressed with gzip: unpack it');
+  if (start === 'fffe0000' || start === '0000feff') throw new Error('the file is UTF-32: save it as UTF-8');
   if (encodingOf(bytes) !== 'utf-8') return encodingOf(bytes);
   if (start.startsWith('efbbbf') && isUtf8(bytes)) return undefined;
   if (named !== undefined) return named;

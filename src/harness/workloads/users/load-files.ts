@@ -86,9 +86,9 @@ export function readLoadFiles(load: string, { data = {}, files = {} }: ValidLoad
 function checkFile(path: string): Stats {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) throw new Error(`there is no file ${path}; paths start from the folder of the scenario`);
-  if (!found.isFile()) throw new Error('it is not a regular file');
+  if (!found.isFile()) throw new Error('the path is not a regular file');
   if (found.size > MAX_BYTES)
-    throw new Error(`it has ${Math.ceil(found.size / 2 ** 20)} MiB; the limit is ${MAX_BYTES / 2 ** 20} MiB`);
+    throw new Error(`the file has ${Math.ceil(found.size / 2 ** 20)} MiB; the limit is ${MAX_BYTES / 2 ** 20} MiB`);
   return found;
 }
 
@@ -120,7 +120,10 @@ export function iterationsWithRows(tables: readonly Table[]): number | undefined
   return counts.length === 0 ? undefined : Math.min(...counts);
 }
 
-/** Reports files with too few rows. @param iterations that the load must complete, if any */
+/**
+ * Returns a message for each data file that has too few rows.
+ * @param iterations number of iterations that the load must complete, if any
+ */
 export function rowProblems(load: string, tables: readonly Table[], users: number, iterations: number | undefined): string[] {
   return tables.flatMap(({ name, file, order, per, rows }) => {
     const needed = per === 'user' ? users : (iterations ?? 0);
