@@ -4,7 +4,7 @@ import type { PartKind } from '../../result/path-details.ts';
 import { extentOf, firstAfter, holesOf, type Interval, largestOf, lengthOf, gapsOf, overlapMs } from './intervals.ts';
 import type { Execution, SpanLog } from './span-log.ts';
 
-/** A filter for executions. An omitted field matches everything. */
+/** Selects spans (executions) from the span log. An omitted field matches every span. */
 export interface Which {
   readonly service: string;
   readonly process?: string | undefined;
@@ -12,7 +12,7 @@ export interface Which {
   readonly name?: string | undefined;
 }
 
-/** One request in one service, or in one span of it. */
+/** The time that one request spent in a service, or in one span of that service. */
 export interface Visit extends Interval {
   /** The spans of the same request and process that ran during the visit. */
   readonly inner: readonly Execution[];
@@ -52,8 +52,8 @@ export class Activity {
   }
 
   /**
-   * Returns a visit for each matching span.
-   * @param which its `kind` defaults to 'own', which selects server spans, named by their routes
+   * Returns a visit for each span that matches the filter. The filter's `kind` defaults to 'own', which selects server spans.
+   * Their names are their routes.
    */
   visits({ service, process, kind = 'own', name }: Which): Visit[] {
     const byTrace = Map.groupBy(this.executions({ service, process }), ({ trace }) => trace);

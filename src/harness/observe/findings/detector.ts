@@ -38,13 +38,16 @@ export interface Detection {
   readonly evidence: readonly string[];
   /** The steps whose time this cause accounts for. */
   readonly steps: readonly Step[];
-  /** Text that follows the share, if `steps` covers more than the sentence names. */
+  /** Names the extra time in `steps` that the sentence does not mention. It is appended as ', including ...'. */
   readonly including?: string | undefined;
   /** Whether the sentence names two causes that the evidence cannot tell apart. */
   readonly isUndecided?: boolean;
   /** Link to the evidence. Default: the trace with the most time in `steps`. */
   readonly link?: FindingLink;
-  /** For a queue, the statement or call that fills it. If that is an N+1, the queue is reported only as evidence of the N+1. */
+  /**
+   * For a finding about a queue: the statement or call that fills the queue. If that call is an N+1, the queue is reported only
+   * as evidence of the N+1.
+   */
   readonly filledBy?: string | undefined;
   /** Whether this cause is why the requests of the sample failed. */
   readonly explainsFailures?: boolean;
@@ -67,7 +70,7 @@ export function matters(steps: readonly Step[], sample: Sample): boolean {
   return costOf(steps, sample) >= MIN_MS && shareOf(steps, sample) >= MIN_SHARE;
 }
 
-/** Steps of one service, and of one name unless they were grouped by service. */
+/** Critical-path steps that belong to one service. They also share one span name, unless they were grouped by service. */
 export interface Group {
   readonly service: string;
   readonly name: string;

@@ -34,7 +34,10 @@ export async function withDiagnosis(result: ScenarioResult, log: SpanLog, folder
   }
 }
 
-/** @param spans spans of the kept traces, by trace id */
+/**
+ * Runs all detectors, and returns the result with its diagnosis.
+ * @param spans spans of the kept traces, by trace id
+ */
 export function diagnose(
   result: ScenarioResult,
   spans: ReadonlyMap<string, readonly ReceivedSpan[]>,
@@ -58,7 +61,7 @@ interface Found {
   readonly key: string;
   readonly weight: number;
   readonly isUndecided: boolean;
-  /** The key of the finding that would make this one a mere symptom. */
+  /** The key of the finding that causes this one. If that finding exists, this one is reported only as its evidence. */
   readonly causeKey: string | undefined;
 }
 
@@ -119,7 +122,8 @@ function foundOf(kind: string, detection: Detection, { sample, result }: Evidenc
     phase,
     ...(share !== undefined && group === 'tail' && { share }),
   };
-  // Findings in phases without faults come first. Next, failures rank above the tail, and the tail above the rest.
+  // Findings in phases without faults come first. Within a phase, failed requests rank above slow requests, and those above
+  // typical ones.
   const rank = explainsFailures === true ? 2 : group === 'tail' ? 1 : 0;
   return [
     {

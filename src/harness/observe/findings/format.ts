@@ -34,7 +34,7 @@ export function failureWords(evidence: Evidence): string {
   const { load, phase, code = '' } = evidence.sample;
   const countIn = (which: Sample['phase']): number =>
     sum(evidence.result.statistics.filter((each) => each.load === load && each.phase === which).map(({ count }) => count));
-  // The run's totals include the warm-up.
+  // The run's totals include the warm-up and this count does not, so the sentence says so.
   const when = phase === 'baseline' && countIn('warmup') > 0 ? ' after the warm-up' : '';
   return `${formatCount(failureCount(evidence))} of ${plural(countIn(phase), 'request')}${when} failed with ${named(code)}`;
 }
@@ -46,7 +46,7 @@ export function profileOf({ profiles = [] }: ScenarioResult, service: string): M
 /** If the hottest function has less than this share of the profile, no function is named. */
 const HOT_SHARE = 0.2;
 
-/** `clause` continues a sentence about computing, such as ', mostly in `hash` (user.js:12)'. */
+/** Names the function with the most CPU time. `clause` continues a finding's sentence, such as ', mostly in `hash`'. */
 export function hotFunction(profile: MemberProfile | undefined): { readonly clause: string; readonly evidence: string } {
   if (profile === undefined)
     return { clause: '', evidence: 'A CPU profile would name the function: --cpu-profile records one for Node and Go.' };

@@ -2,7 +2,7 @@
 
 import { sum } from '../../../runtime/sum.ts';
 
-/** Milliseconds from the start of the scenario. */
+/** A time interval, in milliseconds from the start of the scenario. */
 export interface Interval {
   readonly fromMs: number;
   readonly toMs: number;

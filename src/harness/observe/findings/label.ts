@@ -1,4 +1,4 @@
-// Names a span of the system as the breakdown of traces does.
+// Gives a span of the system under test the same name that it has in the response time breakdown.
 
 import type { PartKind } from '../../result/path-details.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';

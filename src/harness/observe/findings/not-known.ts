@@ -14,7 +14,10 @@ type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
 const NEEDS_SPANS =
   "Spans would tell: start the service with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
 
-/** @param left the steps that no detector accounted for */
+/**
+ * Returns the open questions about one sample.
+ * @param left the evidence, with the steps that no detector accounted for
+ */
 export function questionsOf(left: Evidence): OpenQuestion[] {
   const { sample, result } = left;
   if (isDisturbed(sample) || sample.group === 'typical') return [];

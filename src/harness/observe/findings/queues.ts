@@ -6,19 +6,25 @@ import { gapsOf, type Interval, lengthOf, meanAtOnce, mostAtOnce, overlapWith, q
 import type { Execution } from './span-log.ts';
 import { named, percent, time } from './format.ts';
 
-/** Mean use from which a pool counts as full. It is below 1, because a slot is briefly empty between two holders. */
+/**
+ * A pool counts as full if this share of its slots is in use on average. It is below 1, because a slot is briefly empty between
+ * two users.
+ */
 const FULL = 0.8;
 
-/** Returns the peak number of concurrent `holders`, if they stayed near that peak during `waits`. */
+/**
+ * Returns the apparent concurrency limit: the peak number of concurrent `holders`, if their number stayed near that peak during
+ * `waits`. Otherwise returns undefined.
+ */
 export function limitOf(holders: readonly Interval[], waits: readonly Interval[]): number | undefined {
   const limit = mostAtOnce(holders);
   return limit > 0 && meanAtOnce(holders, waits) >= FULL * limit ? limit : undefined;
 }
 
 /**
- * Returns the usual time between two ends, if `all` ended one after the other during `waits`,
- * although some had started closer together. Requests that are only slow, without a queue, end as
- * far apart as they started.
+ * Detects requests that pass through a queue one at a time, and returns the median time between their ends. Such requests end at
+ * regular intervals, although some started closer together. Requests that are only slow end as far apart as they started, and the
+ * result is then undefined.
  */
 export function turnMs(all: readonly Interval[], waits: readonly Interval[]): number | undefined {
   const ends = all.map(({ toMs }) => toMs);
@@ -76,7 +82,10 @@ export interface HiddenQueue {
   readonly turnMs?: number;
 }
 
-/** Looks for a queue in a service's own time, or a span's: a mutex, a semaphore, or a pool without spans. */
+/**
+ * Detects a queue that has no span of its own, such as a mutex, a semaphore or an uninstrumented pool. The wait for it is hidden
+ * in the self time of a span (the time that no child span covers).
+ */
 export function hiddenQueueOf(group: Group, evidence: Evidence): HiddenQueue | undefined {
   const { activity } = evidence;
   const { service, name, worst } = group;

@@ -10,7 +10,7 @@ import { processOf } from './span-log.ts';
 /** A stretch of a request's critical path. */
 export interface Step extends Interval, Omit<PathStep, 'fromUs' | 'toUs'> {
   readonly traceId: string;
-  /** The process in which, or in front of which, the time passed. */
+  /** The process that spent this time, or for which the request was queued. */
   readonly process: string;
 }
 
@@ -26,7 +26,7 @@ export interface Sample {
   readonly words: string;
   readonly load: string;
   readonly phase: Phase;
-  /** Interval of the phase. */
+  /** Start and end of the phase. */
   readonly during: Interval;
   /** The error code of failed requests. */
   readonly code?: string;
@@ -38,7 +38,8 @@ export interface Sample {
 }
 
 /**
- * Requests in this first time are left out. They compile code, load modules and open connections, which is not a lasting cause.
+ * Requests that start within this time after the scenario begins are left out. They compile code, load modules and open
+ * connections, which is not a lasting cause of slowness.
  */
 const COLD_MS = 1_000;
 
@@ -103,7 +104,7 @@ function requestOf(kept: KeptTrace, spans: readonly ReceivedSpan[], originMs: nu
   const trace = assemble(kept.traceId, spans);
   const rootMs = (trace.root?.startMs ?? 0) - originMs;
   const steps = pathSteps(trace).map(({ fromUs, toUs, ...step }): Step => {
-    // A wait in front of a service is placed by that service's clock, like its other spans.
+    // Time a wait in front of a service by that service's clock, so that it lines up with the service's spans.
     const toMs = step.waitsFor === undefined ? rootMs + toUs / 1_000 : step.waitsFor.startMs - originMs;
     const process = processOf(step.waitsFor ?? step.span);
     return { ...step, traceId: kept.traceId, process, fromMs: toMs - (toUs - fromUs) / 1_000, toMs };

@@ -8,10 +8,10 @@ export function isStore(service: string): boolean {
   return /postgres|mysql|maria|redis|valkey|mongo|memcache|\b(db|pg|database|cache)\b/.test(service);
 }
 
-/** Other programs that send no spans of routes. */
+/** Matches the names of brokers, proxies and similar programs, which send no spans for HTTP routes. */
 const MIDDLEMEN = /kafka|nats|rabbit|etcd|nginx|proxy/;
 
-/** Gives members' figures and profiles the service names of `traced`, where the match is clear. */
+/** Renames the services in the members' resource figures and profiles to the names in `traced`, where the match is clear. */
 export function withNamesOf(traced: readonly string[], result: ScenarioResult): ScenarioResult {
   const { memberResources = [], profiles = [] } = result;
   const services = new Set(memberResources.map(({ service }) => service));

@@ -24,9 +24,9 @@ export interface Slowness {
   readonly evidence: string[];
 }
 
-/** Work that takes this long is reported even if the queue that it causes costs more. */
+/** A statement or call that takes this long is always reported, even if the queue that it causes costs more time. */
 const VERY_SLOW_MS = 250;
-/** A busy machine slows all spans, but does not make even the fastest execution take this long. */
+/** If even the fastest execution takes this long, the work itself is slow. A busy machine alone does not explain that. */
 const UNMISTAKABLE_MS = 100;
 
 /**
@@ -76,8 +76,8 @@ function isCalm(service: string, { result, sample: { during } }: Evidence): bool
 }
 
 /**
- * Returns the time of a request, outside this group, in the generator and in services that waited
- * for a core. The caller subtracts it, so that a busy machine does not hide a cause.
+ * Returns the time per request that was spent in the load generator, or in services that waited for a core, excluding the group's
+ * steps. The caller subtracts it, so that a busy machine does not hide a cause.
  */
 function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   const starved = (result.memberResources ?? [])
@@ -91,7 +91,10 @@ function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   );
 }
 
-/** Returns the milliseconds of each execution in the phase. A service's own spans are counted without their children. */
+/**
+ * Returns the duration of each matching span in the phase, in milliseconds. Server and internal spans exclude their children's
+ * time.
+ */
 function lengthsOf({ service, name, worst: { kind } }: Group, { activity, sample }: Evidence): number[] {
   const isThen = (each: Interval): boolean => overlapMs(each, sample.during) > 0;
   if (kind !== 'own' && kind !== 'internal') return activity.executions({ service, kind, name }).filter(isThen).map(lengthOf);

@@ -13,7 +13,7 @@ export interface Work {
   readonly process: string;
   readonly kind: PartKind;
   readonly name: string;
-  /** The shortest success of the whole run, even if the log no longer has it. */
+  /** Duration of the fastest successful span in the whole run, even if the log has dropped that span. */
   fastestMs: number;
 }
 
@@ -80,7 +80,10 @@ export class SpanLog {
     return [...new Set(this.#works.map(({ service }) => service))];
   }
 
-  /** @param originMs the wall time that becomes 0 */
+  /**
+   * Returns the logged spans of a service.
+   * @param originMs the wall time to which the returned times are relative
+   */
   executionsOf(service: string, originMs: number): Execution[] {
     const found: Execution[] = [];
     for (let at = 0; at < Math.min(this.#added, this.#startsMs.length); at++) {
@@ -93,7 +96,9 @@ export class SpanLog {
     return found;
   }
 
-  /** Caches by statement text, because removing its literals is slow and most texts repeat. */
+  /**
+   * Returns the span's index in `#works`. Caches it by statement text, because removing literals is slow and most texts repeat.
+   */
   #cachedNumberOf(span: ReceivedSpan): number | undefined {
     const text = span.attributes['db.query.text'] ?? span.attributes['db.statement'];
     if (text === undefined) return this.#numberOf(span);

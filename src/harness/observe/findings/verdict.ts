@@ -1,4 +1,5 @@
-// Decides the verdict `explained`. It is complete only if findings or named parts account for most of each tail.
+// Decides the verdict `explained`. It is 'complete' only if findings or named spans account for most of the slow requests' time
+// in every load and phase.
 
 import { plural } from '../../../runtime/numbers.ts';
 import { gapOf } from '../traces/trace-gap.ts';
@@ -16,6 +17,7 @@ interface Verdict {
 }
 
 /**
+ * Returns the verdict `explained` and its one-line summary.
  * @param left for each sample, the steps that no detector accounted for
  * @param isUndecided whether a finding cannot decide between two causes
  */

@@ -12,7 +12,7 @@ export interface LogEntry extends Trouble {
 const MAX_LINES = 6;
 const CONTINUES = /^(?:\s|[}\]]$|Caused by: |goroutine \d+ \[)/;
 const TRACEBACK = 'Traceback (most recent call last):';
-/** A traceback this soon after an error belongs to it. */
+/** Stack lines that are logged within this time after an error belong to the same entry. */
 const TOGETHER_MS = 100;
 
 export class EntryReader {
@@ -26,7 +26,7 @@ export class EntryReader {
 
   add(line: string): void {
     const { time, text: raw } = unstamped(line) ?? {};
-    // The harness itself logs the command, after '$ '.
+    // Skip the line that starts with '$ '. It is the member's command line, which the harness wrote to the log.
     if (time === undefined || !raw || raw.startsWith('$ ')) return;
     const text = withoutColours(raw);
     if (text === TRACEBACK) return this.#beginTraceback(Date.parse(time));
@@ -41,7 +41,7 @@ export class EntryReader {
     }
     if (CONTINUES.test(text) && (open !== undefined || /^\s+at /.test(text))) {
       if (open !== undefined && open.lines.length < MAX_LINES) open.lines.push(text);
-      // Some programs indent every line, but a stack's lines arrive together.
+      // An indented line continues the entry only if it arrives soon after it, because some programs indent every line.
       if (open === undefined || Date.parse(time) - open.wallMs <= TOGETHER_MS) return;
       if (open.lines.at(-1) === text) open.lines.pop();
     }
@@ -50,7 +50,7 @@ export class EntryReader {
     if (trouble !== undefined) this.#open = { ...trouble, wallMs: Date.parse(time), lines: [text] };
   }
 
-  /** Reports the entry that is still open. */
+  /** Passes the entry that is being collected, if any, to `onEntry`. */
   end(): void {
     if (this.#open !== undefined) this.#onEntry(this.#open);
     [this.#open, this.#isInTraceback] = [undefined, false];

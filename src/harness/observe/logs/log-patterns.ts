@@ -43,7 +43,7 @@ export async function logPatternsOf(logs: readonly MemberLog[], run: LoggedRun):
       all.push({
         member,
         level,
-        // A secret may have become known only after its line was written.
+        // Hide secrets again, because a secret may have been registered only after the line was logged.
         pattern: hideSecrets(pattern),
         example: example.map((line) => shortened(hideSecrets(line))).join('\n'),
         file: relative(run.folder, path),

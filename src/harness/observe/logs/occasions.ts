@@ -17,10 +17,10 @@ export interface Course {
 const NEAR_MS = 1_000;
 /** A second is slow if its slowest request took this many times as long as usual, and this much longer. */
 const SLOW = { factor: 5, byMs: 100 };
-/** How much more often than otherwise a pattern must be logged. */
+/** A pattern coincides with a period only if it is logged this many times as often then as at other times. */
 const MORE_OFTEN = 4;
 const MIN_FREQUENT = 5;
-/** With less calm time than this, there is no usual rate to compare with. */
+/** Minimum time outside all faults, failures and slow periods that is needed to measure a pattern's usual rate. */
 const MIN_CALM_MS = 2_000;
 
 /** Returns the faults first, then the periods with failures, then the slow periods. */
@@ -88,12 +88,13 @@ export function occasionFor(
     const isFrequent = count >= MIN_FREQUENT && (calmMs >= MIN_CALM_MS || count >= MORE_OFTEN * countBefore);
     return isFrequent ? [{ ...occasion, count, why: 'frequent' }] : [];
   });
-  // A fault explains more than the failures that it causes, unless it has few of the lines.
+  // Choose the first period that has at least half as many lines as the best one. Faults come first, so a fault is preferred to
+  // the failures that it causes.
   const most = Math.max(...found.map(({ count }) => count));
   return found.find(({ count }) => 2 * count >= most);
 }
 
-/** @param times ascending */
+/** Counts the times from `fromMs` up to, but not including, `toMs`. `times` must be in ascending order. */
 function countBetween(times: readonly number[], fromMs: number, toMs: number): number {
   const before = (ms: number): number => {
     let [low, high] = [0, times.length];

@@ -18,7 +18,7 @@ const ANY = '<*>';
 const LONGEST_PATTERN = 200;
 /** Beyond this many patterns, further messages are grouped by their first words. */
 const MAX_PATTERNS = 2_000;
-/** Patterns that differ in one word are one pattern, if there are this many of them. */
+/** Patterns that differ in only one word are merged if there are at least this many of them. */
 const MIN_VARIANTS = 4;
 
 /**
@@ -32,7 +32,7 @@ export function patternOf(message: string): string {
     message
       .slice(0, 2 * LONGEST_PATTERN)
       .replaceAll(/\?\S+=\S*/g, `?${ANY}`)
-      // Keeps the name in 'timeout:5000' and 'worker-3'.
+      // Keep the name before the number in words such as 'timeout:5000' and 'worker-3'.
       .replaceAll(VARIABLE, (word) => (/^[a-z_]*[g-z_][a-z_]*[:-](?=\d)/i.exec(word)?.[0] ?? '') + ANY)
       .replaceAll(/\s+/g, ' ')
       .replaceAll(/<\*>(?:[ ,/]<\*>)+/g, ANY)

@@ -17,19 +17,19 @@ const WARNINGS = /^(?:w|warn(?:ing)?|wrn)$/i;
 const UPPER = 'ERROR|ERRO|ERR|FATAL|FATA|FTL|PANIC|CRITICAL|CRIT|SEVERE|WARNING|WARN|WRN|INFO|INF|DEBUG|DBG|TRACE|TRC|NOTICE';
 const LOWER = 'error|err|fatal|crit|alert|emerg|warning|warn|info|debug|trace|notice';
 
-/** Ways to write a level near the start of a line. The earliest one in the line counts. */
+/** Matches the log level near the start of a line, in common log formats. The first match in the line is used. */
 const LEVEL = new RegExp(
   [
     String.raw`\b(?:level|lvl|severity)="?(\w+)"?`,
     String.raw`(?<![\w/=."'-])(${UPPER})(?![\w/=."'-])`,
-    // PostgreSQL.
+    // PostgreSQL's log format.
     String.raw` (LOG|DETAIL|HINT|STATEMENT|CONTEXT):  `,
     String.raw`[[<\t](${LOWER})[\]>\t]`,
     String.raw`^(${LOWER}|fail|dbug|panic):`,
-    // glog, and etcd before 3.5.
+    // The log formats of glog, and of etcd before 3.5.
     String.raw`^([IWEF])\d{4} [\d:.]+ `,
     String.raw`^[\d-]+ [\d:.]+ ([CEWNID]) \|`,
-    // Redis.
+    // Redis's log format.
     String.raw`^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ ([#*.-]) `,
   ].join('|'),
 );
@@ -71,7 +71,7 @@ export function troubleIn(line: string): Trouble | undefined {
 }
 
 function levelOf(level: unknown): Level | undefined {
-  // The numbers of pino and Bunyan.
+  // pino and Bunyan write levels as numbers: 40 is a warning, and 50 an error.
   if (typeof level === 'number') return level >= 50 ? 'error' : level >= 40 ? 'warning' : undefined;
   if (typeof level !== 'string') return undefined;
   return ERRORS.test(level) ? 'error' : level === '#' || WARNINGS.test(level) ? 'warning' : undefined;

@@ -33,7 +33,9 @@ export function bucketPercentiles(
   return all;
 }
 
-/** Only buckets with the same bounds can be added up. So a histogram that was read in part is left out. */
+/**
+ * Returns the buckets of the complete histograms that have the same bounds as the first one. Other buckets cannot be added up.
+ */
 function wholeHistograms(buckets: readonly Series[]): { readonly bound: number; readonly series: Series }[] {
   const parsed = buckets.map((series) => {
     const labels = parseLabels(series.labels);
@@ -47,7 +49,7 @@ function wholeHistograms(buckets: readonly Series[]): { readonly bound: number; 
   return histograms.filter((own) => boundsOf(own) === boundsOf(histograms[0] ?? [])).flat();
 }
 
-/** A quantile in the +Inf bucket is reported as the last finite bound. */
+/** Estimates a quantile from cumulative bucket counts. A quantile in the +Inf bucket is reported as the last finite bound. */
 function quantileOf(counts: readonly { readonly bound: number; readonly below: number }[], quantile: number): number | null {
   const rank = quantile * (counts.at(-1)?.below ?? 0);
   const at = counts.findIndex(({ below }) => below >= rank);

@@ -2,18 +2,18 @@
 
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
 
-/** A time between two good scrapes, or before the first one. */
+/** The interval between two successful scrapes, or before the first one. */
 export interface Step {
-  /** Position of the scrape at its end. */
+  /** Index of the scrape that ends this interval. */
   readonly moment: number;
-  /** -Infinity before the first good scrape. */
+  /** Time of the previous successful scrape. -Infinity if there is none. */
   readonly fromMs: number;
   readonly toMs: number;
   /** Present if the process was replaced. `atMs` is when the old one ended, if that is known. */
   readonly restart?: { readonly atMs: number | undefined };
 }
 
-/** Bounds for the growth within a step. Both are equal if it is known exactly. */
+/** Lower and upper bound for a counter's increase between two scrapes. They are equal if the increase is known exactly. */
 export interface Growth {
   readonly least: number;
   readonly most: number;
@@ -31,8 +31,8 @@ export function stepsOf({ scrapes, downtimes }: MemberSeries): Step[] {
 }
 
 /**
- * Growth of a series in each step. A new series, and any series of a new process, begins at 0. What
- * the old process counted after its last scrape is not included.
+ * Returns the increase of a series in each interval between scrapes. A new series, and any series of a restarted process, begins
+ * at 0. Increments that the old process made after its last scrape are not included.
  */
 export function growthOf(series: Series, member: MemberSeries, steps: readonly Step[]): Growth[] {
   const values = valuesOf(series, member);

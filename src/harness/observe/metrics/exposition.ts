@@ -12,7 +12,7 @@ export interface Family {
   readonly samples: readonly Sample[];
 }
 
-/** Text that is not an exposition. The message contains the line. */
+/** Thrown for text that is not in the Prometheus or OpenMetrics format. The message quotes the invalid line. */
 export class ExpositionError extends Error {
   override readonly name = 'ExpositionError';
 }
@@ -21,19 +21,23 @@ const COMMENT = new RegExp(String.raw`^#[ \t]*(HELP|TYPE)[ \t]+(${NAME})[ \t]*(.
 const NEXT_FAMILY = '\n# HELP ';
 const SUFFIX = /_(?:total|created|bucket|count|sum)$/;
 
-/** Limits for one exposition. Beyond one it is refused whole, as by Prometheus. */
+/** Limits for one scrape. If one is exceeded, the whole scrape is rejected, as in Prometheus. */
 export const MAX_SAMPLES = 50_000;
 export const LONGEST_SAMPLE = 8_192;
-/** A longer help text is cut. */
+/** Help texts are truncated to this many characters. */
 const LONGEST_HELP = 1_024;
 
-/** @param text the whole text, or its lines @throws ExpositionError */
+/**
+ * Parses metrics in the Prometheus or OpenMetrics text format.
+ * @param text the whole text, or its lines
+ * @throws ExpositionError
+ */
 export function parseExposition(text: string | Iterable<string>): Family[] {
   const families = new Map<string, { name: string; type: string; help: string; samples: Sample[] }>();
   const declared = new Map<string, Declaration>();
   let count = 0;
   for (const raw of typeof text === 'string' ? text.split('\n') : text) {
-    // This removes a byte order mark too.
+    // `trim` also removes a byte order mark.
     const line = raw.trim();
     if (line === '') continue;
     if (line.startsWith('#')) {
@@ -62,14 +66,14 @@ function declare(comment: string, declared: Map<string, Declaration>): void {
   const [, what, written, rest = ''] = COMMENT.exec(comment) ?? [];
   if (written === undefined) return;
   const name = unquoted(written);
-  // A cut must not leave half of an escape.
+  // Truncate before the first backslash, so that no escape sequence is cut in half.
   const text = rest.length > LONGEST_HELP ? `${rest.slice(0, LONGEST_HELP).split('\\', 1)[0]}…` : rest;
   declared.set(name, { ...declared.get(name), ...(what === 'TYPE' ? { type: text.toLowerCase() } : { help: text }) });
 }
 
 /**
- * Reads the expositions of one of our registries, and parses only the families that changed since
- * the last one. Each family must begin with its HELP line.
+ * Parses successive metrics texts of one Windtunnel registry. Only the families that changed since the previous text are parsed
+ * again. Each family must begin with its HELP line.
  */
 export class ExpositionReader {
   readonly #label: readonly [name: string, value: string];
@@ -92,7 +96,7 @@ export class ExpositionReader {
   }
 }
 
-/** A sample belongs to the family of its whole name, or of its name without a suffix. */
+/** Finds the family of a sample: the one declared with the sample's full name, or else with its name without a suffix. */
 function familyOf(sample: string, declared: ReadonlyMap<string, Declaration>) {
   const stem = sample.replace(SUFFIX, '');
   const found = declared.get(sample) ?? declared.get(stem);
@@ -100,11 +104,11 @@ function familyOf(sample: string, declared: ReadonlyMap<string, Declaration>) {
   const type = found?.type === undefined || found.type === 'untyped' ? 'unknown' : found.type;
   const help = found?.help ?? '';
   if (type !== 'counter') return { key: name, type, help };
-  // OpenMetrics has no counter without '_total'.
+  // OpenMetrics requires the suffix '_total' for counters, so a counter without it gets the type 'unknown'.
   return sample.endsWith('_total') ? { key: stem, type, help } : { key: name, type: 'unknown', help };
 }
 
-/** Merges expositions. Both formats want each family in one piece. */
+/** Merges the families that have the same name. Both text formats require all samples of a family to be adjacent. */
 export function mergeFamilies(expositions: readonly (readonly Family[])[]): Family[] {
   const merged = new Map<string, Family & { samples: Sample[] }>();
   for (const family of expositions.flat()) {

@@ -1,4 +1,4 @@
-// The requests, checks, own metrics and streams of flows, for Prometheus.
+// Exposes the requests, checks, custom metrics and streams of flows as Prometheus metrics.
 
 import type { Series } from '../../../telemetry/histogram.ts';
 import type { Ended } from '../../load/statistics/ended.ts';

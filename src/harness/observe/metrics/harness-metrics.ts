@@ -51,7 +51,7 @@ export class HarnessMetrics implements Listener {
   readonly #responseTime = this.#registry.histogram('distributed_load_response_time_seconds');
   readonly #serviceTime = this.#registry.histogram('distributed_load_service_time_seconds');
   readonly #lag = this.#registry.histogram('distributed_load_lag_seconds').series({});
-  /** Made on demand, because most runs have no flows. */
+  /** Metrics of flows. They are created on first use, because most runs have no flows. */
   #flows: FlowMetrics | undefined;
   readonly #operations = new Map<string, Map<string, OperationMeter>>();
   readonly #stops: (() => void)[] = [];
@@ -132,7 +132,7 @@ export class HarnessMetrics implements Listener {
     return { contentType, text: formatFamilies(mergeFamilies([await this.families()]), isOpen) };
   }
 
-  /** A family comes once for each thread that has it. */
+  /** Returns the current metric families. A family is repeated for each thread that reports it. */
   async families(): Promise<readonly Family[]> {
     if (!this.#isClosed) await this.#readLinks();
     const readerOf = (at: number) => (this.#generatorReaders[at] ??= new ExpositionReader('generator', String(at + 1)));
@@ -169,7 +169,7 @@ export class HarnessMetrics implements Listener {
     return meter;
   }
 
-  /** Faults of the same name may overlap. */
+  /** Updates the number of active faults of this kind and target. It is a count, because such faults may overlap. */
   #countFault({ kind, target }: FaultName, by: 1 | 0 | -1): void {
     const key = JSON.stringify([kind, target]);
     if (!this.#lasting.has(key))
@@ -178,7 +178,7 @@ export class HarnessMetrics implements Listener {
   }
 
   async #readLinks(): Promise<void> {
-    // Links that are gone keep their last counters.
+    // If the links can no longer be read, their metrics keep the last values.
     const counters = (await this.#options.readLinks?.().catch(() => undefined)) ?? [];
     for (const direction of counters) {
       const key = directionKey(direction);

@@ -6,7 +6,7 @@ import { labelText, parseLabels } from './sample-line.ts';
 /** Gives each label value that holds a secret a number, so that their series stay apart. */
 const numbers = new Map<string, number>();
 
-/** The value as the record has it: '/search?token=*** (1)'. Equal only for equal values. */
+/** Returns a label value with its secrets hidden, such as '/search?token=*** (1)'. The number keeps different values apart. */
 export function shownLabelValue(value: string): string {
   const shown = hideSecrets(value);
   if (shown === value) return value;
@@ -14,7 +14,7 @@ export function shownLabelValue(value: string): string {
   return `${shown} (${numbers.get(value)})`;
 }
 
-/** @param labels in exposition format */
+/** Hides the secrets in all label values. `labels` is in the exposition format, such as 'method="get"'. */
 export function shownLabels(labels: string): string {
   return parseLabels(labels)
     .map(([name, value]) => labelText(name, shownLabelValue(value)))

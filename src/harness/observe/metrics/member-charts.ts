@@ -12,7 +12,7 @@ import { NODE_JOB } from './run-metrics.ts';
 /** Maximum number of charts for the services' own metrics and for their runtimes. Charts that thresholds name do not count. */
 const MAX_CHARTS = { own: 16, runtime: 12 };
 const MAX_SERIES = 10;
-/** Points of a long run that its result keeps. */
+/** Maximum number of points per chart series that the result keeps. */
 const MAX_POINTS = 600;
 const QUANTILES = [0.5, 0.99];
 /** Runtime metrics that are charted first, because a runtime has dozens. */
@@ -48,7 +48,10 @@ export function memberMetrics(all: readonly MemberSeries[], thresholds: readonly
   ];
 }
 
-/** Services take turns, so that one with hundreds of metrics leaves room for the others. */
+/**
+ * Charts at most `most` of the metrics. Picks from each service in turn, so that one with hundreds of metrics leaves room for the
+ * others.
+ */
 function chartsOf(metrics: readonly (readonly [name: string, own: readonly Owned[]])[], most: number): MemberMetric[] {
   const ofServices = [...Map.groupBy(metrics, ([, own]) => own[0]?.member.job).values()];
   const turns = ofServices.flatMap((own) => own.map((metric, turn) => ({ metric, turn }))).sort((a, b) => a.turn - b.turn);
@@ -103,7 +106,10 @@ function timesOf({ scrapes }: MemberSeries): number[] {
   return times.filter((_, moment) => moment % each === 0);
 }
 
-/** Members are scraped at about the same times, but a slow one misses some. */
+/**
+ * Returns the member's value from the scrape nearest to each time. Members are scraped at about the same times, but a slow one
+ * misses some scrapes.
+ */
 function nearestTo(times: readonly number[], { scrapes }: MemberSeries, values: readonly (number | null)[]): (number | null)[] {
   let moment = 0;
   return times.map((ms) => {
@@ -114,7 +120,9 @@ function nearestTo(times: readonly number[], { scrapes }: MemberSeries, values: 
   });
 }
 
-/** Shortest time for a rate. Scrapes at the edge of a fault may follow others at once. */
+/**
+ * Shortest interval over which a rate is computed. The scrape at the start or end of a fault may directly follow a regular one.
+ */
 const SHORTEST_STEP_MS = 500;
 
 function perSecond(series: Series, member: MemberSeries): (number | null)[] {

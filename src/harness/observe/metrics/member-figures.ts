@@ -1,5 +1,5 @@
-// Judges a threshold by the series of members. Where scrapes are missing, a figure is only known to
-// lie in a range. The threshold is then decided if the whole range agrees, and otherwise undecided.
+// Evaluates a threshold on the metrics of members. Where scrapes are missing, a value is only known to lie in a range. The
+// threshold is then decided if it has the same result for the whole range, and is otherwise undecided.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { sum } from '../../../runtime/sum.ts';
@@ -10,7 +10,7 @@ import { growthOf, type Step, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, valuesOf } from './member-series.ts';
 import { TIMEOUT_MS } from './scraper.ts';
 
-/** Milliseconds from the start of the scenario. */
+/** A time period, in milliseconds from the start of the scenario. */
 export interface Period {
   readonly startMs: number;
   readonly endMs: number;
@@ -26,10 +26,10 @@ export interface FigureQuestion {
   readonly expression: ThresholdExpression;
 }
 
-/** A scrape this near to the edge of a phase was made at that edge. */
+/** A scrape within this time of a phase's start or end counts as made exactly at that boundary. */
 const EDGE_MS = 10;
 
-/** Growth of counters at some time within a period. */
+/** Bounds for an increase of counters that happened at an unknown time within the period. */
 interface Piece extends Period {
   readonly least: number;
   readonly most: number;
@@ -37,7 +37,7 @@ interface Piece extends Period {
   readonly doubt?: string;
 }
 
-/** `count` or `rate`: how much the series grew. */
+/** Evaluates the aggregations `count` and `rate`, which measure how much the selected series increased. */
 export function growthFigure({ members, periods, endMs, expression }: FigureQuestion): Observation {
   let [least, likely, most] = [0, 0, 0];
   const doubts: string[] = [];
@@ -91,7 +91,9 @@ function piecesOfStep(member: MemberSeries, step: Step, grown: Pick<Piece, 'leas
   return [{ startMs: fromMs, endMs: atMs, least: 0, most: Infinity, doubt: lossAt(member, atMs) }, own];
 }
 
-/** `max`, `min`, `avg` or `med` of all samples. Undefined if there is none, and no gap. */
+/**
+ * Evaluates `max`, `min`, `avg` or `med` over all samples. Returns undefined if there are no samples and no scrape is missing.
+ */
 export function levelFigure(question: FigureQuestion): Observation | undefined {
   const { members, expression } = question;
   const { kind } = expression.aggregation;
@@ -110,7 +112,7 @@ export function levelFigure(question: FigureQuestion): Observation | undefined {
   return holds(level, expression) && !Number.isNaN(level) ? { observed: Math.sign(level) * Number.MAX_VALUE, note } : { note };
 }
 
-/** Returns how often each value was seen. NaN means that nothing was measured, as in an empty summary. */
+/** Counts how often each value was scraped in the selected periods. Skips NaN, which an empty summary reports for "no data". */
 function samplesOf({ members, periods, endMs }: FigureQuestion): Map<number, number> {
   const samples = new Map<number, number>();
   for (const member of members) {
@@ -130,7 +132,10 @@ function levelOf(samples: ReadonlyMap<number, number>, kind: string): number | u
   return sorted.find(([, times]) => (rank -= times) < 0)?.[0];
 }
 
-/** A member that is known to be down has no values, so none are missing. */
+/**
+ * Describes the member's failed or missing scrapes in the selected periods. Scrapes while the member was known to be down do not
+ * count as missing.
+ */
 function gapsOf(member: MemberSeries, { periods, endMs }: FigureQuestion): string[] {
   const { scrapes, downtimes } = member;
   const isDown = (atMs: number) => downtimes.some(({ fromMs, toMs }) => atMs + TIMEOUT_MS >= fromMs && atMs <= toMs);

@@ -1,4 +1,4 @@
-// Chooses the series of members that thresholds mean, and those that the page may show.
+// Selects the members' metric series that thresholds refer to, and those that the report page may chart.
 
 import type { MemberFigures, Observation } from '../../load/statistics/threshold-verdicts.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
@@ -13,7 +13,7 @@ import { parseLabels } from './sample-line.ts';
 
 export type { MemberSeries };
 
-/** Series that are not worth charting. */
+/** Matches the names of series that are not worth charting. */
 const NOT_FIGURES = /_(created|info)$|^(promhttp|scrape|target)_/;
 /**
  * Maximum number of a member's series that are read only because they may be charted. Buckets have a separate limit of
@@ -26,7 +26,9 @@ const NUMERIC_LABELS: ReadonlySet<string> = new Set(['le', 'quantile']);
 /** OpenTelemetry's conventions give these labels only to the series of failures. */
 const OPTIONAL_LABELS: ReadonlySet<string> = new Set(['error_type', 'error.type']);
 
-/** Series that thresholds name, those of runtimes, and those of the user's services. Never rejects. */
+/**
+ * Reads from the metrics record the series that thresholds name, and those of runtimes and the user's services. Never rejects.
+ */
 export async function readMemberSeries(
   path: string,
   endpoints: readonly Pick<MetricsEndpoint, 'job' | 'instance'>[],
@@ -106,7 +108,7 @@ function noMemberNote(all: readonly MemberSeries[], { member }: ThresholdTags): 
   return `no member with metrics is called '${member}'; there are ${all.map((each) => each.member).join(', ')}`;
 }
 
-/** Finds a selector that cannot match, so that the absence of its series proves nothing. */
+/** Returns a note if the threshold's metric name or label is probably a mistake. Its missing series must then not count as 0. */
 function wrongSelector(members: readonly MemberSeries[], { name = '', labels = {} }: ThresholdTags): Observation | undefined {
   const isReported = (each: string) => members.some(({ names }) => names.has(each));
   if (!isReported(name)) {
@@ -120,7 +122,10 @@ function wrongSelector(members: readonly MemberSeries[], { name = '', labels = {
   return { undecided: true, note: `no series of ${name} has the label '${unknown}'; its labels: ${others}` };
 }
 
-/** Libraries make a counter's series at its first increment, so an absent one is 0. */
+/**
+ * Evaluates a threshold that matches no series. Libraries create a counter's series at its first increment, so a missing counter
+ * counts as 0.
+ */
 function withoutSeries(
   figure: Observation | undefined,
   members: readonly MemberSeries[],

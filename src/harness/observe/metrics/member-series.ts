@@ -1,20 +1,20 @@
-// Reads what members reported about themselves from a run's record, in one pass. It keeps only the
-// wanted series, and what says whether they are whole: failed scrapes and restarts.
+// Reads the members' metrics from a run's metrics record, in one pass. It keeps only the wanted series, and the failed scrapes
+// and restarts, which show whether those series are complete.
 
 import type { Family } from './exposition.ts';
 import { type RecordLine, recordLines, type ScrapeLine, type TargetName } from './record.ts';
 import { numberOf, parseLabels } from './sample-line.ts';
 
-/** All that is known about one member. Times are milliseconds from the start of the scenario. */
+/** The recorded metrics of one member. Times are milliseconds from the start of the scenario. */
 export interface MemberSeries {
   readonly member: string;
   readonly job: string;
-  /** In order of time. The first one is from before the load. */
+  /** The member's scrapes in order of time. The first one is from before the load. */
   readonly scrapes: MemberScrape[];
   readonly series: Series[];
-  /** Names of all its metrics, wanted or not, with the names of their labels. */
+  /** The names of all the member's metrics, including those that were not kept, each with the names of its labels. */
   readonly names: Map<string, Set<string>>;
-  /** Times at which the harness knows that no process of the member served. */
+  /** Periods in which the harness knows that the member was down. */
   readonly downtimes: { readonly fromMs: number; toMs: number }[];
 }
 
@@ -22,7 +22,7 @@ export interface MemberScrape {
   readonly atMs: number;
   /** Why the scrape failed. */
   readonly problem?: string;
-  /** Whether the values show that another process responded than in the last good scrape. */
+  /** Whether the values show that the member's process was restarted since the last successful scrape. */
   readonly isNewProcess?: boolean;
 }
 
@@ -32,11 +32,11 @@ export interface Series {
   /** Labels in exposition format: 'method="get"'. */
   readonly labels: string;
   readonly isCounter: boolean;
-  /** Positions of the scrapes in which the value changed, ascending. */
+  /** Indexes of the scrapes in which the value changed, in ascending order. */
   readonly moments: number[];
   /** The value from each of `moments` on. Null while the member did not respond or lacked the series. */
   readonly values: (number | null)[];
-  /** Positions of the scrapes in which its `_created` time changed. */
+  /** Indexes of the scrapes in which the series' `_created` time changed, which means that it was reset. */
   readonly recreated: Set<number>;
 }
 
@@ -47,14 +47,17 @@ const START_TIME = 'process_start_time_seconds';
 /** Libraries round a start time to a second, and some compute it anew for every scrape. */
 const START_TIME_NOISE_MS = 1_500;
 
-/** One value for each scrape of the member. */
+/** Returns the series' value at each scrape of the member. */
 export function valuesOf({ moments, values }: Series, { scrapes }: MemberSeries): (number | null)[] {
   const all: (number | null)[] = scrapes.map(() => null);
   for (const [at, value] of values.entries()) all.fill(value, moments[at], moments[at + 1]);
   return all;
 }
 
-/** Never rejects. If the record is cut or damaged, the members' scrapes end there. */
+/**
+ * Reads the wanted series of each target from the metrics record. Never rejects: a truncated or damaged record is read up to that
+ * point.
+ */
 export async function readSeries(
   path: string,
   targets: readonly TargetName[],
@@ -80,7 +83,7 @@ async function* readableLines(path: string): AsyncGenerator<RecordLine> {
   try {
     yield* recordLines(path);
   } catch {
-    // The recorder has reported why. Thresholds over the missing part are undecided.
+    // Stop at the damage, which the recorder has already reported. Thresholds that need the missing part become undecided.
   }
 }
 
@@ -93,7 +96,7 @@ interface SeriesState {
   readonly name: string;
   /** Labels in a form that does not depend on their order. */
   readonly identity: string;
-  /** Whether its type promises that it never falls within one process. */
+  /** Whether the series is a counter or a histogram's count, which never decreases while its process runs. */
   readonly onlyGrows: boolean;
   readonly kept: Series | undefined;
   /** Latest value of the current process. */
@@ -105,7 +108,9 @@ class MemberReader {
   readonly #catalogue: Catalogue;
   readonly #startedWallMs: number;
   readonly #isWanted: IsWanted;
-  /** By position in the record. Positions that differ in the order of labels share a state. */
+  /**
+   * The state of each series, by its index in the metrics record. Series that differ only in the order of labels share one state.
+   */
   readonly #states = new Map<number, SeriesState>();
   readonly #byIdentity = new Map<string, SeriesState>();
   #answeredWallMs = -Infinity;
@@ -119,7 +124,7 @@ class MemberReader {
 
   exited(wallMs: number): void {
     this.found.downtimes.push({ fromMs: wallMs - this.#startedWallMs, toMs: Infinity });
-    // Lower values of the next process must not count as a second restart.
+    // Forget the last values. Otherwise the lower counters of the next process would be taken for a second restart.
     for (const state of this.#byIdentity.values()) state.last = undefined;
   }
 

@@ -10,13 +10,13 @@ export type MetricsSource = (accept: string | undefined) => Promise<Exposition>;
 
 export interface MetricsServer {
   readonly url: string;
-  /** Metrics to serve; undefined before the first scenario. */
+  /** Provides the metrics to serve. Undefined before the first scenario starts. */
   source: MetricsSource | undefined;
   close(): Promise<void>;
 }
 
 export interface ListenAddress {
-  /** A name or address of this machine: loopback, unless others need access. */
+  /** Host name or address to listen on. Use a loopback address unless other machines need access. */
   readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;

@@ -11,7 +11,7 @@ export interface LabelledRecord {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Prometheus itself adds these to every scrape. */
+/** The metrics `up` and `scrape_duration_seconds`, which Prometheus adds to every scrape. */
 const UP = { name: 'up', type: 'gauge', help: 'Whether the target responded; NaN after its last scrape.' };
 const DURATION = { name: 'scrape_duration_seconds', type: 'gauge', help: 'How long the target took to respond.' };
 
@@ -50,7 +50,7 @@ function* own(name: string, { labels, scrapes }: Source): Generator<string> {
 /** A target is marked as down a second after its last scrape. Prometheus would wait for five minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
 
-/** Several records may have the same family, which is declared once. */
+/** Returns the metric families of all records, each only once. */
 function familiesOf(records: readonly LabelledRecord[]): Omit<Family, 'samples'>[] {
   const byName = new Map<string, Omit<Family, 'samples'>>();
   for (const family of records.flatMap(({ record }) => record.families))
@@ -79,7 +79,7 @@ function sourcesOf({ record, labels: added }: LabelledRecord): Source[] {
   });
 }
 
-/** Renames a target's own label if it clashes with one of ours, as Prometheus does. */
+/** Renames a target's label to `exported_...` if it clashes with a label that Windtunnel adds. Prometheus does the same. */
 function withoutClash(own: string, added: LabelledRecord['labels']): string {
   const isOurs = (name: string) => name === 'job' || name === 'instance' || Object.hasOwn(added, name);
   return joinLabels(...parseLabels(own).map(([name, value]) => labelText(isOurs(name) ? `exported_${name}` : name, value)));

@@ -11,10 +11,10 @@ const NEWLINE = 0x0a;
 export type Getter = (headers: Readonly<Record<string, string>>, signal: AbortSignal) => Promise<Response>;
 
 /**
- * Rejects with the reason if the server does not respond with metrics.
+ * Fetches and parses a server's metrics. Rejects with the reason if the server does not respond with metrics.
  * @param endpoint host:port of an HTTP server
  * @param place a path, or a whole URL, which replaces `endpoint`
- * @param get replaces the request to that place
+ * @param get sends the request instead of `fetch`
  */
 export async function readMetrics(
   endpoint: string,
@@ -26,7 +26,7 @@ export async function readMetrics(
   const [path, user] = [url.pathname, `${unescape(url.username)}:${unescape(url.password)}`];
   const login = user === ':' ? {} : { authorization: `Basic ${Buffer.from(user).toString('base64')}` };
   const headers = { accept: ACCEPT, ...login };
-  // `fetch` refuses a URL with a password.
+  // Pass the URL without its credentials, because `fetch` rejects a URL with a password.
   const response = await (get?.(headers, signal) ?? fetch(url.origin + path + url.search, { headers, signal }));
   if (!response.ok) {
     await response.body?.cancel();
@@ -46,7 +46,7 @@ export function metricsUrl(endpoint: string, place = '/metrics'): URL {
   return new URL(place.startsWith('/') ? `http://${endpoint}${place}` : place);
 }
 
-/** Decodes each line by itself. A name that is cut from one large string keeps all of it alive. */
+/** Decodes each line separately. In V8, a substring of one large string would keep the whole string in memory. */
 function* linesOf(bytes: Buffer): Generator<string> {
   for (let start = 0; start < bytes.length; start++) {
     if (bytes[start] === NEWLINE) continue;

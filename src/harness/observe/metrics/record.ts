@@ -15,11 +15,11 @@ const FORMAT = 'windtunnel-metrics';
 const VERSION = 1;
 
 export interface RecordLimits {
-  /** Size of the file. The record ends there. */
+  /** Maximum size of the file. Nothing more is recorded once it is reached. */
   readonly bytes: number;
-  /** Distinct series that one target may bring in a run. A scrape with more counts as failed. */
+  /** Maximum number of distinct series of one target in a run. A scrape that exceeds it counts as failed. */
   readonly series: number;
-  /** Characters of their names and labels, in all. */
+  /** Maximum total length of the names and labels of one target's series. */
   readonly seriesCharacters: number;
 }
 
@@ -37,7 +37,7 @@ export type RecordLine =
   | { readonly target: TargetName }
   | { readonly family: Omit<Family, 'samples'> }
   | { readonly series: readonly [family: number, name: string, labels: string] }
-  /** The process of this target ended, or a new one began to serve. */
+  /** These two lines say that a target's process exited, or that a new one started. */
   | { readonly exited: number; readonly at: number }
   | { readonly started: number; readonly at: number }
   | ScrapeLine;
@@ -64,11 +64,11 @@ export class MetricsRecordError extends ExpectedError {
 
 interface TargetState {
   atMs: number;
-  /** The series of the last scrape, in its order. */
+  /** The series of the target's last scrape, in the order in which the target listed them. */
   order: SeriesState[];
-  /** The same series, by their position in the file. */
+  /** The series of the target's last scrape, by their index in the metrics file. */
   readonly present: Map<number, SeriesState>;
-  /** Series that this target added to the record, and the characters of their names and labels. */
+  /** Number of series that this target added to the record. `seriesCharacters` is the total length of their names and labels. */
   series: number;
   seriesCharacters: number;
 }
@@ -76,7 +76,7 @@ interface TargetState {
 interface SeriesState extends Pick<Sample, 'name' | 'labels'> {
   readonly series: number;
   value: string | undefined;
-  /** Time of the last scrape that had it. */
+  /** Time of the last scrape that contained this series. */
   atMs: number;
 }
 
@@ -112,11 +112,14 @@ export class MetricsRecorder {
     this.#write(event === 'exited' ? { exited: target, at } : { started: target, at });
   }
 
-  /** @param answer undefined if the target did not respond, for no known reason */
+  /**
+   * Records one scrape of a target.
+   * @param answer undefined if the target did not respond, for no known reason
+   */
   scraped(target: number, atMs: number, answer: ScrapeAnswer | undefined): void {
     if (this.#problem !== undefined) return;
     const state = known(this.#targets[target], 'a target that was added');
-    // A series has one value per instant, and the wall clock may have been set back.
+    // Keep the times strictly increasing: a series has one value per instant, and the wall clock may have been set back.
     const at = (state.atMs = Math.max(Math.ceil(atMs), state.atMs + 1));
     const before = state.order;
     state.order = [];
@@ -158,7 +161,10 @@ export class MetricsRecorder {
     return `more than ${series} different series in this run, or more than ${seriesCharacters} characters of their names and labels`;
   }
 
-  /** Undefined for a new series if the target has too many. */
+  /**
+   * Returns the state of a series, and records the series if it is new. Returns undefined for a new series beyond the target's
+   * limits.
+   */
   #stateOf(target: TargetState, family: Family, name: string, labels: string): SeriesState | undefined {
     const key = `${name}{${labels}}`;
     let series = this.#series.get(key);
@@ -192,7 +198,7 @@ export class MetricsRecorder {
   }
 }
 
-/** A number, if JSON writes it exactly as in the text. */
+/** Converts a value to a number if JSON writes that number exactly like the text. Otherwise keeps the text. */
 function compact(value: string): number | string {
   const number = Number(value);
   return Number.isFinite(number) && String(number) === value ? number : value;
@@ -202,11 +208,11 @@ export interface MetricsRecord {
   readonly targets: readonly TargetName[];
   readonly families: readonly Omit<Family, 'samples'>[];
   readonly series: readonly (readonly [family: number, name: string, labels: string])[];
-  /** In order of time for each target. */
+  /** All scrapes. Those of each target are in order of time. */
   readonly scrapes: readonly ScrapeLine[];
 }
 
-/** Leaves out a last line that is cut off, as in a killed run. @throws MetricsRecordError */
+/** Yields the lines of a metrics record. Skips an incomplete last line, which a killed run leaves. @throws MetricsRecordError */
 export async function* recordLines(path: string): AsyncGenerator<RecordLine> {
   let [rest, count] = ['', 0];
   for await (const chunk of createReadStream(path, 'utf8') as AsyncIterable<string>) {

@@ -9,7 +9,7 @@ import { type Getter, readMetrics } from './read-metrics.ts';
 import { METRICS_FILE, MetricsRecorder, type TargetName } from './record.ts';
 import { type Scrape, scrapePatiently, Scraper, type ScraperOptions, type ScrapeTarget } from './scraper.ts';
 
-/** The same jobs as in the Prometheus configuration of dashboards/. */
+/** Prometheus job names. They match the Prometheus configuration in dashboards/. */
 export const NODE_JOB = 'windtunnel-node';
 export const HARNESS_JOB = 'windtunnel-harness';
 
@@ -19,11 +19,11 @@ export interface MetricsEndpoint {
   readonly instance: string;
   /** host:port of an HTTP server. */
   readonly endpoint: string;
-  /** Fetches the metrics of a member that cannot be dialled. */
+  /** Fetches the metrics of a member to which the harness cannot connect directly. */
   readonly get?: Getter | undefined;
   /** A path or a whole URL. Default: '/metrics'. */
   readonly path?: string | undefined;
-  /** See `withFirstScrapes`. */
+  /** The scrape from before the load, which `withFirstScrapes` adds. */
   readonly first?: Scrape | undefined;
 }
 
@@ -32,7 +32,7 @@ export async function withFirstScrapes(endpoints: readonly MetricsEndpoint[], cl
   const scraped = await Promise.all(
     endpoints.map(async (each) => ({ ...each, first: await scrapePatiently(targetOf(each).read, clock) })),
   );
-  // The record has whole milliseconds, and must show that these scrapes came first.
+  // Wait, so that these scrapes get an earlier timestamp than the start of the load. The record stores whole milliseconds.
   await sleep(clock, 2);
   return scraped;
 }
@@ -50,7 +50,7 @@ export interface RunMetricsOptions extends HarnessMetricsOptions, Pick<ScraperOp
 }
 
 export class RunMetrics {
-  /** Must receive the events of the load. */
+  /** The harness's own metrics. The caller must pass the events of the load to this listener. */
   readonly harness: HarnessMetrics;
   readonly path: string;
   /** Notes on what is missing in the record, and why. `stop` fills this list. */
@@ -77,7 +77,7 @@ export class RunMetrics {
     this.#scraper.start();
   }
 
-  /** Records what a member has sent by itself. */
+  /** Records metrics that a member pushed by OTLP. */
   pushed(target: TargetName, scrape: Scrape): void {
     this.#scraper.pushed(target, scrape);
   }

@@ -1,4 +1,4 @@
-// Gives the metrics of runtimes and pools one name each, whichever library reports them.
+// Maps the runtime and pool metrics of different libraries to one common name each.
 
 import { sum } from '../../../runtime/sum.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';
@@ -45,7 +45,7 @@ const LOOP_DELAYS = [
   ...named('nodejs_eventloop_lag_p99_seconds', 'nodejs_eventloop_delay_p99_seconds'),
 ];
 
-/** Histograms and summaries of collections, in seconds. */
+/** Names of the histograms and summaries of garbage collection time, in seconds. */
 const COLLECTIONS = [
   'nodejs_gc_duration_seconds',
   'v8js_gc_duration_seconds',
@@ -67,7 +67,10 @@ type Values = (number | null)[];
 /** A value older than this is no longer used as the current value. */
 const STALE_MS = 2_500;
 
-/** @param at ends of the intervals, milliseconds from the start of the scenario */
+/**
+ * Returns a member's heap, pool, garbage collection and event loop figures for each interval.
+ * @param at ends of the intervals, in milliseconds from the start of the scenario
+ */
 export function runtimeFigures(member: MemberSeries, at: readonly number[]): Partial<Record<MemberFigure, Values>> {
   const figures: Partial<Record<MemberFigure, Values>> = {};
   const set = (figure: MemberFigure, values: Values): void => {

@@ -8,7 +8,7 @@ export interface Sample {
   readonly labels: string;
   /** The value as written, so that nothing is lost: '0.25', '1e+06', '+Inf', 'NaN'. */
   readonly value: string;
-  /** '{trace_id="..."} 0.25 1796000000.1', or undefined. */
+  /** The exemplar as written, such as '{trace_id="..."} 0.25 1796000000.1'. Undefined if there is none. */
   readonly exemplar: string | undefined;
 }
 
@@ -16,21 +16,21 @@ const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const BARE_NAME = String.raw`[a-zA-Z_:][\w:]*`;
 /** Source of a regular expression for the name of a metric or label. */
 export const NAME = `(?:${BARE_NAME}|${QUOTED})`;
-/** Any case, as in Go. prom-client writes 'Nan' when it has measured nothing. */
+/** Pattern for a sample's value. It is matched in any letter case, as in Go: prom-client writes 'Nan' when it has no data. */
 const NUMBER = String.raw`[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?|inf(?:inity)?)|nan`;
 const PLAIN_LABEL = `${BARE_NAME}=${QUOTED}`;
 
 const IS_BARE = new RegExp(`^${BARE_NAME}$`);
-/** The form that nearly every library writes. Its labels need no rewriting. */
+/** Matches a name with labels in the form that nearly every library writes. These labels need no rewriting. */
 const PLAIN_SERIES = new RegExp(String.raw`(${BARE_NAME})(?:\{(${PLAIN_LABEL}(?:,${PLAIN_LABEL})*)\}|(?= [^ \t{]))`, 'sy');
 const OPENING = new RegExp(String.raw`(${BARE_NAME})?(?:[ \t]*(\{)[ \t]*|(?=[ \t+.-]))`, 'y');
-/** A label, or the metric's name in quotes. */
+/** Matches one item between the braces: a label, or the metric's name in quotes. */
 const ITEM = new RegExp(String.raw`(${NAME})[ \t]*(?:=[ \t]*(${QUOTED})[ \t]*)?(?:,[ \t]*)?`, 'sy');
-/** Value, timestamp and exemplar. */
+/** Matches the end of a sample line: value, optional timestamp and optional exemplar. */
 const TAIL = new RegExp(String.raw`[ \t]*(${NUMBER})(?:[ \t]+(?:${NUMBER}))?(?:[ \t]+#[ \t]+(\{.*))?$`, 'isy');
 const LABELS = new RegExp(`(${NAME})=(${QUOTED})`, 'gs');
 
-/** Returns undefined if the line is no sample. @param line without blanks around it */
+/** Parses a trimmed line of metrics text. Returns undefined if the line is not a sample. */
 export function parseSample(line: string): Sample | undefined {
   const series = plainSeries(line) ?? anySeries(line);
   if (series === undefined) return undefined;
@@ -103,7 +103,7 @@ export function labelText(name: string, value: string): string {
   return `${nameText(name)}=${quoted(value)}`;
 }
 
-/** 'name{labels}'. A name that needs quotes stands within the braces. */
+/** Formats a series as 'name{labels}'. A name that needs quotes is written inside the braces. */
 export function seriesText(name: string, labels: string): string {
   if (IS_BARE.test(name)) return labels === '' ? name : `${name}{${labels}}`;
   return `{${quoted(name)}${labels === '' ? '' : ','}${labels}}`;

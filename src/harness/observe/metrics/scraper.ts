@@ -9,7 +9,7 @@ import type { MetricsRecorder, ScrapeAnswer, TargetName } from './record.ts';
 export interface ScrapeTarget extends TargetName {
   /** Reads the metrics. Rejects if the target does not respond with metrics. */
   readonly read: (signal: AbortSignal) => Promise<readonly Family[]>;
-  /** A scrape from before the start. Counters grow from its values. */
+  /** A scrape from before the load. Its values are the starting point for counters. */
   readonly first?: Scrape | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface ScraperOptions {
 }
 
 const INTERVAL_MS = 1_000;
-/** Less than the interval, so that a paused target shows as down in every second. */
+/** Timeout of a scrape. It is shorter than the interval, so that a paused target is recorded as down in every second. */
 export const TIMEOUT_MS = 900;
 /** After this many scrapes, the interval grows with elapsed time: about 9,000 scrapes in a day. */
 const SCRAPES_AT_FULL_RATE = 1_800;
@@ -73,8 +73,8 @@ export class Scraper {
   }
 
   /**
-   * Scrapes every target now, because something may be over before the next regular scrape. A slow
-   * target gets at most one scrape that waits for another.
+   * Scrapes every target now, because a short fault may end before the next regular scrape. At most one scrape per target is
+   * queued behind a running one.
    */
   scrapeNow(): void {
     if (!this.#stopped) this.#scrapeAll(1);
@@ -86,7 +86,7 @@ export class Scraper {
       if (name.instance === instance) this.#options.record.lived(place, event, atMs);
   }
 
-  /** Records what a target has sent by itself, as if it had been scraped. */
+  /** Records metrics that a target pushed, as if they had been scraped. */
   pushed(target: TargetName, scrape: Scrape): void {
     if (this.#stopped) return;
     const state = this.#pushing.get(target.instance) ?? this.#added(target);
@@ -122,13 +122,13 @@ export class Scraper {
     this.#cancel = clock.scheduleBackground(intervalMs, () => this.#round());
   }
 
-  /** Leaves out targets with more than `mostOpen` open scrapes. */
+  /** Scrapes every target that has at most `mostOpen` scrapes running or queued. */
   #scrapeAll(mostOpen: number): void {
     for (const [{ read }, state] of this.#states)
       if (state.open <= mostOpen) void this.#enqueue(state, () => scrapeOnce(read, this.#options.clock, TIMEOUT_MS));
   }
 
-  /** Sequential, because the record needs a target's scrapes in order. */
+  /** Runs a scrape after the target's earlier ones, because the record needs each target's scrapes in order. */
   #enqueue(state: TargetState, scrape: () => Promise<Scrape>): Promise<void> {
     state.open++;
     state.idle = state.idle.then(async () => {

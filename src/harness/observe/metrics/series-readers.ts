@@ -1,5 +1,5 @@
-// Metrics that are read at every scrape. The harness scrapes itself once a second. Going through
-// prom-client's text format costs half a millisecond, which shows in the p99 on two cores.
+// A small metrics registry whose values are read by callbacks at every scrape. The harness scrapes itself once a second. Doing
+// that through prom-client's text format costs half a millisecond, which raises the measured p99 on two cores.
 
 import { sum } from '../../../runtime/sum.ts';
 import { type CounterName, type GaugeName, type HistogramName, type LabelsOf, METRICS } from '../../../telemetry/catalogue.ts';
@@ -31,7 +31,7 @@ export class SeriesReaders {
     return histogram;
   }
 
-  /** Returns a function that removes a gauge's series. A counter's series is never removed. */
+  /** Registers a series whose value comes from `read`. The returned function removes a gauge's series, but never a counter's. */
   collect<N extends Name>(name: N, labels: LabelsOf<N>, read: () => number): () => void {
     const { type, guard, series } = this.#metricOf(name);
     const text = labelsText(guard.fold(labels));

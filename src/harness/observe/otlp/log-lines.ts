@@ -1,14 +1,17 @@
-// An OTLP log record as lines of a log.
+// Converts an OTLP log record to lines of a log file.
 
 import { stamped } from '../../systems/members/log-time.ts';
 import type { LogRecord } from './requests.ts';
 
 /** Names of the log levels. Each covers four severity numbers, starting at 1. */
 const LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'];
-/** A time further than this from ours is from a wrong clock, or in a wrong unit. */
+/**
+ * A record whose time differs from the arrival time by more than this has a wrong clock or unit. The arrival time is used
+ * instead.
+ */
 const FURTHEST_MS = 3_600_000;
 
-/** Lines after the first are indented, so that a reader keeps them together. */
+/** Formats a log record as lines. All lines but the first are indented, so that the log parser treats them as one entry. */
 export function linesOf(record: LogRecord, arrivedWallMs: number): string[] {
   const { timeUnixNano, observedTimeUnixNano, severityNumber, severityText, body, attributes } = record;
   const ownMs = (timeUnixNano || observedTimeUnixNano) / 1e6;

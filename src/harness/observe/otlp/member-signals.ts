@@ -20,7 +20,7 @@ export interface MemberSignalsOptions {
   /** Folder to which the logs are written. */
   readonly folder: string;
   readonly clock: Clock;
-  /** Receives all that a member has sent so far, after each of its requests with metrics. */
+  /** Called after each of a member's metrics requests, with the current values of all metrics that it has sent. */
   readonly onMetrics: (member: string, scrape: Scrape) => void;
   readonly onNote: (note: string) => void;
 }
@@ -89,7 +89,7 @@ export class MemberSignals {
     const { members, onNote } = this.#options;
     const named = members.find(({ id }) => id === resource.get(MEMBER_ATTRIBUTE));
     if (named !== undefined) return named.id;
-    // The name becomes part of a file name.
+    // Remove unsafe characters, because the name becomes part of a file name.
     const name =
       hideSecrets(resource.get('service.name') ?? '')
         .replaceAll(/[^\w.-]+|^\./g, '_')

@@ -32,10 +32,12 @@ const UNITS: ReadonlyMap<string, string> = new Map([
 const LONGEST_NAME = 255;
 const LONGEST_LABEL = 200;
 
-/** Exponential histograms change their buckets as they fill. Series need fixed ones. */
+/**
+ * Fixed bucket bounds for exponential histograms. Their own bounds change as they fill, but a Prometheus series needs fixed ones.
+ */
 const POWERS_OF_TWO = Array.from({ length: 45 }, (_, at) => 2 ** (at - 14));
 
-/** Undefined for a metric without a name, or of an unknown type. */
+/** Converts one OTLP metric to samples. Returns undefined for a metric without a name, or of an unknown type. */
 export function samplesOf({
   name: given,
   unit,

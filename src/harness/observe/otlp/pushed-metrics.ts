@@ -14,7 +14,7 @@ interface Sender {
 
 /** Default export interval of OpenTelemetry's SDKs. */
 const USUAL_INTERVAL_MS = 60_000;
-/** A process that has missed this many of its intervals, and this much time, has ended. */
+/** A process counts as ended once it has sent nothing for this many export intervals, and for at least this many milliseconds. */
 const GONE = { intervals: 3, ms: 5_000 };
 const MAX_SENDERS = 64;
 const MAX_IN_A_RUN = 10_000;
@@ -22,7 +22,10 @@ const MAX_IN_A_RUN = 10_000;
 export class PushedMetrics {
   /** The sending processes, by their resource. */
   readonly #senders = new Map<string, Sender>();
-  /** Number of each process. A process that was only silent keeps its number, because with a new one it would count twice. */
+  /**
+   * The number in each process's label. A process keeps it after a silence, because with a new number its counters would count
+   * twice.
+   */
   readonly #numbers = new Map<string, number>();
 
   add({ resource, items }: Batch<Metric>, atMs: number): void {
@@ -46,12 +49,12 @@ export class PushedMetrics {
     }
   }
 
-  /** Whether one of its processes has sent nothing after this time. */
+  /** Whether any of the member's processes has sent nothing after `wallMs`. */
   isBehind(wallMs: number): boolean {
     return [...this.#senders.values()].some(({ lastMs }) => lastMs <= wallMs);
   }
 
-  /** A family comes once for each process that has it. */
+  /** Returns the current metric families. A family is repeated for each process that reports it. */
   families(): Family[] {
     return [...this.#senders.values()].flatMap(({ label, metrics }) =>
       [...metrics].map(([name, { type, samples }]) => ({

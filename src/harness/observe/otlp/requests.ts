@@ -21,7 +21,7 @@ function formatAnyValue(value: unknown, depth = 0): string {
   return values.map(item).join(' ').slice(0, LONGEST_VALUE);
 }
 
-// A field with its default value may be absent, or null in JSON. Numbers may be text.
+// Schema of an OTLP list. In OTLP's JSON, a field with its default value may be absent or null, and numbers may be strings.
 const list = <T extends z.ZodType>(item: T) =>
   z
     .array(item)
@@ -37,7 +37,10 @@ const anyValue = z
   .unknown()
   .optional()
   .transform((value) => formatAnyValue(value));
-/** Requests consist mostly of attributes and buckets. A schema for each would double their cost. */
+/**
+ * Attributes and buckets are read without a detailed schema. They make up most of a request, and a schema would double the
+ * parsing time.
+ */
 const attributes = z
   .unknown()
   .optional()

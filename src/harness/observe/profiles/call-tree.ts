@@ -31,7 +31,7 @@ export class CallTree {
     return this.#busyMs === 0;
   }
 
-  /** @param stack callers first */
+  /** Adds one sampled stack that took `ms` of CPU time. The outermost caller comes first in `stack`. */
   add(stack: readonly ProfiledFunction[], ms: number): void {
     if (stack.length === 0 || !(ms > 0)) return;
     this.#busyMs += ms;
@@ -82,7 +82,10 @@ export class CallTree {
   }
 }
 
-/** V8 names a regular expression by its source, which may be long and hold anything. */
+/**
+ * Hides secrets in a function's name and file, and truncates them. V8 names a regular expression by its source, which may be long
+ * and contain anything.
+ */
 function shown({ name, file, line }: ProfiledFunction): ProfiledFunction {
   return {
     name: hideSecrets(name).slice(0, LONGEST_NAME),

@@ -1,5 +1,5 @@
-// Profiles a Go member by its net/http/pprof. A request names its length beforehand and is lost in
-// a crash, so the profile is taken in pieces.
+// Takes the CPU profile of a Go member through net/http/pprof. A profile request must state its duration in advance, and is lost
+// if the member crashes. So the profile is taken in several short pieces.
 
 import { writeFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
@@ -13,24 +13,24 @@ import type { Taken } from './taken.ts';
 export interface GoProfileOptions {
   /** Addresses at which the member may serve pprof, such as 'http://127.0.0.1:6060'. The first that does is used. */
   readonly origins: readonly string[];
-  /** Path of the kept files, without their ending. */
+  /** Path of the profile files, without their extension. */
   readonly stem: string;
   readonly clock: Clock;
-  /** Milliseconds that the load is planned to go on. */
+  /** Returns the planned remaining time of the load, in milliseconds. */
   readonly leftMs: () => number;
-  /** After this, no further piece is begun. */
+  /** Once this signal is aborted, no further piece of the profile is requested. */
   readonly ended: AbortSignal;
   /** Aborts the piece that is being recorded. */
   readonly signal: AbortSignal;
 }
 
-/** A piece is a tenth of what has been profiled, within these limits. */
+/** Limits for the duration of one profile request. Within them, a request lasts a tenth of the time profiled so far. */
 const PIECE_SECONDS = { least: 5, most: 30 };
 const ANSWER_WITHIN_MS = 5_000;
 const ASK_AGAIN_MS = 1_000;
 const LARGEST_BYTES = 64 << 20;
 
-/** Never rejects. */
+/** Profiles a Go member until the load ends. Never rejects. */
 export async function profileGo({ origins, stem, clock, leftMs, ended, signal }: GoProfileOptions): Promise<Taken> {
   const [tree, files] = [new CallTree(), [] as string[]];
   const problems = new Map<string, string>();

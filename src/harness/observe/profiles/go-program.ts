@@ -3,7 +3,7 @@
 
 import { closeSync, openSync, readSync } from 'node:fs';
 
-/** False for anything but a readable 64-bit little-endian ELF file that Go has linked. */
+/** Whether the file is a Go executable. Recognises only readable 64-bit little-endian ELF files. */
 export function isGoProgram(path: string): boolean {
   let file: number | undefined;
   try {

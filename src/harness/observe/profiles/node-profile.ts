@@ -48,8 +48,8 @@ export class NodeProfile {
   }
 
   /**
-   * Undefined if the member has no Node process.
-   * @param stem path of the kept files, without their ending
+   * Reads the profiles that the member's Node processes wrote. Returns undefined if it has no Node process.
+   * @param stem path of the files to save, without their extension
    */
   async taken(period: Period, stem: string): Promise<Taken | undefined> {
     const pids = this.#pids();
@@ -92,7 +92,7 @@ export function addSamples(profile: WrittenProfile, { fromWallMs, toWallMs }: Pe
   for (const [leaf, ms] of selfMs) {
     if (functions.get(leaf)?.name === '(idle)') continue;
     const stack: ProfiledFunction[] = [];
-    // The root has no caller, and is not a function.
+    // Walk up to the profile's root node, and leave it out: it is the only node without a caller, and is not a function.
     for (let id = leaf; callers.has(id); id = callers.get(id) as number) stack.push(functions.get(id) as ProfiledFunction);
     tree.add(stack.reverse(), ms);
     isBusy = true;

@@ -15,7 +15,7 @@ import type { Period, Taken } from './taken.ts';
 export interface ProfilerOptions {
   /** Folder of run.json. */
   readonly resultFolder: string;
-  /** Receives the whole profiles. */
+  /** Folder to which the raw profile files are written. */
   readonly folder: string;
   readonly serviceOf: (member: string) => string;
   readonly clock: Clock;
@@ -33,7 +33,7 @@ export class Profiler {
 
   constructor(options: ProfilerOptions) {
     this.#options = options;
-    // Members of other users must get through to their own folders.
+    // A member that runs as another user must be able to reach its subfolder.
     chmodSync(this.#temporary, 0o711);
     mkdirSync(options.folder, { recursive: true });
   }

@@ -31,7 +31,7 @@ export class FamilyUsage {
   #last = new Map<number, ProcessReading>();
   readonly #totals = { cpuSeconds: 0, diskReadBytes: 0, diskWrittenBytes: 0, threadSeconds: 0, threadWaitSeconds: 0 };
 
-  /** Undefined if none of the processes is left. */
+  /** Returns the total resource use of these processes. Undefined if all of them have exited. */
   read(pids: readonly number[]): Usage | undefined {
     const now = new Map<number, ProcessReading>();
     for (const pid of pids) {
@@ -50,7 +50,8 @@ export class FamilyUsage {
       ...this.#totals,
       ...(living.every(([, { disk }]) => disk === undefined) && { diskReadBytes: undefined, diskWrittenBytes: undefined }),
       ...(living.every(([, { times }]) => times.size === 0) && { threadSeconds: undefined, threadWaitSeconds: undefined }),
-      // Exact shares of pages (smaps) would take milliseconds, and stall the member meanwhile.
+      // Count shared memory once, by its largest value. Reading exact shares from smaps would take milliseconds, and stall the
+      // member.
       memoryBytes: sum(memory, ({ own }) => own) + Math.max(0, ...memory.map(({ shared }) => shared)),
       processes: living.length,
       threads: sum(living, ([, { stat }]) => stat.threads),

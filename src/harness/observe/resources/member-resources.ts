@@ -14,7 +14,10 @@ export interface RunTimes {
 
 /** Maximum number of points that the result keeps. */
 const MAX_POINTS = 600;
-/** An interval that ends this soon after the start or the end lies mostly outside the load. */
+/**
+ * An interval that ends within this time after the load's start, or later than this after its end, is left out. Most of it lies
+ * outside the load.
+ */
 const EDGE_MS = 500;
 
 /** When intervals are merged, these figures keep their maximum. All others keep their mean. */
@@ -31,7 +34,7 @@ const PEAKS: ReadonlySet<string> = new Set<MemberFigure>([
   'poolWaiting',
 ]);
 
-/** Returns every interval. `thinned` reduces them for the result. */
+/** Returns each member's resource figures at full resolution. `thinned` reduces them for the result. */
 export function resourcesOf(
   used: ReadonlyMap<string, UsageSeries>,
   reported: readonly MemberSeries[],

@@ -2,13 +2,13 @@
 
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 
-/** Linux reports times in hundredths of a second on every architecture that Node runs on. */
+/** Clock ticks per second in /proc. Linux uses 100 on every architecture that Node runs on. */
 const TICKS = 100;
 
-/** Large enough for all files here, and for the lines of 256 cores in /proc/stat. */
+/** Shared read buffer. It is large enough for every file read here, including /proc/stat of 256 cores. */
 const buffer = Buffer.allocUnsafe(32_768);
 
-/** Undefined if the process is gone, or the file is another user's. */
+/** Reads a file of /proc. Returns undefined if the process is gone, or the file belongs to another user. */
 function read(path: string): string | undefined {
   let file: number | undefined;
   try {
@@ -21,7 +21,7 @@ function read(path: string): string | undefined {
   }
 }
 
-/** The numbers among the names in a folder. Undefined if it cannot be read. */
+/** Returns the numeric entries of a folder, such as the process ids in /proc. Undefined if it cannot be read. */
 export function numbersIn(folder: string): number[] | undefined {
   try {
     return readdirSync(folder).map(Number).filter(Number.isInteger);
@@ -80,7 +80,7 @@ export function diskOf(pid: number): DiskBytes | undefined {
 
 export function openFilesOf(pid: number): number | undefined {
   try {
-    // Since Linux 6.2 the size is their number, which saves listing thousands of sockets.
+    // Since Linux 6.2, the size of this folder is the number of open files. That saves listing thousands of sockets.
     return statSync(`/proc/${pid}/fd`).size || readdirSync(`/proc/${pid}/fd`).length;
   } catch {
     return undefined;
@@ -102,7 +102,7 @@ export function threadTimesOf(pid: number, thread: number): ThreadTimes | undefi
   return waited === undefined ? undefined : { seconds: Number(ran) / 1e9, waitSeconds: Number(waited) / 1e9 };
 }
 
-/** CPU time of the whole machine, with what its hypervisor gave to others. */
+/** Returns the busy CPU time of the whole machine, including steal time (time that the hypervisor gave to other guests). */
 export function machineTimes(): { readonly cores: number; readonly busySeconds: number } | undefined {
   const lines = read('/proc/stat')?.match(/^cpu.*/gm);
   if (!lines) return undefined;

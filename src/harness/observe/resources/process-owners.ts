@@ -9,7 +9,8 @@ export class ProcessOwners {
 
   /** @param families the process families of the running members, by member */
   find(families: ReadonlyMap<string, Family>): Map<string, number[]> {
-    // A member's new process may have been seen before it was known as such.
+    // Discard the cache if it has a member's root process as unowned. A new process can be seen before it is known to be a
+    // member's.
     const isStale = [...families.values()].some(({ root = 0 }) => this.#owners.get(root) === null);
     const before = isStale ? new Map<number, string | null>() : this.#owners;
     const owners = new Map<number, string | null>();
@@ -34,7 +35,8 @@ function examine(pid: number, families: ReadonlyMap<string, Family>, ownerOf: (p
   if (stat === undefined) return null;
   for (const [member, { root }] of families) if (pid === root || stat.group === root) return member;
   const inherited = ownerOf(stat.parent);
-  // Only an orphan can belong to a member without descending from it. Our own children do not.
+  // A process outside a member's process tree can belong to the member only if it was orphaned. The harness's own children are
+  // not orphans.
   if (inherited !== null || stat.parent === process.pid || !isAncestor(stat.parent)) return inherited;
   for (const [member, { root = 0, mark }] of families)
     if (mark !== undefined && stat.startedTicks >= (statOf(root)?.startedTicks ?? 0) && carries(pid, mark)) return member;
@@ -43,7 +45,10 @@ function examine(pid: number, families: ReadonlyMap<string, Family>, ownerOf: (p
 
 let ancestors: Set<number> | undefined;
 
-/** Orphans of our descendants are adopted by process 1, or by another of our ancestors. */
+/**
+ * Whether the process is an ancestor of the harness. Orphaned processes of members are adopted by process 1 or another such
+ * ancestor.
+ */
 function isAncestor(pid: number): boolean {
   if (ancestors === undefined) {
     ancestors = new Set([1]);

@@ -38,7 +38,7 @@ const EXPOSED: Readonly<Record<keyof typeof MEMBER_METRICS, (series: UsageSeries
 export class ResourceWatch {
   /** Resource use by member. */
   readonly series = new Map<string, UsageSeries>();
-  /** Empty unless members are processes of this machine. */
+  /** Readings of the whole machine's CPU time. Empty unless members are processes of this machine. */
   readonly machine: MachineReading[] = [];
   readonly #options: ResourceWatchOptions;
   readonly #owners = new ProcessOwners();
@@ -56,7 +56,7 @@ export class ResourceWatch {
     this.#cancel = this.#options.clock.scheduleBackground(INTERVAL_MS, () => this.start());
   }
 
-  /** Reads one last time. */
+  /** Takes a last reading, and stops. */
   stop(): void {
     if (this.#isStopped) return;
     this.read();
@@ -110,7 +110,7 @@ export class ResourceWatch {
     if (machine !== undefined) this.machine.push({ wallMs, ...machine });
   }
 
-  /** Follows a member from one container to the next. */
+  /** Subscribes to the usage statistics of a member's container, and subscribes again when the container is replaced. */
   #follow({ id, usage: stream }: SeenMember, wallMs: number): void {
     const open = this.#streams.get(id);
     if (open !== undefined && open.of !== stream) open.end.abort();

@@ -8,11 +8,11 @@ export type Figures = Partial<Record<MemberFigure, number>>;
 export interface Interval {
   /** End of the interval, by the wall clock. */
   readonly wallMs: number;
-  /** Empty while the member was down or silent. */
+  /** The figures of this interval. Empty if the member was down or did not respond. */
   readonly figures: Figures;
 }
 
-/** The kernel counts CPU time in steps of 10 ms, so a shorter interval says little. */
+/** Minimum time between two readings. The kernel counts CPU time in steps of 10 ms, so a shorter interval is too imprecise. */
 const SHORTEST_MS = 500;
 
 const LEVELS = ['memoryBytes', 'processes', 'threads', 'openFiles'] as const;
@@ -35,7 +35,7 @@ export class UsageSeries {
     return this.#last?.usage;
   }
 
-  /** @param usage undefined if the member is down or silent */
+  /** Adds a reading. `usage` is undefined if the member is down or did not respond. */
   add(wallMs: number, usage: Usage | undefined): void {
     const last = this.#last;
     if (last !== undefined && wallMs - last.wallMs < SHORTEST_MS) return;

@@ -1,8 +1,8 @@
-// Links to runs in the stack.
+// Builds links to runs in the dashboard stack (Grafana or Prometheus).
 
 import { addressOf, type Answering, type Stack } from './stack.ts';
 
-/** Room before and after the run, in milliseconds. */
+/** Extra time that a dashboard shows before and after the run, in milliseconds. */
 const MARGIN_MS = 5_000;
 
 export type Link = readonly [what: string, url: string];
@@ -15,7 +15,7 @@ export function liveLink(stack: Stack, { grafana }: Answering): Link {
 }
 
 /**
- * Without Grafana, the link leads to the run's throughput in Prometheus.
+ * Returns links to a run's dashboards, or to its throughput in Prometheus if Grafana does not respond.
  * @param times milliseconds since the Unix epoch
  */
 export function runLinks(

@@ -6,7 +6,7 @@ import type { Scrape } from '../metrics/scraper.ts';
 import type { MetricsReceiver } from './metrics-receiver.ts';
 import { otlpMetricsOf, type TargetSnapshot } from './otlp-metrics.ts';
 
-/** After its last scrape, a target is shown for this long. Prometheus would keep it for five minutes. */
+/** A target is marked as gone this long after its last scrape. Otherwise Prometheus would show it for five more minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
 
 /**
@@ -20,7 +20,10 @@ interface Line {
   sending: Promise<void> | undefined;
 }
 
-/** A slow receiver gets fewer scrapes, and never delays the run. Counters stay correct, because they are cumulative. */
+/**
+ * Pushes scrapes without delaying the run. A slow receiver gets fewer scrapes. Counters stay correct, because they are
+ * cumulative.
+ */
 export class MetricsPush {
   readonly #receiver: MetricsReceiver;
   readonly #run: string;
@@ -35,7 +38,7 @@ export class MetricsPush {
     this.#run = run;
   }
 
-  /** Such as '2 of 60 pushes of metrics to ... failed: ...'. Undefined if all arrived. */
+  /** Describes the failed pushes, such as '2 of 60 pushes of metrics to ... failed: ...'. Undefined if all succeeded. */
   get problem(): string | undefined {
     return (
       this.#problem && `${this.#failed} of ${this.#sent} pushes of metrics to ${this.#receiver.shown} failed: ${this.#problem}`

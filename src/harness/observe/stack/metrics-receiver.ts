@@ -11,9 +11,9 @@ import { webPageError } from '../../../telemetry/web-page.ts';
 import { type OtlpMetrics, otlpMetricsOf } from './otlp-metrics.ts';
 
 const OTLP_PATH = '/v1/metrics';
-/** Prometheus has OTLP's paths below this one. */
+/** Path prefix of Prometheus's OTLP endpoints. */
 export const PROMETHEUS_OTLP = '/api/v1/otlp';
-/** Enough for OpenTelemetry's exporter to try twice. */
+/** Timeout of one push. It is long enough for OpenTelemetry's exporter to try twice. */
 const TIMEOUT_MS = 3_000;
 const LONGEST_REASON = 300;
 
@@ -24,7 +24,7 @@ export class MetricsReceiverError extends ExpectedError {
 export interface MetricsReceiver {
   /** The address without its credentials, for messages. */
   readonly shown: string;
-  /** Resolves with the reason if the receiver did not take all of it. Never rejects. */
+  /** Sends the metrics. Resolves with the reason if the receiver did not accept all of them. Never rejects. */
   send(metrics: OtlpMetrics): Promise<string | undefined>;
 }
 
@@ -54,7 +54,7 @@ function urlsAt(address: string): URL[] {
   return paths.map((pathname) => Object.assign(new URL(url), { pathname }));
 }
 
-/** The exporter reads headers and certificates from OTEL_EXPORTER_OTLP_* itself. */
+/** Creates a sender for one URL. OpenTelemetry's exporter reads headers and certificates from OTEL_EXPORTER_OTLP_* itself. */
 function receiverAt(url: URL): MetricsReceiver {
   // The exporter treats every status 200 as a success, so a refusal in the body is noted here. The exporter reads a
   // response and calls back in one step.
@@ -97,7 +97,7 @@ function refusalIn(answer: Uint8Array): string | undefined {
   return rejectedDataPoints > 0 ? `it rejected ${rejectedDataPoints} points${why ? `: ${why}` : ''}` : undefined;
 }
 
-/** The body of a refusal often says what is wrong. */
+/** Describes a failed push. Includes the first line of the response body, which often says what is wrong. */
 function reasonOf(error: Error & { readonly data?: unknown }): string {
   const [said = ''] = typeof error.data === 'string' ? error.data.trim().split('\n') : [];
   const isText = said !== '' && !/^<|\p{Cc}/u.test(said);

@@ -27,7 +27,7 @@ export interface TargetSnapshot {
   readonly atMs: number;
 }
 
-/** Metrics have no unit, because Prometheus would append it to names that end in it already. */
+/** Converts a scrape to OTLP metrics. They get no unit, because Prometheus would append it to names that already end in it. */
 export function otlpMetricsOf({ target, families, labels, sinceMs, atMs }: TargetSnapshot): OtlpMetrics {
   const times = { startTime: timeOf(sinceMs), endTime: timeOf(atMs) };
   const attributesOf = (own: string): Attributes => attributes(own, labels);
@@ -52,7 +52,10 @@ export function otlpMetricsOf({ target, families, labels, sinceMs, atMs }: Targe
   return { resource, scopeMetrics } as unknown as OtlpMetrics;
 }
 
-/** A target's own label gets another name if it clashes with one of ours, as in Prometheus. */
+/**
+ * Converts labels to attributes. A label that clashes with one that Windtunnel adds is renamed to `exported_...`, as in
+ * Prometheus.
+ */
 function attributes(own: string, added: Attributes): Attributes {
   const isOurs = (name: string): boolean => name === 'job' || name === 'instance' || Object.hasOwn(added, name);
   const pairs = parseLabels(own).map(([name, value]) => [isOurs(name) ? `exported_${name}` : name, shownLabelValue(value)]);
@@ -61,7 +64,10 @@ function attributes(own: string, added: Attributes): Attributes {
 
 const BOUND = /(^|,)le="([^"]*)"(?=,|$)/;
 
-/** Prometheus counts what lies at or below a bound, and OTLP what lies between two bounds. */
+/**
+ * Converts histogram samples to OTLP points. Prometheus's buckets are cumulative, but each OTLP bucket counts only the values
+ * between two bounds.
+ */
 function histogramsOf(name: string, samples: readonly Sample[]): { labels: string; value: unknown }[] {
   const bySeries = Map.groupBy(samples, ({ labels }) => labels.replace(BOUND, '').replace(/^,/, ''));
   return [...bySeries].flatMap(([labels, own]) => {

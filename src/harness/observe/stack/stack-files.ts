@@ -10,13 +10,13 @@ export const COMPOSE_FILE = 'compose.yaml';
 /** First line of the Compose file. It marks a folder that may be written again. */
 const MARK = '# Written by windtunnel stack, which replaces the files of this folder when it runs again.';
 
-/** The build copies this folder, so it lies at the same place in the package. */
+/** Folder with Grafana's configuration and dashboards. The build copies it, so the relative path is the same in the package. */
 const GRAFANA_FILES = join(import.meta.dirname, '..', '..', '..', '..', 'dashboards', 'grafana');
 
 const PROMETHEUS = {
   // Runs push their metrics, so there is nothing to scrape.
   global: { external_labels: { [STACK_LABEL]: 'true' } },
-  // A scenario's first scrape is sent after the warm-up, and several runs may push at once.
+  // Accept late samples: a scenario's first scrape is sent after the warm-up, and several runs may push at once.
   storage: { tsdb: { out_of_order_time_window: '10m' } },
 };
 
@@ -34,7 +34,7 @@ export async function writeStack(stack: Stack): Promise<void> {
     for (const [name, text] of files) {
       await mkdir(dirname(join(folder, name)), { recursive: true });
       await writeFile(join(folder, name), text);
-      // The programs run as users of their own, whatever the umask is here.
+      // The containers run as other users, so the files must be readable by all, whatever the umask is.
       await chmod(join(folder, name), 0o644);
       for (let parent = dirname(name); parent !== '.'; parent = dirname(parent)) await chmod(join(folder, parent), 0o755);
     }
@@ -50,7 +50,7 @@ async function refuseForeign(folder: string): Promise<void> {
     throw new StackError(`${folder} has files that are not those of a stack: name a new or empty folder`);
 }
 
-/** Nothing asks for a password, so every port is published on loopback only. */
+/** Builds the Compose file. The programs require no password, so every port is published on loopback only. */
 function composeOf({ ports }: Stack): object {
   const published = (outside: number, inside: number): string => `127.0.0.1:${outside}:${inside}`;
   const confined = { cap_drop: ['ALL'], restart: 'unless-stopped' };

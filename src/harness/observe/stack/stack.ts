@@ -9,7 +9,7 @@ import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { readSavedText } from '../../../runtime/saved-text.ts';
 import { writeWhole } from '../../result/whole-file.ts';
 
-/** Tells the stack's Prometheus from any other that has its port now. */
+/** A label in the configuration of the stack's Prometheus. It tells that Prometheus from any other program on the same port. */
 export const STACK_LABEL = 'windtunnel_stack';
 export const FIRST_PORT = 7_430;
 const HOST = '127.0.0.1';
@@ -35,14 +35,14 @@ export function addressOf({ ports }: Stack, program: keyof Stack['ports']): stri
   return `http://${HOST}:${ports[program]}`;
 }
 
-/** The file that names the stack. Undefined if WINDTUNNEL_STACK is 'off'. */
+/** Returns the path of the file that stores the stack's folder and ports. Undefined if WINDTUNNEL_STACK is 'off'. */
 export function stackNotePath(environment: NodeJS.ProcessEnv): string | undefined {
   const { WINDTUNNEL_STACK: own, XDG_STATE_HOME: state = '' } = environment;
   if (own) return own === 'off' ? undefined : resolve(own);
   return join(isAbsolute(state) ? state : join(homedir(), '.local', 'state'), 'windtunnel', 'stack.json');
 }
 
-/** Undefined if no stack was written. @throws StackError if the file is not such a note */
+/** Reads the stack's folder and ports. Returns undefined if the file does not exist. @throws StackError if the file is invalid */
 export async function readStackNote(path: string): Promise<Stack | undefined> {
   try {
     return stackSchema.parse(JSON.parse(await readSavedText(path)));

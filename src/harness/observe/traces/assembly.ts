@@ -6,13 +6,13 @@ export interface AssembledTrace {
   readonly traceId: string;
   /** The span without a parent. Undefined if it did not arrive. */
   readonly root: ReceivedSpan | undefined;
-  /** Sorted by start. */
+  /** All spans of the trace, sorted by start time. */
   readonly spans: readonly ReceivedSpan[];
   /** Descriptions of what did not arrive. Empty if the trace is complete. */
   readonly missing: readonly string[];
 }
 
-/** @param arrived spans in any order */
+/** Sorts the spans of a trace, which may arrive in any order, and finds its root and its missing spans. */
 export function assemble(traceId: string, arrived: readonly ReceivedSpan[]): AssembledTrace {
   const spans = byStart(arrived);
   return { traceId, root: rootOf(spans), spans, missing: missingOf(spans) };

@@ -23,7 +23,7 @@ export class BatchDelay {
   note(batch: readonly ReceivedSpan[], nowMs: number): void {
     const ends = batch.filter(isForeign).map(({ endMs }) => endMs);
     if (ends.length === 0) return;
-    // The sender's clock may be ahead of ours.
+    // Take the latest span end as the sending time if it is later than now, because the sender's clock may be ahead.
     const sentMs = ends.reduce((latest, endMs) => Math.max(latest, endMs), nowMs);
     this.#longestMs = ends.reduce((longest, endMs) => Math.max(longest, sentMs - endMs), this.#longestMs ?? 0);
   }

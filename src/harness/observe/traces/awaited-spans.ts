@@ -13,7 +13,7 @@ export interface Awaited extends Placed {
 /** JavaScript's SDK knows the start of a span only to the millisecond. */
 const SLACK_US = 2_000;
 
-/** The root with all that it waited for. Undefined if the trace has no root. */
+/** Returns the root span with the tree of spans that it waited for. Undefined if the trace has no root. */
 export function awaitedSpans({ root, spans }: AssembledTrace): Awaited | undefined {
   const children = new SpanChildren(spans);
   const build = (placed: Placed, isGivenUp: boolean): Awaited => {
@@ -25,8 +25,8 @@ export function awaitedSpans({ root, spans }: AssembledTrace): Awaited | undefin
 }
 
 /**
- * The children of a span, and work that outlasted the step which began it. A framework's layers
- * are replaced by what is in them.
+ * Returns a span's children, and those grandchildren that ended after the internal span that started them. Wrapper spans of a web
+ * framework are replaced by their children.
  */
 function startedBy(parent: Placed, children: SpanChildren): Placed[] {
   const siblings = children.of(parent.span);
@@ -52,7 +52,10 @@ function isOnlyAround(span: ReceivedSpan, siblings: readonly ReceivedSpan[], chi
   );
 }
 
-/** @param isCutOff whether a caller gave up, which ends spans above work that still goes on */
+/**
+ * Whether the parent span waited for the child.
+ * @param isCutOff whether a caller gave up, so that parent spans ended while their children still ran
+ */
 function isAwaited(child: Placed, parent: Placed, isCutOff: boolean): boolean {
   const [{ span }, { span: above }] = [child, parent];
   if (!isForeign(span)) return true;

@@ -37,7 +37,7 @@ export class Refusal extends Error {
   }
 }
 
-/** Limits the total size of all bodies at any time. */
+/** Reads and decompresses request bodies, and limits the total size of the bodies in memory. */
 export class BodyReader {
   readonly #limits: ReceiverLimits;
   #pendingBytes = 0;
@@ -48,7 +48,7 @@ export class BodyReader {
     this.#limits = limits;
   }
 
-  /** @param encoding the compression, as the sender's header names it */
+  /** Decompresses a body. `encoding` is the value of the sender's compression header. */
   async unpacked(packed: Buffer, encoding = 'identity'): Promise<Buffer> {
     if (encoding === 'identity') return packed;
     if (encoding !== 'gzip') throw new Refusal(415, `the content encoding must be gzip or none, not '${encoding}'`);
@@ -61,7 +61,10 @@ export class BodyReader {
     return unpacked;
   }
 
-  /** Uses events, because leaving `for await` would destroy the connection before we can refuse. */
+  /**
+   * Reads a request's body. Uses events, because leaving a `for await` loop would destroy the connection before an error response
+   * is sent.
+   */
   receive(request: Readable): Promise<Buffer> {
     const { bodyBytes, pendingBytes } = this.#limits;
     const chunks: Buffer[] = [];
@@ -69,7 +72,7 @@ export class BodyReader {
     return new Promise<Buffer>((resolve, reject) => {
       const refuse = (refusal: Refusal) => {
         request.removeAllListeners('data');
-        // Discards the rest.
+        // Discard the rest of the body.
         request.resume();
         reject(refusal);
       };

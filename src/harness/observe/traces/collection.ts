@@ -25,7 +25,7 @@ import { type StoreLimits, TraceStore } from './trace-store.ts';
 export interface CollectionOptions {
   readonly random: Random;
   readonly clock: Clock;
-  /** Receives every batch that arrives at the receiver, with its secrets. Must not throw. */
+  /** Called with every batch of spans that arrives, before secrets are hidden. Must not throw. */
   readonly onSpans?: ((spans: readonly ReceivedSpan[]) => void) | undefined;
   readonly onSignal?: OnSignal | undefined;
   readonly limits?: {
@@ -60,7 +60,7 @@ export interface FinishOptions {
   readonly onKept?: (spans: readonly ReceivedSpan[]) => void;
 }
 
-/** After this time without a new span, no more are expected. Systems under test may send spans at any time. */
+/** After this time without a new span, `gather` stops waiting for missing spans. */
 const QUIET_MS = 1_500;
 const POLL_MS = 50;
 const READ_POLL_MS = 1_000;
@@ -75,7 +75,7 @@ export class TraceCollection {
   readonly #receivers: TraceReceiver[] = [];
   readonly #selection: TraceSelection;
   readonly #store: TraceStore;
-  /** Candidates that `takeWanted` has not returned yet. */
+  /** Ids of the candidate traces (those that may be kept) that `takeWanted` has not returned yet. */
   readonly #unasked = new Set<string>();
   readonly #delay = new BatchDelay();
   #chosen: readonly ChosenTrace[] = [];
@@ -88,7 +88,7 @@ export class TraceCollection {
     this.#store = new TraceStore(limits.store);
   }
 
-  /** Rejects if it cannot listen. */
+  /** Creates a collection whose receiver listens on loopback. Rejects if it cannot listen. */
   static async start(options: CollectionOptions): Promise<TraceCollection> {
     const collection = new TraceCollection(options);
     await collection.listenAt('127.0.0.1');
@@ -106,7 +106,7 @@ export class TraceCollection {
     return known(this.#receivers[0], 'a collection listens').url;
   }
 
-  /** Reports an ended operation, whose spans are still at the processes. */
+  /** Offers an ended operation as a candidate for keeping. Its spans have not been fetched yet. */
   offer(operation: EndedOperation): void {
     this.#selection.offer(operation);
   }
@@ -115,7 +115,10 @@ export class TraceCollection {
     this.#store.add(spans);
   }
 
-  /** Keeps the spans of new candidates. Call it every second, as other spans wait only briefly. */
+  /**
+   * Tells the store which traces have become candidates. Call it every second, because the store soon drops the spans of other
+   * traces.
+   */
   keepCandidates(): void {
     const [forgotten, wanted] = [this.#selection.takeForgotten(), this.#selection.take()];
     this.#store.forget(forgotten);
@@ -147,7 +150,7 @@ export class TraceCollection {
     for (let open = chosen; open.length > 0;) {
       const traceIds = open.map(({ traceId }) => traceId);
       await waitAtMost(this.#clock, untilMs - this.#clock.now(), ask(traceIds), signal);
-      // Nothing in a trace shows that a service has not sent its part yet.
+      // Wait for the services' last batch, because a trace does not show whether a service has more spans to send.
       const lastBatchMs = Math.min(untilMs, beganMs + (this.#delay.longestMs ?? (expectsSpans ? USUAL_DELAY_MS : 0)));
       if (this.#clock.now() < lastBatchMs) await sleep(this.#clock, lastBatchMs - this.#clock.now(), signal);
       const before = new Map(traceIds.map((traceId) => [traceId, this.#store.spansOf(traceId).length]));
@@ -155,7 +158,8 @@ export class TraceCollection {
       const nowMs = this.#clock.now();
       const { counts } = this.#store;
       if (counts.received !== received) [received, quietSinceMs] = [counts.received, nowMs];
-      // A store writes the spans of a batch one by one, and nothing shows that a leaf is still to come.
+      // A trace that is still growing is read again: a store such as Jaeger writes spans one by one, and a missing leaf span
+      // leaves no sign.
       const hasGrown = (traceId: string): boolean =>
         read !== undefined && this.#store.spansOf(traceId).length > (before.get(traceId) ?? Infinity);
       open = this.#assembled((traceId) => this.#store.spansOf(traceId)).filter(
@@ -218,7 +222,7 @@ export class TraceCollection {
 
   #receive(spans: readonly ReceivedSpan[]): number {
     this.#delay.note(spans, this.#clock.wallTime());
-    // Otherwise a burst could push out the spans of requests that are candidates already.
+    // Register new candidates first. Otherwise a burst of spans could push their spans out of the store's buffer.
     this.keepCandidates();
     this.#onSpans?.(spans);
     return this.#store.add(spans);
@@ -249,7 +253,7 @@ export class TraceCollection {
   }
 }
 
-/** Returns the loss if the file cannot be written. */
+/** Writes the kept traces. If that fails, returns the number of lost spans and the reason. */
 async function writeKept(
   path: string,
   traces: readonly AssembledTrace[],

@@ -14,18 +14,18 @@ import { hasFailed, type PartLabel } from './span-names.ts';
 
 /** A stretch of the critical path, in whole microseconds since the start of the root. */
 export interface PathStep extends PartLabel {
-  /** The span whose own time it is. */
+  /** The span whose self time this step is. */
   readonly span: ReceivedSpan;
   readonly fromUs: number;
   readonly toUs: number;
-  /** The server span that had not begun yet, if the kind is 'queue'. */
+  /** For the kind 'queue': the server span whose start the request was waiting for. */
   readonly waitsFor?: ReceivedSpan;
 }
 
-/** Whole microseconds by part. Their sum is exactly the duration of the root. */
+/** Time of each part of the critical path, in whole microseconds. The sum is exactly the duration of the root span. */
 export type PathTimes = ReadonlyMap<PathPart, number>;
 
-/** Empty if the trace has no root. */
+/** Returns the time of each part of the trace's critical path. Empty if the trace has no root. */
 export function criticalPath(trace: AssembledTrace): PathTimes {
   const times = new Map<PathPart, number>();
   for (const { part, fromUs, toUs } of pathSteps(trace)) times.set(part, (times.get(part) ?? 0) + toUs - fromUs);
@@ -40,7 +40,7 @@ export function pathSteps(trace: AssembledTrace): PathStep[] {
   return steps.sort((a, b) => a.fromUs - b.fromUs);
 }
 
-/** Divides the time of a span, cut to the stretch in which it was waited for. */
+/** Appends the critical-path steps of one span to `steps`. Covers only the time in which its parent waited for it. */
 function walk(stretch: Omit<Gap, 'previous' | 'next'>, steps: PathStep[]): void {
   const { of, fromUs } = stretch;
   const { span } = of;

@@ -27,7 +27,7 @@ function keyOf({ service, type, message }: Recorded): string {
   return JSON.stringify([service, nameWithoutLiterals(message) || type]);
 }
 
-/** Every span through which an exception passes records it again. It counts once. */
+/** Returns the exceptions of one trace, each once, although every span through which an exception passes records it again. */
 function ofTrace({ spans }: AssembledTrace): Recorded[] {
   const byId = new Map(spans.map((span) => [span.spanId, span]));
   const all = spans
@@ -69,9 +69,9 @@ function recordedIn({ events = [], error }: ReceivedSpan): Pick<Recorded, 'type'
         ...(at !== undefined && { at: firstLine(at) }),
       };
     });
-  // 'error' stands for a status without a message.
+  // The text 'error' is the placeholder for an error status without a message.
   if (thrown.length > 0 || error === undefined || error === 'error') return thrown;
-  // Python writes 'ValueError: no such item'.
+  // Split off the type, because Python writes messages such as 'ValueError: no such item'.
   const [, type, message = error] = /^([\w.]*(?:Error|Exception)): (.*)/s.exec(error) ?? [];
   return [{ ...(type !== undefined && { type }), message: firstLine(message) }];
 }
@@ -79,7 +79,10 @@ function recordedIn({ events = [], error }: ReceivedSpan): Pick<Recorded, 'type'
 const LIBRARY =
   /node_modules|\bnode:|<anonymous>\)?$|(site|dist)-packages|\/lib\/python|\/pkg\/mod\/|\/go\/src\/|^(java|jdk|sun|System)\./;
 
-/** Reads the stacks of JavaScript, Java, .NET, Go and Python. Only Python's end with the innermost. */
+/**
+ * Returns the innermost stack frame that is not in a library. Reads the stack traces of JavaScript, Java, .NET, Go and Python.
+ * Only Python lists the innermost frame last.
+ */
 function frameOf(stack: string): string | undefined {
   const python = [...stack.matchAll(/^ *File "(.+)", line (\d+), in (.+)$/gm)].map(
     ([, file, line, name]) => `${name} (${file}:${line})`,

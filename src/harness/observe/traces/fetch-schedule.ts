@@ -6,7 +6,7 @@ export const TICK_MS = 1_000;
 
 /** Maximum number of ticks between two fetches. It limits the spans that are lost if a node crashes unexpectedly. */
 const MAX_TICKS = 10;
-/** Fetch after this many operations, which is a quarter of the writes that a node remembers. */
+/** Fetch at the latest after this many operations. It is a quarter of the number of writes whose spans a node keeps. */
 const MAX_OPERATIONS = 8_192;
 /**
  * Frequent fetching begins this long before a fault. That allows two fetches, because followers have their spans only
@@ -17,7 +17,10 @@ const BEFORE_FAULT_MS = 2.5 * TICK_MS;
 export interface FetchScheduleOptions {
   /** Planned starts of faults, in milliseconds from the start of the scenario. */
   readonly faultsAtMs: readonly number[];
-  /** Whether the user's code or other clients may fill the processes' memory at an unknown rate. */
+  /**
+   * Whether the user's code or other clients may create spans at an unknown rate. Spans are then fetched at every tick, before
+   * they overflow the buffers of the traced processes.
+   */
   readonly hasUnknownWork: boolean;
 }
 
@@ -44,8 +47,8 @@ export class FetchSchedule {
     const { faultsAtMs, hasUnknownWork } = this.#options;
     const isFaultNear = isFaultLasting || faultsAtMs.some((atMs) => atMs >= nowMs && atMs <= nowMs + BEFORE_FAULT_MS);
     const waited = ++this.#ticks - this.#fetchedAtTick;
-    // The pauses double at first. A first fetch after V8 has optimized a node's code for streams
-    // would make it compile all that again.
+    // Fetch early, and double the pause each time. If the first fetch came after V8 had optimized a node's stream code, V8 would
+    // have to compile that code again.
     const isLate = waited >= Math.min(this.#fetchedAtTick, MAX_TICKS) || this.#operations >= MAX_OPERATIONS;
     if (!hasUnknownWork && !isFaultNear && !isLate) return false;
     this.#fetchedAtTick = this.#ticks;

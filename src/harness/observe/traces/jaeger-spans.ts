@@ -34,13 +34,10 @@ const answer = z.object({
 
 type Tags = z.infer<typeof tags>;
 
-/** Tags that stand for fields of a span. */
+/** Matches the Jaeger tags that represent fields of a span, and so are not attributes. */
 const FIELDS = /^(span\.kind|error|otel\.(status_|scope\.|library\.).*|internal\.span\.format)$/;
 
-/**
- * @param json the response to `GET /api/traces/ID`
- * @throws OtlpError
- */
+/** Converts Jaeger's response to `GET /api/traces/ID` to spans. @throws OtlpError */
 export function spansOfJaeger(json: unknown): ReceivedSpan[] {
   const { data, error } = answer.safeParse(json);
   if (data === undefined)
@@ -64,7 +61,7 @@ function otlpOf({ traceID, spanID, operationName, references, startTime, duratio
   const inTrace = references.filter((each) => each.traceID === traceID);
   const parent = inTrace.find(({ refType }) => refType === 'CHILD_OF') ?? inTrace[0];
   return {
-    // Older versions leave out leading zeros.
+    // Older versions of Jaeger omit the leading zeros of ids.
     traceId: traceID.padStart(32, '0'),
     spanId: spanID.padStart(16, '0'),
     parentSpanId: parent?.spanID.padStart(16, '0'),

@@ -11,7 +11,7 @@ const PLACEHOLDER = String.raw`\$\d+|\?\d*|%s|%\(\w+\)s|(?<![:\w]):\w+|(?<![@\w]
 const NUMBER = String.raw`(?<![\w$])(?:0x[\da-f]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?)\b|\b(?:true|false)\b`;
 const UUID = String.raw`\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b`;
 
-/** A text may lack its closing quote, because long statements are cut. */
+/** Returns a pattern for a quoted SQL string. The closing quote is optional, because long statements are truncated. */
 const quoted = (quote: string): string => `${quote}(?:[^${quote}]|${quote}${quote})*(?:${quote}|$)`;
 const escaped = (quote: string): string => String.raw`${quote}(?:[^${quote}\\]|\\.?|${quote}${quote})*(?:${quote}|$)`;
 
@@ -53,7 +53,7 @@ export function commandWithoutLiterals(text: string): string {
   return shortened(key === undefined ? command.toUpperCase() : `${command.toUpperCase()} ${prefix}?`);
 }
 
-/** Numbers, ids, addresses and encoded text, but not 'v2' or 'oauth2'. */
+/** Matches path segments that are values: numbers, ids, addresses and encoded text, but not 'v2' or 'oauth2'. */
 const VALUE_SEGMENT = /^\d|\d\d|[-_:=.]\d|[@%]|\d.*[a-z].*\d/i;
 
 /** Replaces the values in a path, as in '/orders/{id}/items'. Leaves out the query. */

@@ -21,7 +21,7 @@ const PREFIX_BYTES = 5;
 const MAX_STREAMS = 32;
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc', 'grpc-accept-encoding': 'gzip' };
 
-/** By HTTP status: UNIMPLEMENTED, RESOURCE_EXHAUSTED, INTERNAL, and UNAVAILABLE, which is retried. */
+/** gRPC status codes by HTTP status: UNIMPLEMENTED, RESOURCE_EXHAUSTED, INTERNAL, and UNAVAILABLE, which senders retry. */
 const STATUS_CODES: Readonly<Record<number, number>> = { 404: 12, 413: 8, 500: 13, 503: 14 };
 const INVALID_ARGUMENT = 3;
 

@@ -11,7 +11,7 @@ export function encodeJson(spans: readonly ReceivedSpan[]): string {
 }
 
 export function outgoingSpans(spans: readonly ReceivedSpan[]): OutgoingSpan[] {
-  // Spans of one batch share their attributes, and `resourceOf` takes long.
+  // Convert each resource once: the spans of a batch share it, and `resourceOf` is slow.
   const resources = new Map([...new Set(spans.map(({ resource }) => resource))].map((each) => [each, resourceOf(each)]));
   return spans.map((span) => ({ span, resource: known(resources.get(span.resource), 'a resource'), scope: span.scope }));
 }

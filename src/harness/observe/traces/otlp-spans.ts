@@ -6,24 +6,24 @@ import type { AttributeValue, Span, SpanContext, SpanEvent } from '../../../tele
 import { OtlpError } from '../otlp/otlp-error.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
-/** Meaning of OTLP's numbers 0 to 5. */
+/** Span kinds, indexed by OTLP's SpanKind number (0 to 5). */
 const KINDS: readonly Span['kind'][] = ['internal', 'internal', 'server', 'client', 'producer', 'consumer'];
-/** OTLP forbids the names of enums, but plain protobuf libraries write them. */
+/** Matches a span kind that is written as a name. OTLP requires numbers, but plain protobuf libraries write names. */
 const KIND_NAME = /^SPAN_KIND_/;
 const STATUS_ERRORS: ReadonlySet<unknown> = new Set([2, '2', 'STATUS_CODE_ERROR']);
-/** A flag of W3C Trace Context level 2. */
+/** The "random trace id" flag of W3C Trace Context level 2. */
 const RANDOM = 2;
 
 /** Longer strings are truncated. */
 const MAX_CHARACTERS = 1_024;
-/** These attributes get a higher limit, because the table or the innermost frame may come last. */
+/** Attributes with a higher length limit, because a statement's table name or a stack's innermost frame may be at the end. */
 const LONG_TEXTS: ReadonlySet<unknown> = new Set(['db.query.text', 'db.statement', 'exception.stacktrace']);
 const MAX_OF_LONG_TEXT = 8_192;
 /** Limit for nested lists. Deeper ones are shown as '…'. */
 const MAX_DEPTH = 4;
 /** Limit for attributes, events and links. OpenTelemetry's SDKs have the same. */
 const MAX_ITEMS = 128;
-/** Attribute that says what was left out. */
+/** Name of the attribute that says which lists of a span were truncated. */
 const CUT = 'windtunnel.cut';
 
 /**
@@ -51,7 +51,7 @@ type Fields = Readonly<Record<string, unknown>>;
 function spanOf(fields: Fields, at: string): Span {
   const startMs = timeOf(fields['startTimeUnixNano'], `${at}.startTimeUnixNano`);
   const parent = fields['parentSpanId'];
-  // A link may lack its ids if it has attributes, which we do not keep.
+  // Skip links without ids. OTLP allows them if they have attributes, but link attributes are not kept here.
   const links = itemsOf(fields, 'links', `${at}.`, MAX_ITEMS)
     .filter(([link]) => !isEmptyId(link['traceId']) && !isEmptyId(link['spanId']))
     .map(([link, place]) => contextOf(link, place));
@@ -91,7 +91,7 @@ function errorOf(fields: Fields, at: string): string | undefined {
   return parseText(status['message'] ?? '', `${at}.status.message`) || 'error';
 }
 
-/** A later version of OTLP may have more kinds. */
+/** Converts OTLP's span kind. An unknown kind, which a later OTLP version may add, becomes 'internal'. */
 function kindOf(value: unknown, at: string): Span['kind'] {
   if (typeof value === 'string' && KIND_NAME.test(value))
     return KINDS.find((kind) => kind === value.replace(KIND_NAME, '').toLowerCase()) ?? 'internal';
@@ -112,7 +112,7 @@ function isEmptyId(value: unknown): boolean {
 
 function idOf(value: unknown, bytes: 8 | 16, at: string): string {
   const id = Buffer.isBuffer(value) ? value.toString('hex') : value;
-  // JSON may contain capitals.
+  // Ids in JSON may be in upper case.
   if (typeof id === 'string' && id.length === bytes * 2 && /^[0-9a-f]+$/i.test(id) && !/^0+$/.test(id)) return id.toLowerCase();
   throw new OtlpError(`${at} must be ${bytes} bytes (${bytes * 2} hexadecimal digits) and not all zero, not ${shown(id)}`);
 }
@@ -140,7 +140,7 @@ function attributesOf(fields: Fields, at: string): Record<string, AttributeValue
     valueOf(attribute['key'], objectOf(attribute['value'] ?? {}, `${place}.value`), `${place}.value`),
   ]);
   const cuts = ['attributes', 'events', 'links'].filter((name) => Array.isArray(fields[name]) && fields[name].length > MAX_ITEMS);
-  // The note is within the limit, so that it survives when the stored span is read again.
+  // The note replaces the last allowed attribute, so that it is not cut off when the stored span is read again.
   if (cuts.length > 0) entries.splice(MAX_ITEMS - 1, 1, [CUT, `more than ${MAX_ITEMS} ${cuts.join(', ')}`]);
   return Object.fromEntries(entries);
 }
@@ -153,7 +153,7 @@ function valueOf(key: unknown, any: Fields, at: string): AttributeValue {
   return typeof plain === 'object' ? cut(JSON.stringify(plain)) : plain;
 }
 
-/** Accepts lists and maps too, which are shown as JSON. */
+/** Converts an OTLP AnyValue to a plain value, including lists and maps. The caller shows those as JSON. */
 function plainOf(any: Fields, at: string, depth: number): AttributeValue | object {
   const { stringValue, boolValue, intValue, doubleValue, arrayValue, kvlistValue, bytesValue } = any;
   if (isGiven(stringValue)) return parseText(stringValue, `${at}.stringValue`);
@@ -181,7 +181,7 @@ function isGiven(value: unknown): boolean {
   return value !== undefined && value !== null;
 }
 
-/** Returns the digits of an integer that a number would round. */
+/** Returns an integer as a number, or as a string of digits if a number would lose precision. */
 function integerOf(value: unknown, at: string): AttributeValue {
   const isLarge = typeof value === 'string' && /^-?\d{16,20}$/.test(value) && !Number.isSafeInteger(Number(value));
   return isLarge ? value : numberOf(value, at);

@@ -17,7 +17,7 @@ export interface PathOfTrace extends Pick<ChosenTrace, 'load' | 'phase' | 'keptF
   readonly trace: AssembledTrace;
 }
 
-/** One part in one request. */
+/** The time and calls of one part of the breakdown in one request. */
 interface Tally {
   readonly label: PartLabel;
   share: number;
@@ -57,7 +57,7 @@ export function failedPaths(all: readonly PathOfTrace[]): FailedPath[] {
   );
 }
 
-/** Empty if the trace has no root or took no time. */
+/** Returns each part's share of one trace's time. Empty if the trace has no root or took no time. */
 export function sharesOfTrace(trace: AssembledTrace): PathShare[] {
   return sharesOf([talliesOf(trace)]);
 }
@@ -85,7 +85,7 @@ function meanOf(all: readonly Tallied[]): Omit<CriticalPath, 'load' | 'phase' | 
   };
 }
 
-/** Empty if the request took no time. */
+/** Adds up the time and calls of each part of one trace. Empty if the request took no time. */
 function talliesOf(trace: AssembledTrace): Tallies {
   const tallies = new Map<PathPart, Tally>();
   const tallyOf = (label: PartLabel): Tally => {
@@ -107,7 +107,7 @@ function talliesOf(trace: AssembledTrace): Tallies {
   return tallies;
 }
 
-/** A call and the span of its server are one call, under the server's name. */
+/** Counts the calls of each part. A client span and its server span count as one call, under the server span's name. */
 function countCalls({ span, children }: Awaited, parent: ReceivedSpan | undefined, tallyOf: (label: PartLabel) => Tally): void {
   for (const child of children) countCalls(child, span, tallyOf);
   if (!isForeign(span) || (span.kind === 'client' && children.some((child) => isForeignServer(child.span)))) return;

@@ -1,4 +1,4 @@
-// Percentiles for each load and phase, by which traces are chosen.
+// Computes the response time percentiles of each load and phase. Traces are chosen near these values.
 
 import { LatencyHistogram } from '../../result/histogram.ts';
 import { SHOWN_PERCENTILES } from '../../result/latency.ts';
@@ -7,11 +7,11 @@ import { PHASES, type PathBucket, type Phase, type Statistic } from '../../resul
 export interface PhasePercentiles {
   readonly load: string;
   readonly phase: Phase;
-  /** Successful operations only. Omits percentiles with fewer than 10 samples above them. */
+  /** The percentiles of successful operations. Those with fewer than 10 samples above them are omitted. */
   readonly at: readonly { readonly bucket: Exclude<PathBucket, 'slowest'>; readonly ms: number }[];
 }
 
-/** Sorted by load and phase. */
+/** Returns the percentiles of each load and phase that had successful operations. */
 export function percentilesOf(statistics: readonly Statistic[]): PhasePercentiles[] {
   const ok = statistics.filter(({ outcome }) => outcome === 'ok');
   const loads = [...new Set(ok.map(({ load }) => load))];

@@ -29,10 +29,10 @@ export function placeRoot(span: ReceivedSpan, originMs: number): Placed {
 export function placeChild(span: ReceivedSpan, parent: Placed, siblings: readonly ReceivedSpan[] = []): Placed {
   let { shiftMs } = parent;
   if (isElsewhere(span, parent.span) && (!isForeign(span) || isCalled(span, parent.span))) {
-    // Requests leave only when they have a connection.
+    // The server's span cannot start before the request got a connection from the pool.
     const waits = siblings.filter((each) => each.name === 'pool.acquire' && !isElsewhere(each, parent.span));
     const fromMs = Math.max(parent.span.startMs, ...waits.map(({ endMs }) => endMs)) + parent.shiftMs;
-    // Uses the whole parent, which may have been placed with only a part of its time.
+    // Use the end of the whole parent span, because `parent` may cover only a part of its time.
     const toMs = parent.span.endMs + parent.shiftMs;
     const [earlyMs, lateMs] = [fromMs - (span.startMs + shiftMs), span.endMs + shiftMs - toMs];
     const fits = earlyMs + lateMs <= 0;

@@ -1,4 +1,4 @@
-// A span as it arrived, with its sender.
+// A received span, with the service and process that sent it.
 
 import { type SpanName, SPANS } from '../../../telemetry/catalogue.ts';
 import { OWN_SCOPE, type ResourceAttributes } from '../../../telemetry/readable-span.ts';
@@ -33,7 +33,10 @@ export function withoutSecrets(spans: readonly ReceivedSpan[]): ReceivedSpan[] {
 
 const shownResources = new WeakMap<ResourceAttributes, ResourceAttributes>();
 
-/** Attributes that identify spans whose names describe the operation. */
+/**
+ * Maps an attribute to the kind of Windtunnel span that has it. These spans are named after their operation, so the name does not
+ * tell the kind.
+ */
 const MARKS: readonly (readonly [attribute: string, kind: SpanName])[] = [
   ['windtunnel.load', 'load.operation'],
   ['windtunnel.attempts', 'client.execute'],

@@ -23,7 +23,7 @@ export interface ReceiverOptions {
   readonly limits?: Partial<ReceiverLimits>;
   /** Address of this machine to listen at. Default 127.0.0.1. */
   readonly host?: string;
-  /** Default: a free one. */
+  /** Port to listen on. Default: any free port. */
   readonly port?: number;
 }
 
@@ -39,7 +39,7 @@ const PATHS: ReadonlyMap<string | undefined, Signal> = new Map([
   ['/v1/logs', 'logs'],
 ]);
 
-/** Rejects if it cannot listen. */
+/** Starts the OTLP receiver. Rejects if it cannot listen. */
 export async function startTraceReceiver(options: ReceiverOptions): Promise<TraceReceiver> {
   const { host = '127.0.0.1' } = options;
   const limits = { ...RECEIVER_LIMITS, ...options.limits };
@@ -51,7 +51,7 @@ export async function startTraceReceiver(options: ReceiverOptions): Promise<Trac
     connectionsCheckingInterval: 1_000,
   });
   server.maxConnections = limits.connections;
-  // Exporters send on one connection, every few hundred milliseconds or seconds.
+  // Keep idle connections open, because exporters reuse one connection, with pauses of up to several seconds.
   server.keepAliveTimeout = 60_000;
   server.on('request', (request, response) => {
     void answer(request, reader, accept).then((reply) => send(response, reply));

@@ -9,7 +9,7 @@ export class RoundTrips {
   /** The quickest handshake and first byte of each load. A load without a handshake has no entry. */
   readonly #least = new Map<string, { connectMs: number; firstByteMs: number }>();
 
-  /** Must be fast, because it is called for every request. */
+  /** Records the handshake and first-byte times of a request. Must be fast, because it is called for every request. */
   note(load: string, { connectMs, firstByteMs = Infinity }: Exchange): void {
     const least = this.#least.get(load);
     if (least === undefined) {

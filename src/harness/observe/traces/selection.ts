@@ -49,7 +49,7 @@ export const SELECTION_LIMITS: SelectionLimits = { slowest: 10, perBand: 1, fail
  * makes the system under load send its spans.
  */
 const BAND = Math.log(1.08);
-/** Largest logarithmic distance from a percentile. */
+/** A trace represents a percentile only if its response time is within a factor of 1.25 of it. Stored as a logarithm. */
 const NEAR = Math.log(1.25);
 
 /** Maximum number of error codes with traces for each load and phase. The limit is needed because codes may contain an id. */
@@ -63,7 +63,7 @@ interface Reservoir {
 
 /** The candidates of one load in one phase. */
 interface Stratum {
-  /** Ascending by response time. */
+  /** The slowest operations, in ascending order of response time. */
   readonly slowest: EndedOperation[];
   readonly bands: Map<number, Reservoir>;
   readonly failed: Map<string, Reservoir>;
@@ -98,7 +98,7 @@ export class TraceSelection {
       if (failed.size < MAX_CODES || failed.has(code)) this.#draw(failed, code, operation, this.#limits.failed);
       return;
     }
-    // Clocks do not resolve less than a microsecond.
+    // Use at least a microsecond, which is the clocks' resolution. The logarithm of 0 is not finite.
     const band = Math.floor(Math.log(Math.max(0.001, operation.responseMs)) / BAND);
     this.#draw(stratum.bands, band, operation, this.#limits.perBand);
     this.#offerSlowest(stratum.slowest, operation);
@@ -198,7 +198,7 @@ export class TraceSelection {
       return;
     }
     this.#places.delete(traceId);
-    // A candidate that `take` never returned need not be forgotten.
+    // Report the trace as forgotten only if `take` has already returned it.
     if (!this.#fresh.delete(traceId)) this.#forgotten.push(traceId);
   }
 }

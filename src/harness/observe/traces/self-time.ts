@@ -1,5 +1,5 @@
-// Names the time in which a span waited for none of the spans below it. Where nothing measured that
-// time, the name says where it passed, and claims no cause.
+// Names the self time of a span: the time in which it waited for none of its children. Where nothing measured that time, the name
+// says where it was spent, and claims no cause.
 
 import type { SpanName } from '../../../telemetry/catalogue.ts';
 import type { PathPart } from '../../result/schema.ts';
@@ -8,20 +8,20 @@ import { kindOf, type ReceivedSpan } from './received-span.ts';
 import { serverTimesOf } from './server-times.ts';
 import { describeSpan, hasFailed, isForeign, type PartLabel } from './span-names.ts';
 
-/** A stretch of a span's own time, in microseconds on the axis of its trace. */
+/** An interval of a span's self time, in microseconds on the time axis of its trace. */
 export interface Gap {
   readonly of: Awaited;
   readonly parent: ReceivedSpan | undefined;
-  /** The children on the critical path that border on it. */
+  /** The child spans on the critical path just before and just after this gap. */
   readonly previous: Awaited | undefined;
   readonly next: Awaited | undefined;
   readonly fromUs: number;
   readonly toUs: number;
-  /** Whether it is below a replication to a peer. */
+  /** Whether the span is part of a Raft replication to another node. */
   readonly isPeer: boolean;
 }
 
-/** Consecutive pieces of a gap. Those with a length are served first, and `rest` gets the remainder. */
+/** Splits a gap into consecutive pieces. `first` and `last` have known durations, and `rest` gets the remaining time. */
 export interface Division {
   readonly first?: readonly Piece[];
   readonly rest: PartLabel;
@@ -40,7 +40,7 @@ const NETWORK: PartLabel = { part: 'network', kind: 'network' };
 const GENERATOR_WAIT: PartLabel = { part: 'generator wait', kind: 'generator' };
 const GENERATOR_BUSY: PartLabel = { part: 'generator busy', kind: 'generator' };
 const GENERATOR_CONNECTIONS: PartLabel = { part: 'generator connections', kind: 'generator' };
-/** Stands for a service that is known only by its Server-Timing header. */
+/** Placeholder name for a service that is known only by its Server-Timing header. */
 const UNNAMED = 'server';
 
 export function divisionOf(gap: Gap): Division {
@@ -55,7 +55,8 @@ export function divisionOf(gap: Gap): Division {
   }
   if (kind === 'pool.acquire' && gap.parent !== undefined && isRequest(gap.parent)) return { rest: GENERATOR_CONNECTIONS };
   const part = partByKind(span, gap.isPeer) ?? (children.some((child) => child.span.kind === 'server') ? 'network' : undefined);
-  // Our nodes and their client measure how long a message that has arrived waits to be read.
+  // The reference nodes and their client measure how long an arrived message waited for the event loop. Show that time
+  // separately.
   if (part === 'network' || part === 'peer network')
     return { rest: { part }, last: [{ label: { part: 'event loop' }, ms: busyMsOf(gap.next?.span ?? span) }] };
   if (part !== undefined) return { rest: { part } };
@@ -138,7 +139,7 @@ function roundTripMsOf({ attributes }: ReceivedSpan): number {
   return Number(attributes['windtunnel.round_trip_ms']) || 0;
 }
 
-/** The part for one of our own spans. Undefined if that depends on its children. */
+/** Returns the breakdown part for one of Windtunnel's own spans. Undefined if the part depends on the span's children. */
 export function partByKind(span: ReceivedSpan, isPeer: boolean): PathPart | undefined {
   const kind = kindOf(span);
   if (kind === undefined) return undefined;

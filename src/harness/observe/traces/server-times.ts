@@ -26,7 +26,7 @@ export function serverTimesOf(header: string, requestMs: number): ServerTimes {
   return { timings: nested(all, requestMs), hasTotal: TOTAL.test(all[0]?.name ?? '') };
 }
 
-/** @param all longest first */
+/** Subtracts the nested timings from the timings that contain them. `all` must be sorted with the longest first. */
 function nested(all: readonly Timing[], roomMs: number): Timing[] {
   const [longest, ...rest] = all;
   if (longest === undefined) return [];

@@ -8,17 +8,17 @@ import type { PathShare } from '../../result/schema.ts';
 import { commandWithoutLiterals, nameWithoutLiterals, pathWithoutLiterals, sqlWithoutLiterals } from './literals.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
-/** The name of a part, and what it stands for. */
+/** Identifies one part (row) of the response time breakdown: its name, kind and service. */
 export type PartLabel = Pick<PathShare, 'part' | 'kind' | 'service' | 'name' | 'caller' | 'peer'>;
 
-/** Whether the system under test made the span, and neither the load nor one of our nodes. */
+/** Whether the span comes from the user's system, and not from the load generator or a reference node. */
 export function isForeign({ scope }: ReceivedSpan): boolean {
   return scope !== OWN_SCOPE;
 }
 
 const labels = new WeakMap<ReceivedSpan, PartLabel>();
 
-/** Returns the part that a foreign span's own time belongs to. The time of its children is not included. */
+/** Returns the breakdown part for the self time of a span of the user's system. The time of its children is not included. */
 export function describeSpan(span: ReceivedSpan): PartLabel {
   const label = labels.get(span) ?? labelOf(span);
   labels.set(span, label);
@@ -44,7 +44,7 @@ function labelOf(span: ReceivedSpan): PartLabel {
   return label(span.kind === 'producer' ? 'call' : 'internal', nameWithoutLiterals(span.name));
 }
 
-/** No semantic convention marks these waits, so they are recognised by the span's name. */
+/** Recognises a wait for a lock, a pool or a connection by the span's name, because no semantic convention marks these waits. */
 function waitOf({ name, scope }: ReceivedSpan): PartKind | undefined {
   const words = name
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')
@@ -78,7 +78,10 @@ export function routeOf(span: ReceivedSpan): string {
   return procedureOf(span) ?? (route === undefined ? nameWithoutLiterals(span.name) : `${method ?? ''} ${route}`.trim());
 }
 
-/** Addresses and ports differ from run to run, so a call's name includes only a host name. */
+/**
+ * Names an outgoing call, such as 'GET shop/orders/{id}'. IP addresses and ports are left out, because they differ from run to
+ * run.
+ */
 function callOf(span: ReceivedSpan): string {
   const path = pathOf(span);
   const route = firstAttribute(span, 'url.template') ?? (path && pathWithoutLiterals(path));

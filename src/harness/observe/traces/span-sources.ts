@@ -10,7 +10,7 @@ export interface SpanSource {
   take(traceIds: readonly string[]): Promise<readonly ReceivedSpan[]>;
 }
 
-/** @param kept yields OTLP in protobuf */
+/** Adapts a process that returns its spans as OTLP protobuf messages. */
 export function otlpSource(kept: { take(traceIds: readonly string[]): AsyncIterable<Buffer> }): SpanSource {
   return {
     async take(traceIds) {
@@ -62,9 +62,12 @@ class Asked {
 
 export class SpanSources {
   readonly #all: readonly Asked[];
-  /** The traces that were new in the previous call. */
+  /** Ids of the traces that were first requested in the previous call of `ask`. */
   #before: readonly string[] = [];
-  /** Traces of writes whose spans a leader has sent since the previous call. They count as new again. */
+  /**
+   * Ids of the traces whose replication spans a leader has sent since the last `ask`. They are requested again, to get the
+   * followers' spans.
+   */
   readonly #replicated = new Set<string>();
 
   constructor(sources: readonly SpanSource[], onSpans: (spans: readonly ReceivedSpan[]) => void) {

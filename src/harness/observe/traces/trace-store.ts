@@ -7,7 +7,7 @@ export interface StoreLimits {
   /** Limits for wanted traces. */
   readonly spans: number;
   readonly bytes: number;
-  /** Limits for traces that are not wanted yet. */
+  /** Limits for the buffer of traces that have not been requested with `want`. */
   readonly waitingSpans: number;
   readonly waitingBytes: number;
   readonly spansOfOneTrace: number;
@@ -30,7 +30,7 @@ export interface StoreCounts {
   readonly unwanted: number;
 }
 
-/** Ids of dropped traces that are remembered, in case one of them is wanted after all. */
+/** Number of dropped trace ids in one generation of `#released`. They are remembered in case such a trace is wanted later. */
 const MAX_RELEASED = 50_000;
 
 interface StoredTrace {
@@ -42,10 +42,13 @@ interface StoredTrace {
 
 export class TraceStore {
   readonly #limits: StoreLimits;
-  /** Wanted traces. */
+  /** The traces that were requested with `want`, by id. */
   readonly #kept = new Map<string, StoredTrace>();
   readonly #waiting = new Map<string, StoredTrace>();
-  /** Traces that lost their waiting spans, in two generations. */
+  /**
+   * Ids of the traces that were dropped from the waiting buffer: a newer and an older set. The older is discarded when the newer
+   * is full.
+   */
   #released = [new Set<string>(), new Set<string>()] as const;
   #spans = 0;
   #bytes = 0;
@@ -110,7 +113,7 @@ export class TraceStore {
     return [...(this.#kept.get(traceId)?.spans.values() ?? [])];
   }
 
-  /** Whether spans of a wanted trace were dropped. Their time would pass for their parent's own. */
+  /** Whether spans of a wanted trace were dropped. Their time would wrongly appear as their parent's self time. */
   hasHoles(traceId: string): boolean {
     return this.#kept.get(traceId)?.hasHoles === true;
   }
@@ -157,7 +160,7 @@ export class TraceStore {
   }
 }
 
-/** Bytes of a resource for each span that came with it. */
+/** Each span's share of the memory of its resource attributes, in bytes. The spans of one batch share one resource. */
 const resourceShares = new WeakMap<ReceivedSpan['resource'], number>();
 
 /** Approximate memory of a span in bytes. */

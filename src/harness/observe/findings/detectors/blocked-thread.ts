@@ -20,8 +20,8 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   const { activity, result, sample } = evidence;
   const { service } = member;
   const own = evidence.steps.filter((step) => step.service === service);
-  // Subtract the ordinary load, which is that of a quiet second. MAX_USUAL caps it, because a
-  // service may stall in every second.
+  // Subtract the thread's usual CPU use, taken from a quiet second. MAX_USUAL caps it, because a service may stall in every
+  // second.
   const seconds = readingsOf(member, 'busiestThread', [sample.during]).map(({ value }) => value);
   const usual = Math.min(MAX_USUAL, quantileOf(seconds, 0.1));
   const stalls = silentSteps(own, evidence)

@@ -10,7 +10,7 @@ import { failureCount, failureWords, named } from '../format.ts';
 /** Error codes that say that the server failed, but not why. */
 export const SERVER_ERROR = /^(HTTP_5\d\d|(GRPC_)?(INTERNAL|UNKNOWN))$/;
 
-/** The folders of an absolute path in a frame of a stack. */
+/** Matches the folder part of an absolute path in a stack frame. */
 const FOLDERS = /(?<=^|\()(file:\/\/)?\/[^()]*\//;
 
 export const exception: Detector = {

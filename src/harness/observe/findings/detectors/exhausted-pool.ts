@@ -128,7 +128,7 @@ function reportedPool(member: MemberResources, { sample, result, steps: all }: E
   ];
 }
 
-/** Says how large the pool is, and what holds its connections. */
+/** Returns evidence sentences about the pool's size, and about the statements that hold its connections. */
 function useOfPool(service: string, waits: readonly Interval[], { activity, result }: Evidence): string[] {
   const statements = activity.executions({ service, kind: 'statement' });
   const reported = largestOf(

@@ -12,8 +12,8 @@ import { named, percent, profileOf, time } from '../format.ts';
 
 const HEAVY_OF_ALL_TIME = 0.2;
 /**
- * Share of the service's busy time. A busy machine slows collections and other work alike, so it
- * does not change this share.
+ * Garbage collection counts as heavy from this share of the service's busy time. A busy machine slows collections and other work
+ * alike, so it does not change the share.
  */
 const HEAVY_OF_BUSY_TIME = 0.4;
 /** Runtimes report a collection after it has ended. */
@@ -61,7 +61,7 @@ function pausesOf(member: MemberResources, evidence: Evidence): Detection[] {
   ];
 }
 
-/** Returns the steps in which the service paused for about as long as its reported collections, or less. */
+/** Returns the steps that garbage collection explains: the service's reported collections cover most of the step's pause. */
 function stoppedSteps(member: MemberResources, isHeavy: boolean, evidence: Evidence): Step[] {
   const { service } = member;
   const isTraced = evidence.activity.services.includes(service);

@@ -11,8 +11,8 @@ import { named, time } from '../format.ts';
 
 const MIB = 2 ** 20;
 /**
- * Limits for a short run. A runtime that has just started grows by tens of megabytes while it
- * compiles and sizes its heap.
+ * Minimum memory growth that is reported in a short run. A runtime that has just started grows by tens of megabytes while it
+ * compiles code and sizes its heap.
  */
 const SHORT = { leastBytes: 80 * MIB, leastShare: 0.5 };
 const LONG = { leastBytes: 20 * MIB, leastShare: 0.2 };
@@ -87,7 +87,10 @@ function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', du
   return readingsOf(member, figure, [during]).filter(({ toMs }) => toMs <= during.toMs + 100);
 }
 
-/** Uses the lowest reading in each fifth of the time, because uncollected garbage makes the others vary. */
+/**
+ * Returns the memory growth if it is steady. Compares the lowest reading of each fifth of the time, because uncollected garbage
+ * makes the other readings vary.
+ */
 function steadyGrowthOf(
   readings: readonly UsageReading[],
 ): { first: UsageReading; last: UsageReading; bytes: number } | undefined {

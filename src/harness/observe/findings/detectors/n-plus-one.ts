@@ -68,10 +68,10 @@ function detectionOf(same: readonly Repetition[], { sample }: Evidence): Detecti
   const leastMs = calls >= MANY_CALLS ? MIN_MS_OF_MANY : MIN_MS;
   if (first === undefined || costOf(steps, sample) < leastMs || totalMs(steps) < MIN_SHARE * totalMs(working)) return [];
   const { service, name, kind } = first;
-  // Use the mean, to match the figure below the table of parts.
+  // Use the mean call duration, because the report shows the mean below the response time breakdown too.
   const lengthsMs = same.flatMap((each) => each.lengthsMs);
   const eachMs = sum(lengthsMs) / lengthsMs.length;
-  // The table of parts shows the time between the calls as the service's own time.
+  // The response time breakdown shows the time between the calls as the service's self time ('own time').
   const betweenMs = totalMs(steps.filter((step) => step.kind === 'own' && step.service === service));
   const isMuchBetween = betweenMs >= NOTABLE_SHARE * totalMs(steps);
   const between = isMuchBetween ? `, of which ${time(betweenMs / same.length)} is own time between the calls` : '';

@@ -13,7 +13,7 @@ import { hotFunction, named, percent, profileOf, time } from '../format.ts';
 
 /** CPU time per request that a healthy service does not reach, even on a busy machine. */
 const HEAVY_REQUEST_MS = 30;
-/** Interpreters that run one thread of a process at a time. */
+/** Languages with a global interpreter lock, which lets only one thread of a process run at a time. */
 const GLOBAL_LOCKS = ['python', 'ruby'];
 
 export const saturatedCpu: Detector = {
@@ -60,7 +60,10 @@ function isCalledMuch(service: string, { activity, steps, sample }: Evidence): b
   return !activity.services.includes(service) && matters(steps.filter(isToIt), sample);
 }
 
-/** Returns a detection that claims no steps, so that a later detector can still name the statement. */
+/**
+ * Reports that a called service, such as a database, has no CPU left. The detection accounts for no steps, so that a later
+ * detector can still name the slow statement.
+ */
 function ofCalled({ member, service }: MemberResources, limit: string, { activity, sample }: Evidence): Detection {
   const holders = activity.services.flatMap((caller) => holderOf(activity, { service: caller }, windowsOf(sample)) ?? []);
   const [most] = holders.filter(({ kind }) => kind === 'statement').toSorted((a, b) => b.atOnce - a.atOnce);
@@ -121,7 +124,9 @@ function cpuPerRequestMs(service: string, { result, sample, activity }: Evidence
   return (cores * lengthOf(during)) / (requests || Infinity);
 }
 
-/** Returns the service's own steps, if its CPU time is about as long as all of them together. */
+/**
+ * Returns the steps spent in the service's own code, if its CPU time accounts for most of their duration. Otherwise returns none.
+ */
 function computingSteps(member: MemberResources, requestMs: number, { activity, sample, steps }: Evidence): Step[] {
   const { service } = member;
   if (requestMs < HEAVY_REQUEST_MS) return [];
@@ -136,7 +141,7 @@ function computingSteps(member: MemberResources, requestMs: number, { activity, 
   );
   const [cpu, wait] = [meanOf(member, 'cpu', [sample.during]), meanOf(member, 'cpuWait', [sample.during])];
   const runnableMs = (requestMs * (cpu + wait)) / (cpu || 1);
-  // At a low request rate, background work alone adds much CPU time per request.
+  // Require real CPU use too: at a low request rate, background work alone adds much CPU time per request.
   const isComputing =
     quantileOf(ownMs, 0.25) >= HEAVY_REQUEST_MS && runnableMs >= (0.7 * sum(ownMs)) / ownMs.length && cpu >= 0.1;
   return isComputing ? steps.filter((step) => step.service === service && (step.kind === 'own' || step.kind === 'internal')) : [];

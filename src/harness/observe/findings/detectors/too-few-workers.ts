@@ -43,7 +43,7 @@ function detectionOf({ service, steps, worst }: Group, evidence: Evidence): Dete
   const holder = holderOf(activity, { service }, waits);
   // The calling service may have set the limit, with its pool of connections.
   const or = worst.caller === undefined ? '' : `, or ${named(worst.caller)} has too few connections to it`;
-  // In other languages, one worker and a blocked event loop leave the same spans.
+  // Outside Node.js, the spans cannot tell a single worker from a blocked event loop.
   const isUndecided = limit === 1;
   const orLoop = isUndecided ? ', or a call blocks its event loop' : '';
   return [
