@@ -6,7 +6,7 @@ import { elementsOf, nameOf } from '../history/value.ts';
 import { describeValue } from './model.ts';
 import { type CheckerVerdict, sampleOf } from './verdict.ts';
 
-/** Takes the events of the models `append`, `list-append` and `set`. */
+/** Checks the events of the history models `append`, `list-append` and `set` for lost appends. */
 export class AcknowledgedAppends {
   /** For each list, the acknowledged elements that no final read has shown yet. */
   readonly #awaited = new Map<string, unknown[]>();
@@ -41,7 +41,7 @@ export class AcknowledgedAppends {
     }
   }
 
-  /** Undefined if the history marks no read as final. */
+  /** Returns the verdict on the events so far. Undefined if the history marks no read as final. */
   verdict(): CheckerVerdict | undefined {
     if (!this.#hasFinalReads) return undefined;
     const lost = this.#lost;

@@ -10,13 +10,13 @@ interface AcknowledgedWritesCounts {
   readonly attempted: number;
   readonly acknowledged: number;
   readonly unknown: number;
-  /** Acknowledged, but missing from the final read. */
+  /** Number of elements that were acknowledged, but are missing from the final read. */
   readonly lost: number;
   /** Adds with an unknown outcome that are in the final read. */
   readonly recovered: number;
-  /** Definitely failed, but present. */
+  /** Number of elements whose add definitely failed, but that are in the final read. */
   readonly phantom: number;
-  /** Present, but never added. */
+  /** Number of elements in the final read that were never added. */
   readonly unexpected: number;
   readonly duplicated: number;
 }

@@ -13,7 +13,7 @@ interface Anomaly {
 }
 
 /**
- * Names the violation. Undefined if it has no name.
+ * Names a register's violation, such as a stale read or a lost write. Returns undefined if no common name fits.
  * @param operations all operations on the register, except failed ones
  */
 export function anomalyOf(operations: readonly Operation[], explanation: Explanation, model: Model): Anomaly | undefined {
@@ -43,14 +43,14 @@ export function anomalyOf(operations: readonly Operation[], explanation: Explana
   const newer = shown ?? latest;
   const reason = `${name}${where}: ${stuck.text} began after ${newer.f} ${JSON.stringify(newer.input)} had been acknowledged`;
   if (shown !== undefined) return { reason, explanation };
-  // The checker found another contradiction, such as a read of a newer value.
+  // The checker's explanation shows another contradiction. Replace its operations with those that `reason` names.
   const changed = [...origins, newer].map((operation) => ({ operation, text: model.describe(operation), required: true }));
   return { reason, explanation: { ...explanation, witness: [...changed, stuck] } };
 }
 
 /**
- * A later read of the new value means that the write survived. Another read of the old value means
- * that it was lost.
+ * Tells a stale read from a lost write. A later read of the new value means that the write survived. Another read of the old
+ * value means that it was lost.
  */
 function nameOf(read: Operation, newer: Operation, operations: readonly Operation[]): string {
   const others = operations.filter(({ f, outcome, index }) => f === 'read' && outcome === 'ok' && index !== read.index);

@@ -24,7 +24,7 @@ interface List {
   operations: number;
 }
 
-/** Operations that contradict one another; `stuck` is one of them. */
+/** Operations that contradict one another (`witness`). `stuck` is the one that is reported as impossible. */
 interface Contradiction {
   readonly witness: readonly Operation[];
   readonly stuck: Operation;
@@ -223,7 +223,7 @@ function contradictionOf(
   }
   const element = describeValue(first.input);
   if (second.f === 'read') return { witness: pair, stuck: second, note: `the read saw ${element} before its append was called` };
-  // A read shows that two appends are in the wrong order.
+  // Both operations are appends. Include the read that shows them in the wrong order.
   const position = positions.get(second.input);
   const read = shortestBeyond(reads, position ?? (positions.get(first.input) as number));
   const other = describeValue(second.input);

@@ -24,18 +24,20 @@ interface BankOptions extends Pick<LinearizabilityOptions, 'timeLimitMs' | 'cloc
   readonly allowsStaleReads?: boolean;
 }
 
-/** The accounts. Amounts and balances are counted in coins, so that they are whole numbers. */
+/**
+ * The accounts of a bank, and the scale of its amounts. Amounts are counted in the smallest unit ("coins"), so they are integers.
+ */
 interface Money {
   readonly names: readonly string[];
-  /** Name -> position in `names`. */
+  /** The index of each account name in `names`. */
   readonly positions: ReadonlyMap<string, number>;
-  /** Coins per unit of the history: 100 if amounts have cents. */
+  /** Factor that turns the history's amounts into integers: 100 if amounts have cents. */
   readonly coins: number;
 }
 
 interface Transfer {
   readonly operation: Operation;
-  /** Positions of accounts. */
+  /** `from` and `to` are indexes into `Money.names`. */
   readonly from: number;
   readonly to: number;
   readonly amount: number;
@@ -54,7 +56,7 @@ const MAX_STEPS = 200_000;
 /** Maximum transfers in flight during the first read, if the initial balances are unknown. */
 const MAX_UNDECIDED = 8;
 
-/** @throws HistoryStructureError if the initial balances are missing or invalid */
+/** Parses a history's `initial` into account balances. @throws HistoryStructureError if it is missing or invalid */
 export function bankStartOf(initial: unknown): BankStart {
   const { accounts, balance } = (initial ?? {}) as Partial<Record<'accounts' | 'balance', unknown>>;
   const counts = Number.isSafeInteger(accounts) && (accounts as number) >= 1;
@@ -89,7 +91,7 @@ export async function checkBank(
     first ??= verdict;
   }
   if (isComplete) return known(first, 'there is at least one start');
-  // The true start may be one that was not tried, so only what holds for every start counts.
+  // The true initial balances may not have been tried, so check only what must hold for any initial balances.
   return new Bank(operations, money, known(starts[0], 'there is at least one start'), options).check(false);
 }
 
@@ -110,7 +112,7 @@ function moneyOf(operations: readonly Operation[], start: BankStart | undefined)
   return { names: [...names], positions, coins: 10 ** Math.min(decimals, MAX_DECIMALS) };
 }
 
-/** More decimals than any currency has, but few enough for exact whole numbers. */
+/** Maximum number of decimals in an amount. It is more than any currency has, and small enough for exact integers. */
 const MAX_DECIMALS = 6;
 
 function decimalsOf(amount: unknown): number {
@@ -158,7 +160,7 @@ class Bank {
     this.#transfers = transfersOf(operations, money);
   }
 
-  /** @param trustsStart if false, only the total of the initial balances is known */
+  /** Checks all reads. If `trustsStart` is false, only the total of the initial balances is known. */
   async check(trustsStart = true): Promise<CheckerVerdict> {
     const clock = this.#options.clock ?? systemClock;
     const deadline = clock.now() + (this.#options.timeLimitMs ?? Number.POSITIVE_INFINITY);
@@ -204,7 +206,7 @@ class Bank {
     }
     const disorder = await this.#disorder();
     if (disorder !== undefined) return disorder;
-    // Every read, including the last, contains all transfers that had succeeded before it.
+    // Report 0 lost transfers only if every read was compared with the transfers that had succeeded before it.
     return { checker: 'bank', counts: { ...counts, ...(counts.unexplained === 0 && { lost: 0 }) }, verdict: 'valid' };
   }
 
@@ -231,7 +233,10 @@ class Bank {
     return this.#violated(reason, [...between.slice(0, 10), previous.operation, read.operation]);
   }
 
-  /** Searches for one order of all operations. Undefined if there is one or it takes too long. */
+  /**
+   * Searches for one valid order of all operations. Returns a violation if none exists, and undefined otherwise or at the step
+   * limit.
+   */
   async #disorder(): Promise<CheckerVerdict | undefined> {
     const result = await checkLinearizability(this.#operations, {
       model: this.#model(),
@@ -284,7 +289,10 @@ class Bank {
   }
 }
 
-/** @param names known accounts: always text in the balances, but maybe numbers in transfers */
+/**
+ * Returns the names of a transfer's two accounts.
+ * @param names the known accounts. Their names are strings in the balances, but may be numbers in transfers.
+ */
 function accountsOf({ input }: Operation, names: { has(name: string): boolean }): readonly string[] {
   const { from, to } = (input ?? {}) as Partial<Record<'from' | 'to', unknown>>;
   return [from, to].flatMap((account) => {
@@ -318,7 +326,7 @@ function move(balances: number[], { from, to, amount }: Transfer, direction: 1 |
   return balances;
 }
 
-/** Computes possible balances. Ask about reads in the order of their calls. */
+/** Decides whether the balances of a read can result from the transfers. Pass the reads in the order of their calls. */
 class Ledger {
   /** Successful transfers, in the order of their returns. */
   readonly #byReturn: readonly Transfer[];
@@ -327,7 +335,7 @@ class Ledger {
   readonly #settled: number[];
   #applied = 0;
   #called = 0;
-  /** Transfers that were called but are not settled. */
+  /** Transfers that have been called, and are not yet included in `#settled`. */
   #open: Transfer[] = [];
 
   constructor(transfers: readonly Transfer[], start: readonly number[]) {
@@ -373,7 +381,7 @@ class Ledger {
     return firstWhere(this.#byReturn, ({ operation }) => operation.returnedAt > position);
   }
 
-  /** Applies the transfers that returned before `read` was called. Returns other possible ones. */
+  /** Applies the transfers that returned before `read` was called. Returns the other transfers that the read may have seen. */
   #advance(read: Operation): Transfer[] {
     for (; this.#applied < this.#byReturn.length; this.#applied++) {
       const transfer = this.#byReturn[this.#applied] as Transfer;
@@ -391,8 +399,8 @@ class Ledger {
 }
 
 /**
- * Whether some of `transfers` add up to `missing`. Tries them account by account, so that a wrong
- * sum is noticed early.
+ * Whether a subset of `transfers` adds up to `missing`. Undefined if that takes too many tries. The search goes account by
+ * account, so that a wrong sum is noticed early.
  */
 function choose(transfers: readonly Transfer[], missing: number[]): boolean | undefined {
   const useful = transfers.filter(({ from, to, amount }) => from !== to && amount !== 0);

@@ -6,8 +6,8 @@ import type { Operation } from './operation.ts';
 import type { CheckerVerdict } from './verdict.ts';
 
 /**
- * Checks each key separately. The result is violated if one key is, and valid if one is valid and
- * the others show nothing. Counts are added up.
+ * Checks each key separately, and adds up the counts. The result is violated if any key is. It is valid if one key is valid and
+ * the others have no evidence either way.
  */
 export async function checkByKey(
   operations: readonly Operation[],
@@ -24,12 +24,12 @@ export async function checkByKey(
   }
   const worst =
     verdicts.find(({ verdict }) => verdict.verdict === 'violated') ??
-    // This key shows something, but not enough.
+    // Next comes a key that is unknown for the requested consistency model, but satisfies a weaker one.
     verdicts.find(({ verdict }) => verdict.verdict === 'unknown' && (verdict.satisfies?.length ?? 0) > 0) ??
     verdicts.find(({ verdict }) => verdict.verdict === 'valid') ??
     verdicts[0];
   const { key, verdict } = known(worst, 'there are several keys');
-  // A promise holds unless a key shows otherwise.
+  // A consistency model holds if every key with any evidence satisfies it.
   const telling = verdicts.filter((each) => each.verdict.satisfies?.length !== 0 || each.verdict.verdict === 'violated');
   const satisfies = verdict.satisfies?.filter((promise) => telling.every((each) => each.verdict.satisfies?.includes(promise)));
   const all = { counts, ...(satisfies !== undefined && { satisfies }) };

@@ -29,7 +29,7 @@ import { Replicas } from './replicas.ts';
 export interface AskedOfFile {
   /** Model of the object. Default: as the history says, or derived from its values. */
   readonly model?: HistoryModel;
-  /** Default: as the history says, or 'strict-serializable': the model's strongest promise. */
+  /** Consistency model to check. Default: the one that the history names, or else 'strict-serializable'. */
   readonly consistency?: Consistency;
   /** Initial value, such as that of a register. Default: depends on the format. */
   readonly initial?: unknown;
@@ -39,7 +39,7 @@ export interface AskedOfFile {
   readonly timeLimitMs?: number;
 }
 
-/** Other threads that check a part of the keys. */
+/** Worker threads that check some of the history's keys. */
 export interface Help {
   /** Share of the keys that is left for this thread. */
   readonly share: Share;
@@ -49,14 +49,14 @@ export interface Help {
 }
 
 export interface CheckFileOptions extends AskedOfFile {
-  /** Called if the keys can be checked separately. Default: this thread checks all of them. */
+  /** Starts worker threads. Called only if the keys can be checked separately. Default: this thread checks all keys. */
   readonly help?: (asked: AskedOfFile) => Help | undefined;
   /** Keys that this thread checks, if several threads share the work. Default: all. */
   readonly share?: Share;
   /** Called from time to time while reading, with the number of operations so far. */
   readonly onRead?: (operations: number) => void;
   readonly onProgress?: (progress: LinearizabilityProgress) => void;
-  /** Heap that the operations may fill, in bytes. Default: half of it. */
+  /** Maximum heap use while reading the operations, in bytes. Default: half of the heap limit. */
   readonly mostHeapBytes?: number;
   readonly signal?: AbortSignal;
   readonly clock?: Clock;
@@ -64,7 +64,7 @@ export interface CheckFileOptions extends AskedOfFile {
 
 export interface CheckedFile {
   readonly path: string;
-  /** 'unread' if a limit ended the reading before the format and the model were known. */
+  /** Format of the file. 'unread' if a time or memory limit was reached before the format and the model were known. */
   readonly format: HistoryFormat | 'unread';
   readonly model: HistoryModel;
   readonly consistency: Consistency;
@@ -117,7 +117,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
     if (examination.sink instanceof OperationList) requireHeapFor(progress.evidence.operations);
     results = await examination.check({
       clock,
-      // Leaves the checker a little time in any case, so that it can say what is missing.
+      // Give the checker at least 1 ms even if the time is up, so that it can report what it left unchecked.
       ...(timeLimitMs !== undefined && { timeLimitMs: Math.max(1, timeLimitMs - (clock.now() - begin)) }),
       ...(signal !== undefined && { signal }),
       ...(onProgress !== undefined && { onProgress }),
@@ -152,7 +152,7 @@ type Progress = { -readonly [field in 'format' | 'model' | 'consistency' | 'evid
 
 const NO_EVIDENCE: Evidence = { operations: 0, succeeded: 0, failed: 0, unknown: 0, keys: 0 };
 
-/** The verdict on a history for which time or memory did not suffice. */
+/** Returns the verdict `unknown` for a history whose check ran out of time or memory. */
 function givenUp(known: Progress & Pick<CheckedFile, 'path'>, reason: string): CheckedFile {
   const { operations } = known.evidence;
   const results = [{ checker: 'history', verdict: 'unknown', reason, counts: {} } as const];
@@ -205,7 +205,7 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
   const pairing = new Pairing(examination.sink);
   const isOwn = history.format === 'windtunnel';
   const replicas = isOwn ? new Replicas(history.model) : undefined;
-  // The linearizability of single lists and sets counts its losses itself.
+  // Lists and sets need a separate check for lost appends, except under linearizability, whose checker counts losses itself.
   const isWeak = consistency !== 'strict-serializable';
   const hasLists = history.model === 'list-append' || (isWeak && (history.model === 'append' || history.model === 'set'));
   const appends = hasLists && isOwn ? new AcknowledgedAppends() : undefined;
@@ -227,7 +227,7 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
     }
   } catch (error) {
     await help?.stop();
-    // The beginning of a foreign history was misleading. Read all of it to recognize the format.
+    // The format or model was guessed wrongly from the start of the file. Read the whole file, and detect it again.
     if (error instanceof MisfitError && !whole) return read(source, options, progress, true);
     throw error;
   }

@@ -51,7 +51,7 @@ async function checkHistory(path: string, { timeLimitMs, clock }: Limits): Promi
   }
 }
 
-/** A user's client may return anything, of any size. */
+/** Whether the error comes from a malformed or oversized history. A user's client may return anything, of any size. */
 function isUnreadable(error: unknown): error is Error {
   return error instanceof HistoryStructureError || error instanceof HistoryFormatError || error instanceof BudgetError;
 }
@@ -83,7 +83,7 @@ async function runOwnChecks(scenario: ValidScenario, paths: readonly string[], l
   return checks;
 }
 
-/** Checks what the members reported, if the system offers that. */
+/** Checks the system's invariants on the events that its members reported. Empty if the system has no such check. */
 export function checkInvariants({ invariants }: RunningSystem, clock: Clock): CheckResult[] {
   const startMs = clock.now();
   const result = invariants?.();

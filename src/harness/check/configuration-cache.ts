@@ -1,6 +1,9 @@
 // Remembers the configurations of a search, so that none is explored twice.
 
-/** Position in a search. Bitsets are little-endian words of 32 operations. */
+/**
+ * One point of the linearizability search: the object's state, and the operations that are linearized. Bitsets are little-endian
+ * words of 32 operations.
+ */
 export interface Configuration {
   readonly state: number;
   /** Hash of the set of linearized required operations. */

@@ -6,7 +6,7 @@ import type { Operation } from './operation.ts';
 import { type CheckerVerdict, contradicted } from './verdict.ts';
 import { firstWhere } from '../../runtime/bisect.ts';
 
-/** A change of a bound, at a position in the history. */
+/** A change of the counter's lower or upper bound, at a position in the history. */
 interface Move {
   readonly at: number;
   readonly by: number;

@@ -9,7 +9,10 @@ class UnsupportedConsistencyError extends ExpectedError {
   override readonly name = 'UnsupportedConsistencyError';
 }
 
-/** @throws UnsupportedConsistencyError; HistoryStructureError for an impossible initial value */
+/**
+ * Chooses the checker for a history model and a consistency model.
+ * @throws UnsupportedConsistencyError; HistoryStructureError for an impossible initial value
+ */
 export function examine(question: Question<Consistency>): Examination {
   const { model, consistency } = question;
   const checker = CHECKERS[model];
@@ -26,7 +29,7 @@ function weakerOf(model: HistoryModel): readonly Consistency[] {
   return checker.examineWeaker === undefined ? [] : (checker.weaker ?? CONSISTENCY_MODELS);
 }
 
-/** Whether only the linearizability of each key is checked. Threads can then share the keys. */
+/** Whether the keys can be split between threads, which requires that only the linearizability of each key is checked. */
 export function canShareKeys({ model, consistency }: Question<Consistency>): boolean {
   return consistency === 'strict-serializable' && CHECKERS[model].canShareKeys === true;
 }

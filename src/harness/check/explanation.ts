@@ -8,9 +8,9 @@ import type { ZoneConflict } from './zones.ts';
 
 export interface ExplainedOperation {
   readonly operation: Operation;
-  /** The operation in the model's words, such as 'read -> 3'. */
+  /** The operation as the model describes it, such as 'read -> 3'. */
   readonly text: string;
-  /** False if the outcome is unknown, or if the operation was still in flight. */
+  /** Whether the operation must be part of the order. False if its outcome is unknown, or if it was still in flight. */
   readonly required: boolean;
 }
 
@@ -46,15 +46,18 @@ export interface Violation {
   readonly key: string | undefined;
   readonly required: readonly Operation[];
   readonly optional: readonly Operation[];
-  /** Operations that returned before this one are known to be linearizable. */
+  /** The operation at which the search got stuck. All operations that returned before it are known to be linearizable. */
   readonly stuck: Operation | undefined;
   /** Conflict that was found without a search. */
   readonly conflict: ZoneConflict | undefined;
-  /** Awaited regularly. May throw to stop. */
+  /** Yields to the event loop. It is awaited regularly, and may throw to stop the explanation. */
   readonly breathe: () => Promise<void>;
 }
 
-/** Search steps for each phase (end of the prefix, its order, witness): half a second. */
+/**
+ * Step budget for each of the three searches of an explanation: the stuck operation, the order before it, and the minimal
+ * conflict. It lasts about half a second.
+ */
 const BUDGET_STEPS = 2_000_000;
 const BREATHE_AFTER_STEPS = 20_000;
 /** Number of the prefix's last operations to keep. They show how the state came about. */
@@ -115,7 +118,7 @@ class Explainer {
     };
   }
 
-  /** Allows half a second per phase, or more if a single search takes longer. */
+  /** Resets the step budget for the next search. Long histories get extra steps. */
   #refill(): void {
     this.#budget = BUDGET_STEPS + 20 * this.#violation.required.length;
   }
@@ -131,7 +134,7 @@ class Explainer {
     let low = stuck === undefined ? -1 : byReturn.indexOf(stuck) - 1;
     let high = byReturn.length - 1;
     for (let stride = 1; high - low > 1 && this.#budget > 0; stride *= 2) {
-      // Often the lower bound is the answer, or close to it.
+      // Probe near the lower bound first, because the stuck operation is usually there.
       const at = Math.min(low + stride, (low + high) >>> 1);
       const part = this.#cutEnd((byReturn[at] as Operation).returnedAt + 1);
       if (await this.#isViolated(part, false)) high = at;
@@ -165,8 +168,8 @@ class Explainer {
   }
 
   /**
-   * Finds the latest beginning from which the part is impossible in every state. The state sums up all that returned
-   * earlier, and operations in flight become optional. A later beginning makes a stronger claim.
+   * Returns the shortest suffix of `part` that is impossible from every starting state, or undefined if there is none. The
+   * starting state stands for all operations that returned earlier. Operations in flight at the cut become optional.
    */
   async #cutBegin(part: Part): Promise<Part | undefined> {
     const from = (at: number): Part => {
@@ -175,12 +178,12 @@ class Explainer {
       const straddling = part.required.slice(0, at).filter((operation) => operation.returnedAt > position);
       return { required, optional: this.#inOrder([...part.optional, ...this.#changing(straddling)]) };
     };
-    // Most violations are local: go back in growing strides, then bisect the last one.
+    // Most violations involve only recent operations: go back in doubling strides, then bisect the last stride.
     let high = part.required.length;
     let low = high - 1;
     for (let stride = 1; low >= 0 && !(await this.#isViolated(from(low), true)); stride *= 2) {
       high = low;
-      // The beginning counts too: the history may be impossible in every initial state.
+      // Always try index 0 too, because the whole history may be impossible in every initial state.
       low = low === 0 ? -1 : Math.max(0, low - stride);
     }
     while (low >= 0 && high - low > 1) {
@@ -211,7 +214,10 @@ class Explainer {
     }
   }
 
-  /** Removes candidates that cannot help a kept operation. Returns `part` if all of them can. */
+  /**
+   * Removes the candidates from `part`, except those that could make a remaining operation possible. Returns `part` itself if
+   * nothing can be removed.
+   */
   #without(part: Part, candidates: readonly Operation[]): Part {
     const all = [...part.required, ...part.optional];
     const machine = this.#violation.model.compile(all);
@@ -221,7 +227,7 @@ class Explainer {
       const numbers = [...all.keys()];
       const asked = numbers.filter((at) => dropped.has(all[at] as Operation));
       const kept = numbers.filter((at) => !dropped.has(all[at] as Operation));
-      // A kept operation may itself need another candidate. Repeat until nothing has to come back.
+      // A candidate that is put back may itself need another one. Repeat until no more are put back.
       machine.helpful(asked, kept).forEach((helpful, at) => helpful && dropped.delete(all[asked[at] as number] as Operation));
     }
     if (dropped.size === 0) return part;
@@ -259,7 +265,7 @@ class Explainer {
     await this.#violation.breathe();
   }
 
-  /** Returns operations that may change the state. Incomplete observations show nothing. */
+  /** Returns the operations that may change the state. A read that has not completed proves nothing, and so is left out. */
   #changing(operations: readonly Operation[]): readonly Operation[] {
     const machine = this.#violation.model.compile(operations);
     return operations.filter((_, at) => machine.effect(at) !== 'none');

@@ -44,7 +44,7 @@ export async function checkFifoQueue(
 
 interface Passage {
   readonly enqueue: Operation;
-  /** Undefined if the value stayed in the queue. */
+  /** The dequeue that returned the value. Undefined if the value stayed in the queue. */
   readonly dequeue: Operation | undefined;
 }
 

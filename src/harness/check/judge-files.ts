@@ -18,7 +18,7 @@ export async function* judgeFiles(
   signal: AbortSignal,
 ): AsyncGenerator<Judgement> {
   const waiting = paths.map(() => Promise.withResolvers<Judgement>());
-  // A failure is thrown where the iteration waits for it. Some promises are never awaited.
+  // Prevent unhandled rejections: the iteration throws the failure, and may never await the other promises.
   for (const { promise } of waiting) promise.catch(() => undefined);
   const workers = Array.from({ length: Math.min(threads, paths.length) }, () => {
     return new Worker(entryPoint(new URL('./judge-worker.ts', import.meta.url), import.meta.url), { execArgv: [] });

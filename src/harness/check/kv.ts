@@ -47,12 +47,14 @@ class KvMachine implements Machine {
   readonly initial: number;
   readonly flow = undefined;
   readonly #kinds: Uint8Array;
-  /** For get and put the text's state; for append the text's number in `#appended`. */
+  /**
+   * The argument of each operation. For get and put it is the state for the text, and for append the text's index in `#appended`.
+   */
   readonly #arguments: Int32Array;
   readonly #states = new Interner();
   readonly #appended = new Interner();
   readonly #read: readonly string[];
-  /** state * appended texts + text -> state. Saves the time to build and hash long texts. */
+  /** Caches the result of each append, keyed by `state * #appended.size + text`. That saves building and hashing long texts. */
   readonly #steps = new Map<number, number>();
 
   constructor(operations: readonly Operation[]) {
@@ -102,7 +104,7 @@ class KvMachine implements Machine {
   }
 
   helpful(operations: readonly number[], among: readonly number[]): readonly boolean[] {
-    // A get that does not contain a put or appended text was not helped by it.
+    // A put or append can matter only to a get whose result contains its text.
     const gets = among.filter((operation) => this.#kinds[operation] === GET);
     const seen = [...new Set(gets.map((get) => this.#states.value(this.#arguments[get] as number)))] as string[];
     return operations.map((operation) => {

@@ -45,7 +45,7 @@ interface Examined {
   readonly partitions: number;
   readonly operations: number;
   readonly steps: number;
-  /** Acknowledged appends that no later read saw. Only lists show this. */
+  /** Number of acknowledged appends that no later read saw. Only the checker for lists sets it. */
   readonly lost?: number;
 }
 
@@ -59,7 +59,7 @@ export type LinearizabilityResult =
     })
   | (Examined & { readonly verdict: 'unknown'; readonly reason: string });
 
-/** Steps in one turn of a key. Takes a few milliseconds. */
+/** Number of search steps that one key gets before the next key has its turn. They take a few milliseconds. */
 const TURN_STEPS = 20_000;
 /** Steps after which the event loop gets a turn. */
 const YIELD_AFTER_STEPS = 40_000;
@@ -80,7 +80,10 @@ export async function checkLinearizability(
 interface Partition {
   readonly key: string | undefined;
   readonly operations: number;
-  /** Operations to order. Both lists are empty before the first turn and after the last. */
+  /**
+   * The key's operations: those that happened (`required`), and those that may have (`optional`). Both lists are filled only
+   * while the key is being checked.
+   */
   required: Operation[];
   optional: Operation[];
   search: Search | undefined;
@@ -101,7 +104,7 @@ class Check {
   /** Keys that were given up because they need too much memory. */
   readonly #abandoned: Partition[] = [];
   #hasSucceeded = false;
-  /** Whether any operation could have been impossible. */
+  /** Whether any operation could have revealed a violation. A history of only writes cannot. */
   #isTested = false;
   #cacheBytes = 0;
   #steps = 0;
@@ -186,7 +189,7 @@ class Check {
     const outOfMemory = this.#cacheBytes > this.#maxCacheBytes;
     if (status === 'running' && !outOfMemory) return 'running';
     if (status === 'running') this.#abandoned.push(partition);
-    // The cache is by far the largest part, and no longer needed.
+    // The key's search cache is freed now, so it no longer counts towards the memory limit.
     this.#cacheBytes -= search.cacheBytes;
     return this.#finish(partition);
   }

@@ -1,7 +1,7 @@
-// Checks locks with leases and fencing tokens. A holder is sure of the lock from the response to its acquire until it
-// calls release. The system is bound only until the lease ends, which is not before the call of the acquire plus the
-// lease. M. Kleppmann describes the gap between the two, and the tokens that close it, in Designing Data-Intensive
-// Applications (2017), chapter 8.
+// Checks locks with leases and fencing tokens. A client believes that it holds the lock from the response to its acquire until it
+// calls release. The system guarantees the lock only until the lease ends, at the earliest one lease time after the call of the
+// acquire. M. Kleppmann describes the gap between the two, and the tokens that close it, in Designing Data-Intensive Applications
+// (2017), chapter 8.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Exclusion, EXCLUSIONS } from '../history/promises.ts';
@@ -22,7 +22,7 @@ interface Holder {
   readonly calledAt: number;
   readonly grantedAt: number;
   readonly grantedNs: number;
-  /** The earliest end of its lease. Infinity without one. */
+  /** The earliest time at which the holder's lease can end. Infinity if it has no lease. */
   readonly expiresNs: number;
   /** Position in the history of the holder's first call of release. */
   releasedAt: number;
@@ -69,7 +69,7 @@ export function checkLock(store: OperationStore, promise: Exclusion): CheckerVer
     totals.withToken += holders.filter(({ token }) => token !== undefined).length;
   }
   const overlaps = early.count + late.count;
-  /** Says how the cases of a finding add up to the counts beside it. */
+  /** Returns a suffix that says how many cases this finding covers, so that it agrees with the counts shown beside it. */
   const howMany = (cases: Cases): string => {
     if ((cases !== early && cases !== late) || cases.count === overlaps)
       return cases.count > 1 ? ` (the first of ${cases.count} such cases)` : '';
@@ -182,11 +182,12 @@ function holderOf(row: number, operation: Operation): Holder {
 }
 
 /**
+ * Finds clients that held the lock at the same time.
  * @param early receives the cases in which two leases overlap
  * @param late receives the overlaps in which a lease may have ended
  */
 function findOverlaps(byGrant: readonly Holder[], early: Cases, late: Cases): void {
-  /** The first holder whose lease still runs. */
+  /** Index of the earliest holder that has not released the lock, and whose lease has not ended. */
   let first = 0;
   let longest: Holder | undefined;
   for (const holder of byGrant) {
@@ -194,7 +195,8 @@ function findOverlaps(byGrant: readonly Holder[], early: Cases, late: Cases): vo
     const hasEnded = (each: Holder) => each !== holder && (each.releasedAt < grantedAt || each.expiresNs <= grantedNs);
     while (hasEnded(byGrant[first] as Holder)) first++;
     const other = byGrant[first] as Holder;
-    // A response may come so late that its whole lease was over before the other's began.
+    // A grant's response may arrive so late that its lease ended before the other holder's began. That is not an overlap of
+    // leases.
     if (other !== holder && expiresNs > other.grantedNs) note(early, other.row, holder.row, other.activeRow);
     else if (longest !== undefined && longest.activeAt > grantedAt) note(late, longest.row, holder.row, longest.activeRow);
     if (longest === undefined || holder.activeAt > longest.activeAt) longest = holder;

@@ -3,7 +3,7 @@
 import { isSet } from '../history/value.ts';
 import type { Operation } from './operation.ts';
 
-/** Returned for a step that is not possible in this state. */
+/** The result of `Machine.step` for an operation that is not possible in the given state. */
 export const ILLEGAL = -1;
 
 /**
@@ -18,7 +18,7 @@ export type Effect = 'none' | 'overwrite' | 'update';
  */
 export type Role = 'required' | 'optional' | 'ignored';
 
-/** For models in which each operation leads to one known state or needs one known state. */
+/** The state that each operation produces or needs. Only models in which those states are known in advance have it. */
 export interface Flow {
   /** Number of states. They are numbered from 0. */
   readonly states: number;
@@ -41,11 +41,11 @@ export interface Machine {
    * turn a violation into a valid history. May return true when unsure.
    */
   helpful(operations: readonly number[], among: readonly number[]): readonly boolean[];
-  /** Shows the search when it leaves a state that is still needed and never comes back. */
+  /** Lets the search detect early that it leaves a state which is still needed and cannot be restored. */
   readonly flow: Flow | undefined;
   /** Returns states that cover every possible start. Undefined if there are infinitely many. */
   startStates(): readonly number[] | undefined;
-  /** Returns the state as readable text. Undefined if it stands for many. */
+  /** Returns the state as readable text. Undefined if the state represents many values. */
   describeState(state: number): string | undefined;
 }
 
@@ -94,7 +94,7 @@ export function keyOf(value: unknown): unknown {
   return typeof value === 'object' && value !== null ? `\u0000${JSON.stringify(value, inOrder)}` : value;
 }
 
-/** Sorts maps and sets, because their order does not matter. */
+/** A JSON.stringify replacer that sorts maps and sets, because their order does not matter. */
 function inOrder(_key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   if (isSet(value)) return { '#set': value['#set'].map((element) => JSON.stringify(element, inOrder)).sort() };

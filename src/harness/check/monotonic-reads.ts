@@ -40,7 +40,7 @@ export function checkMonotonicAppend(operations: readonly Operation[]): CheckerV
     for (const read of reads) {
       for (; (byReturn[returned]?.returnedAt ?? Number.POSITIVE_INFINITY) < read.calledAt; returned++) {
         const candidate = byReturn[returned] as Operation;
-        // The reads that had returned agree up to here, so the longest stands for all.
+        // The earlier reads are prefixes of one another, so it is enough to compare with the longest.
         if (longest === undefined || lengthOf(candidate) > lengthOf(longest)) longest = candidate;
       }
       if (longest === undefined) continue;

@@ -9,11 +9,11 @@ export interface ObjectDefinition<State> {
   readonly initial: State;
   /** @throws HistoryStructureError for a function or value that the object does not know */
   readonly role: (operation: Operation) => Role;
-  /** See Model. */
+  /** Whether an operation is possible in every state, and so proves nothing. Default: false. */
   readonly isBlind?: (operation: Operation) => boolean;
   /** Whether an operation never changes the state. */
   readonly observes: (operation: Operation) => boolean;
-  /** Returns the next state, or undefined if the operation is impossible. Compared by value. */
+  /** Returns the next state, or undefined if the operation is impossible. States are compared by value. */
   readonly step: (state: State, operation: Operation) => State | undefined;
   readonly describe: (operation: Operation) => string;
 }
@@ -34,7 +34,7 @@ class ObjectMachine<State> implements Machine {
   readonly #operations: readonly Operation[];
   readonly #states = new Interner();
   readonly #symbols: Int32Array;
-  /** Maps state * number of operations + symbol to the next state. */
+  /** Caches the next state for each step, keyed by `state * operations.length + symbol`. */
   readonly #steps = new Map<number, number>();
 
   constructor(definition: ObjectDefinition<State>, operations: readonly Operation[]) {

@@ -9,7 +9,7 @@ function refuse({ index }: Operation, reason: string): never {
   throw new HistoryStructureError(index, reason);
 }
 
-/** Returns 'required' for a successful read that shows something. */
+/** Returns 'required' for a successful read with a usable result, and 'ignored' for any other read. */
 function roleOfRead({ outcome, output }: Operation, nilIsUnknown: boolean) {
   return outcome === 'ok' && !(nilIsUnknown && (output ?? null) === null) ? ('required' as const) : ('ignored' as const);
 }
@@ -62,15 +62,15 @@ export function semaphoreModel(name: 'mutex' | 'semaphore', permits: number): Mo
 }
 
 interface Versioned {
-  /** Null until an operation has shown it. */
+  /** The register's version. Null until an operation has shown it. */
   readonly version: number | null;
   readonly value: unknown;
 }
 
 /**
- * Register with read, write and cas of [version, value]. Every change adds 1 to the version. Invocations contain no
+ * Model of a register with read, write and cas of [version, value]. Every change adds 1 to the version. Invocations contain no
  * version, and results may lack it.
- * @param initial a version of null means that the register may begin at any
+ * @param initial the first state; a null version means that the register may begin at any version
  */
 export function versionedRegisterModel(initial: Versioned): Model {
   const pairOf = (operation: Operation, value: unknown) =>
@@ -84,12 +84,12 @@ export function versionedRegisterModel(initial: Versioned): Model {
     if (version === null || Number.isSafeInteger(version)) return version as number | null;
     return refuse(operation, `a version is a whole number below 2^53, not ${describeValue(version)}`);
   };
-  /** The version that the operation found. */
+  /** Returns the version that the register had just before the operation, or null if unknown. */
   const foundVersion = (operation: Operation) => {
     const answered = answeredVersion(operation);
     return answered === null || operation.f === 'read' ? answered : answered - 1;
   };
-  // Versions only grow, so the first operation that shows one has found the lowest.
+  // Returns the lowest version that any operation found. Versions only grow, so that is the first known version.
   const lowestIn = (operations: readonly Operation[]) =>
     operations.reduce((lowest, operation) => Math.min(lowest, foundVersion(operation) ?? Infinity), Infinity);
   const modelWith = (lowest: number) =>

@@ -16,7 +16,7 @@ function instant(ns: number): string {
   return ns < 1e9 ? formatDuration(ns / 1e6) : `${(ns / 1e9).toFixed(3)}s`;
 }
 
-/** @param text the operation in its model's words */
+/** Formats an operation with its times, process and outcome. `text` is the model's description of it. */
 export function lineOf(operation: Operation, text: string): string {
   const { index, process, node, outcome, error } = operation;
   const where = node === undefined ? '' : ` on ${node}`;

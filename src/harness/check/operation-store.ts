@@ -7,15 +7,15 @@ import type { Operation, OperationSink, Outcome } from './operation.ts';
 
 const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'unknown'];
 
-/** Number of rows in a block. With blocks, growing copies nothing. */
+/** Number of rows in a block. Storing rows in blocks lets the store grow without copying. */
 const BLOCK_ROWS = 1_024;
 
-// Fields of a row. They are stored next to each other because they are read together.
+// Offsets of the integer fields within a row. They are stored next to each other because they are read together.
 const CALLED_AT = 0;
-/** -1 means never. */
+/** Position of the operation's return, or -1 if it never returned. */
 const RETURNED_AT = 1;
 const KEY = 2;
-/** Number of the function, times the number of outcomes, plus the outcome. */
+/** The function and the outcome, packed as `function index * OUTCOMES.length + outcome index`. */
 const ENDED = 3;
 const PROCESS = 4;
 /** Number of the node's name, or 0 if there is none. */
@@ -33,7 +33,7 @@ class Block {
 
 /** A thread's share of the keys: every `of`th key, starting at `number`. */
 export interface Share {
-  /** 0 to `of` - 1. */
+  /** Index of this share, from 0 to `of` - 1. */
   readonly number: number;
   readonly of: number;
 }
@@ -153,7 +153,7 @@ export class OperationStore implements OperationSink {
     if (index !== calledAt || error !== undefined) this.#extras.set(row, { index, error });
   }
 
-  /** @param row as returned by `add` */
+  /** Returns the operation in a row that `add` returned. */
   at(row: number): Operation {
     const [{ integers, calledNs, tookNs, input, output }, at] = this.#place(row);
     const integer = at * INTEGERS;

@@ -5,7 +5,7 @@ import type { Timeline } from './timeline.ts';
 
 /** Operations grouped by state, with the progress within each group. */
 interface Ranked {
-  /** State of each operation, or -1. */
+  /** The state that each operation produces or needs, or -1 if it has none. */
   readonly stateOf: Int32Array;
   /** Offset in `operations` where each state's group starts, plus one entry for the end. */
   readonly begin: Int32Array;
@@ -80,7 +80,11 @@ function byCall({ operations }: Timeline): number[] {
   return order.sort((a, b) => (operations[a]?.calledAt ?? 0) - (operations[b]?.calledAt ?? 0));
 }
 
-/** @param order operations, sorted as within each state @param stateOf operation to state, or -1 */
+/**
+ * Groups the operations by state.
+ * @param order the operations, in the order that they keep within each group
+ * @param stateOf the state of each operation, or -1
+ */
 function ranked(states: number, order: readonly number[], stateOf: Int32Array): Ranked {
   const begin = new Int32Array(states + 1);
   for (const operation of order) {

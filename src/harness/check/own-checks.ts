@@ -15,7 +15,7 @@ import { lineOf } from './operation-line.ts';
 import type { CheckerVerdict } from './verdict.ts';
 
 export interface Limits {
-  /** Milliseconds, above 0. A function that blocks the thread cannot be interrupted. */
+  /** Time limit for one check in milliseconds, above 0. A function that blocks the thread cannot be interrupted. */
   readonly timeLimitMs: number;
   readonly clock: Clock;
 }
@@ -106,7 +106,7 @@ function checkModel(
     initial: init,
     role: roleOfChange,
     observes: () => false,
-    // A step may change the state that it receives, but the old state is still needed.
+    // Pass a copy, because the user's `step` may mutate the state, and the search still needs the old one.
     step: (state, operation) => step(structuredClone(state), operation),
     describe,
   });

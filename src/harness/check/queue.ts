@@ -97,7 +97,7 @@ function groupByItem(operations: readonly Operation[]): Grouped {
   return { all: [...items.values()], empties, unanswered, isDrained };
 }
 
-/** Finds the first value that no promise allows. */
+/** Finds the first value that came out of the queue without having gone in before. No delivery guarantee allows that. */
 function impossibleItems(items: readonly Item[]): Finding[] {
   for (const { value, enqueues, dequeues } of items) {
     if (enqueues.length === 0)
@@ -105,7 +105,7 @@ function impossibleItems(items: readonly Item[]): Finding[] {
     const byReturn = dequeues.toSorted((a, b) => a.returnedAt - b.returnedAt);
     const early = byReturn.find((dequeue, at) => (enqueues[at]?.calledAt ?? -1) > dequeue.returnedAt);
     if (early === undefined) continue;
-    // If it had gone in once before, it came out too often.
+    // If this is not the value's first dequeue, it is only a duplicate, which at-least-once delivery allows.
     const breaks = PROMISES.filter((promise) => early === byReturn[0] || promise !== 'at-least-once');
     return [{ breaks, reason: `${describeValue(value)} came out before it went in`, involved: [early, ...enqueues] }];
   }

@@ -76,7 +76,7 @@ export function describeListOperation(operation: Operation): string {
   return `read -> ${operation.outcome === 'ok' ? describeList(listOf(operation)) : '?'}`;
 }
 
-/** Shows only the end of a long list. */
+/** Formats a list. Of a long list, it shows only the last elements and the length. */
 export function describeList(list: readonly unknown[]): string {
   if (list.length <= 8) return describeValue(list);
   return `${describeValue(list.slice(-6)).replace('[', '[..., ')} (${list.length} elements)`;

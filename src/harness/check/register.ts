@@ -9,7 +9,7 @@ import { HistoryStructureError } from './operation.ts';
 export interface RegisterOptions {
   /** Value before the first write. Default: null. */
   readonly initial?: unknown;
-  /** Whether a read of null shows nothing, as in Knossos, instead of no value. Default: false. */
+  /** Whether a read of null means "result unknown", as in Knossos, instead of "no value". Default: false. */
   readonly nilReadIsUnknown?: boolean;
 }
 
@@ -58,7 +58,7 @@ function describe(operation: Operation): string {
   return `cas ${describeValue(from, 30)} -> ${describeValue(to, 30)}`;
 }
 
-/** Stands for all values that were never read or compared. They cannot be told apart. */
+/** One state for all values that no operation read or compared. The history cannot tell them apart. */
 const UNREAD = Symbol('a value that was not read');
 
 function kindOf({ f, outcome }: Operation): number {
@@ -70,7 +70,7 @@ class RegisterMachine implements Machine {
   readonly initial: number;
   readonly flow: Flow;
   readonly #kinds: Uint8Array;
-  /** Value that was read or compared. */
+  /** The value that each operation read or compared, as a state number, or -1. */
   readonly #expected: Int32Array;
   readonly #written: Int32Array;
   readonly #values = new Interner();

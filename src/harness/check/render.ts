@@ -18,7 +18,7 @@ export function explain(result: LinearizabilityResult, mostShown = SHOWN): strin
   if (result.verdict === 'valid') return `valid: ${examined}: all can be put in one order`;
   if (result.verdict === 'unknown') return printable(`unknown: ${result.reason} (${examined})`);
   const { reason, explanation } = result;
-  // For lists, the note below says the same.
+  // Skip the reason if it equals the explanation's note, as it does for lists.
   const name = reason === undefined || reason === explanation.note ? [] : [`  ${reason}`];
   return [`violated: not linearizable (${examined})`, ...name, ...violationLines(explanation, mostShown)]
     .map(printable)

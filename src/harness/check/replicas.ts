@@ -45,8 +45,8 @@ export class Replicas {
   }
 
   /**
-   * Undefined if there was nothing to compare.
-   * @param operations show which missing elements were acknowledged; may be empty
+   * Compares the members' final reads. Returns undefined if there was nothing to compare.
+   * @param operations used to tell which missing elements were acknowledged; may be empty
    */
   verdict(operations: readonly Operation[]): CheckerVerdict | undefined {
     const objects = [...this.#answers.values()];

@@ -36,7 +36,7 @@ export function reportOf(checked: CheckedFile, durationMs: number): CheckedHisto
   };
 }
 
-/** The deprecated fields of a result. */
+/** Returns the deprecated fields that programs written for version 0.1.0 still read. */
 function earlierFieldsOf(result: CheckerResult): Partial<CheckedResult> {
   if (!('steps' in result)) {
     return {

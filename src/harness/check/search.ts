@@ -31,11 +31,11 @@ export class Search {
   readonly #machine: Machine;
   readonly #cache = new ConfigurationCache();
 
-  // The linked list of the remaining nodes, which are not lifted.
+  // A doubly linked list of the call and return nodes whose operations are not linearized yet.
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
 
-  // The current configuration.
+  // The current state of the object. Together with the next four fields it forms the search's `Configuration`.
   #state: number;
   readonly #required: Int32Array;
   readonly #optional: Int32Array;
@@ -44,12 +44,12 @@ export class Search {
   /** Whether the operation just taken is an optional overwrite that nothing has observed yet. */
   #unobserved = false;
 
-  // The linearized operations, and for each the values that it replaced.
+  // The stack of linearized operations. The next three stacks hold the values to restore when one is undone.
   readonly #taken: number[] = [];
   readonly #states: number[] = [];
   readonly #highs: number[] = [];
   readonly #unobserveds: boolean[] = [];
-  /** True for operations that were taken without an alternative. */
+  /** For each linearized operation, whether it was the only choice, so that backtracking can skip it. */
   readonly #forced: boolean[] = [];
   readonly #outstanding: Outstanding;
 
@@ -71,7 +71,7 @@ export class Search {
     this.#required = new Int32Array((requiredCount + 31) >>> 5);
     this.#optional = new Int32Array((operations.length - requiredCount + 31) >>> 5);
     const nodes = 2 * requiredCount + 1;
-    // A ring through the head, node 0, so that lifting never meets an end.
+    // The list is a ring with node 0 as its head, so that removing a node needs no check for the ends.
     this.#next = Int32Array.from({ length: nodes }, (_, node) => (node + 1) % nodes);
     this.#previous = Int32Array.from({ length: nodes }, (_, node) => (node + nodes - 1) % nodes);
     this.#outstanding = new Outstanding(timeline);
@@ -157,8 +157,8 @@ export class Search {
   }
 
   /**
-   * Linearizes an operation, then all possible observations. Undoes this and returns false if the
-   * search has been there before.
+   * Linearizes an operation, and then all reads that have become possible. Undoes this and returns false if the search has
+   * visited the resulting configuration before.
    */
   #take(operation: number, state: number): boolean {
     if (state !== this.#state && this.#outstanding.isDeadEnd(this.#state, operation)) return false;
@@ -195,7 +195,7 @@ export class Search {
     });
   }
 
-  /** Linearizes all possible observations. Returns the first outstanding return, or 0. */
+  /** Linearizes all read-only operations that are possible now. Returns the first remaining return node, or 0. */
   #observe(): number {
     const { operationOf, isReturn } = this.#timeline;
     let last = 0;
@@ -249,7 +249,7 @@ export class Search {
     this.#lift(returnNode[operation] as number);
   }
 
-  /** Undoes the last operation. Returns whether it was forced. */
+  /** Undoes the last linearized operation. Returns whether it was the only choice. */
   #pop(): boolean {
     const operation = this.#taken.pop() as number;
     this.#state = this.#states.pop() as number;
@@ -275,7 +275,7 @@ export class Search {
     this.#previous[next] = previous;
   }
 
-  /** Restores a node. Its neighbours are right if nodes are restored in reverse order. */
+  /** Puts a removed node back into the list. Nodes must be restored in the reverse order of their removal. */
   #unlift(node: number): void {
     this.#next[this.#previous[node] as number] = node;
     this.#previous[this.#next[node] as number] = node;

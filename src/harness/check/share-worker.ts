@@ -1,4 +1,4 @@
-// A thread that checks one share of a long history.
+// A worker thread that checks a subset of the keys of a long history.
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { known } from '../../runtime/assert.ts';

@@ -13,12 +13,15 @@ import type { ShareRequest, ShareResult } from './share-worker.ts';
 
 /** Smallest file size for which a thread saves more time than it takes to start. */
 const LONG_BYTES = 32 * 1024 * 1024;
-/** Each thread reads everything, so a third would save little and need as much memory. */
+/** Maximum number of threads. Each reads the whole file, so a third would save little time and need as much memory again. */
 const MAX_THREADS = 2;
 /** Memory that a thread may fill before it collects garbage, in MiB. */
 const YOUNG_MB = 8;
 
-/** For CheckFileOptions.help: starts threads if the file is long enough. @param threads limit */
+/**
+ * Returns a function for `CheckFileOptions.help` that starts worker threads if the file is long. `threads` is their limit,
+ * including this thread.
+ */
 export function helpWith(path: string, threads: number): (options: AskedOfFile) => Helpers | undefined {
   return (options) => {
     const file = path === STANDARD_INPUT ? undefined : statSync(path, { throwIfNoEntry: false });
@@ -27,7 +30,7 @@ export function helpWith(path: string, threads: number): (options: AskedOfFile) 
   };
 }
 
-/** Threads that check all shares but the first. */
+/** The worker threads that check all key subsets except the first, which the calling thread checks. */
 export class Helpers implements Help {
   readonly share: Share;
   readonly #workers: readonly Worker[];
@@ -45,11 +48,11 @@ export class Helpers implements Help {
       const [result] = (await once(worker, 'message')) as [ShareResult];
       return result;
     });
-    // A failure is thrown in `join`, which may never be called.
+    // Prevent unhandled rejections: a failure is thrown by `join`, which may never be called.
     for (const answer of this.#answers) answer.catch(() => undefined);
   }
 
-  /** Combines the results of all shares. Rejects if a thread failed. @param own the first one */
+  /** Combines the workers' results with `own`, the calling thread's result. Rejects if a worker failed. */
   async join(own: LinearizabilityResult): Promise<LinearizabilityResult> {
     const answers = await Promise.all(this.#answers);
     const result = joined([own, ...answers.filter((answer) => 'steps' in answer)]);

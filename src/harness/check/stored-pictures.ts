@@ -7,7 +7,7 @@ import type { CheckerResult } from './checkers/checker.ts';
 import { picturesOf } from './report.ts';
 
 const MAX_PICTURES = 3;
-/** A longer cycle is explained in words alone. */
+/** A violation with more operations than this gets no drawing, only its text. */
 const MAX_OPERATIONS = 100;
 
 export function storedPictures(result: CheckerResult): Pick<CheckResult, 'violations'> {

@@ -1,4 +1,4 @@
-// Names what a system promised, and the strongest promise that it kept.
+// Names the consistency model that a system promised, and the strongest one that held.
 
 import { type Consistency, SESSION_GUARANTEES } from '../history/promises.ts';
 import type { CheckResult } from '../result/schema.ts';
@@ -8,7 +8,7 @@ import type { Limits } from './own-checks.ts';
 
 const STRICT = 'strict-serializable';
 const SESSIONS: ReadonlySet<string> = new Set(SESSION_GUARANTEES);
-/** These imply all session guarantees. */
+/** Consistency models that imply all session guarantees. */
 const ORDERED: ReadonlySet<string> = new Set([STRICT, 'strong-session-serializable']);
 /** Time limit for checking the weaker models of a history that is not linearizable. The verdict is known by then. */
 const SECOND_LOOK_MS = 10_000;
@@ -26,7 +26,7 @@ export async function promiseOf(checked: CheckedFile, limits: Limits): Promise<P
   const satisfies = satisfiesIn(results) ?? (isViolated ? await weakerThatHold(checked, limits) : undefined);
   if (satisfies === undefined) return consistency === STRICT ? {} : { promised: consistency };
   const strongest = strongestOf(satisfies, consistency);
-  // Doubt about all promises does not show that none held.
+  // Report 'none' only for a violation. An unknown verdict does not show that no model held.
   return {
     promised: wordFor(consistency),
     ...((strongest !== undefined || isViolated) && { strongest: wordFor(strongest ?? 'none') }),
@@ -37,7 +37,7 @@ function satisfiesIn([first]: readonly CheckerResult[]): readonly string[] | und
   return first !== undefined && 'satisfies' in first ? first.satisfies : undefined;
 }
 
-/** The search for a linearization knows no weaker models, so another checker reads the history. */
+/** Checks the history again, to find the weaker consistency models that hold. The linearizability checker cannot tell. */
 async function weakerThatHold({ path, model, consistency: promised }: CheckedFile, { timeLimitMs, clock }: Limits) {
   if (promised !== STRICT || !['register', 'register-map', 'append'].includes(model)) return undefined;
   const options = { consistency: 'serializable', clock, timeLimitMs: Math.min(timeLimitMs, SECOND_LOOK_MS) } as const;
@@ -47,9 +47,9 @@ async function weakerThatHold({ path, model, consistency: promised }: CheckedFil
 }
 
 /**
- * Levels of isolation and session guarantees cannot be ranked against each other. So this returns
- * one of the promised sort, if any held.
- * @param satisfies strongest first
+ * Returns the strongest model that held. Isolation levels and session guarantees cannot be ranked against each other, so one of
+ * the same sort as `promised` is preferred.
+ * @param satisfies the models that held, strongest first
  */
 function strongestOf(satisfies: readonly string[], promised: Consistency): string | undefined {
   return satisfies.find((each) => ORDERED.has(each) || SESSIONS.has(each) === SESSIONS.has(promised)) ?? satisfies[0];

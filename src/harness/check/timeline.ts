@@ -28,7 +28,9 @@ export interface Timeline {
   readonly twinBefore: Int32Array;
 }
 
-/** Both lists must be sorted by call. Drops optional operations that make no other one possible. */
+/**
+ * Builds the timeline for a search. Both lists must be sorted by call. Drops optional operations that no other operation needs.
+ */
 export function layOut(model: Model, required: readonly Operation[], optional: readonly Operation[]): Timeline {
   const everything = [...required, ...optional];
   const compiled = model.compile(everything);

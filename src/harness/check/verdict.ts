@@ -7,7 +7,7 @@ import { lineOf } from './operation-line.ts';
 
 /** Operations that contradict one another, for a drawing. */
 export interface Contradiction {
-  /** Such as 'G-single (read skew)'. */
+  /** Name of the anomaly, such as 'G-single (read skew)'. */
   readonly title: string;
   readonly operations: readonly { readonly name?: string; readonly operation: Operation; readonly text: string }[];
   /** Dependencies of a cycle, by the names of operations. Empty if there is no cycle. */
@@ -39,7 +39,7 @@ export type CheckerVerdict =
     })
   | (Examined & { readonly verdict: 'unknown'; readonly reason: string });
 
-/** @param describe formats an operation */
+/** Returns a `violated` verdict that lists the involved operations, each formatted by `describe`. */
 export function contradicted(reason: string, involved: readonly Operation[], describe: (operation: Operation) => string) {
   const explanation = involved.map((operation) => lineOf(operation, describe(operation)));
   return { verdict: 'violated', reason, explanation, culprit: culpritOf(involved) } as const;
@@ -59,7 +59,7 @@ export function sampleOf(values: readonly unknown[]): string {
   return `(${shown.join(', ')}${values.length > SAMPLES ? ', ...' : ''})`;
 }
 
-/** Something that breaks some promises, or leaves them in doubt. */
+/** An observation that breaks some guarantees (`breaks`), or leaves them undecided (`doubts`). */
 export interface Finding {
   readonly breaks?: readonly string[];
   readonly doubts?: readonly string[];
@@ -72,8 +72,8 @@ export interface Finding {
 }
 
 /**
- * Returns the verdict on one promise, with all findings that break it.
- * @param among all promises of the model, strongest first
+ * Returns the verdict on one guarantee (`promise`), with all findings that break it.
+ * @param among all guarantees that the model can have, strongest first
  */
 export function judged(
   examined: Pick<Examined, 'checker' | 'counts'>,

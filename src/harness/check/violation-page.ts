@@ -56,7 +56,7 @@ function sectionOf(report: CheckedHistory): string {
 function partsOf({ verdict, reason, satisfies, violations, explanation }: CheckedResult): string[] {
   const isViolated = verdict === 'violated';
   const holds = satisfies?.join(', ') || 'none of the consistency models';
-  // Without a drawing, show the text at once.
+  // If there is no drawing, show the text explanation expanded.
   const open = violations.length === 0 ? ' open' : '';
   return [
     ...(reason === undefined ? [] : [`<p class="why">${escape(reason)}</p>`]),
@@ -68,14 +68,17 @@ function partsOf({ verdict, reason, satisfies, violations, explanation }: Checke
   ];
 }
 
-/** Returns HTML, also for the page of a run. @param isOnly whether the title is the only explanation */
+/**
+ * Draws one violation as HTML. The page of a run uses it too.
+ * @param isOnly whether the title is the only explanation, and so is emphasised
+ */
 export function pictureOf({ title, operations, dependencies }: ViolationPicture, isOnly: boolean): string {
   const cycle = dependencies.length === 0 ? '' : cycleOf(operations, dependencies);
   return `<p class="${isOnly ? 'why' : 'dim'}">${escape(title)}</p>\n${cycle}\n${timelineOf(operations, cycle !== '')}`;
 }
 
 const LANE = 46;
-/** Width of a letter at 13 pixels. */
+/** Approximate width of one character in pixels, at the drawing's font size of 13 pixels. */
 const LETTER = 7;
 
 /** Returns the borders of the columns in pixels, from 0. Each operation is as wide as its label. */
@@ -97,8 +100,8 @@ function spanOf([from, to]: readonly [number, number] = [0, 0]): number {
 }
 
 /**
- * Draws a row per process and a column per invocation or completion.
- * @param isNamed whether names are enough, because the page has explained them
+ * Draws the operations on a timeline, with a row per process and a column per invocation or completion.
+ * @param isNamed whether to label them only with names such as T1, which the page has already explained
  */
 function timelineOf(operations: readonly InvolvedOperation[], isNamed: boolean): string {
   const processes = [...new Set(operations.map(({ process }) => process))].sort((a, b) => a - b);

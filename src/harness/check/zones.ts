@@ -12,17 +12,17 @@ import type { Timeline } from './timeline.ts';
 /** Operations that produce or need one state. */
 interface Cluster {
   producers: number;
-  /** The only producer, or -1. */
+  /** The operation that produces the state, or -1. It is used only if `producers` is 1. */
   producer: number;
-  /** Completed operation that returned first, or -1. The state existed by then. */
+  /** The completed operation that returned first, or -1. The state must have existed by its return. */
   first: number;
-  /** Completed operation that was called last, or -1. The state still existed or came later. */
+  /** The last-called completed operation that needs the state, or -1. The state must have existed at or after its call. */
   last: number;
 }
 
 /** Up to four operations that cannot be ordered, whatever the others do. */
 export interface ZoneConflict {
-  /** Text for the state that one operation produced, or none. */
+  /** The state that the conflict is about, as readable text. */
   readonly state: string;
   readonly producedBy: 'nothing' | 'one operation' | 'the beginning';
   /** Sorted by their calls. */
@@ -64,7 +64,7 @@ function clustersOf(timeline: Timeline, { states, produces, observes }: Flow): C
       if (cluster === undefined) continue;
       const { first, last } = cluster;
       if (first < 0 || (returnNode[operation] as number) < (returnNode[first] as number)) cluster.first = operation;
-      // A producer does not need the state to last.
+      // Only an operation that observes the state requires it to last. Its producer does not.
       const needs = cluster === observed;
       if (needs && (last < 0 || (callNode[operation] as number) > (callNode[last] as number))) cluster.last = operation;
     }
@@ -83,7 +83,10 @@ function precedesProducer(
   return producer - requiredCount >= (optionalBefore[seen] as number);
 }
 
-/** Returns an operation that cannot have happened while the state lasted, but did. */
+/**
+ * Returns an operation that ran entirely while `state` had to last, but would change that state or is impossible in it. -1 if
+ * none.
+ */
 function intruderOf(timeline: Timeline, state: number, { producers, first, last }: Cluster): number {
   const { machine, operationOf, isReturn, callNode, returnNode } = timeline;
   // The initial state exists before the first operation.

@@ -19,7 +19,7 @@ export interface Question<Promised extends Consistency = ConsistencyModel> {
   /** Possible initial values of the object. At least one. */
   readonly initial: readonly unknown[];
   readonly nilReadIsUnknown: boolean;
-  /** Keys to store and check, if the checker supports it (`canShareKeys`). Default: all. */
+  /** The subset of keys that this thread stores and checks, if the checker supports it (`canShareKeys`). Default: all. */
   readonly share?: Share;
 }
 
@@ -39,11 +39,11 @@ export interface Checker<Weaker extends Consistency = ConsistencyModel> {
   readonly canShareKeys?: boolean;
   /** Checks weaker consistency models. Absent if the model supports only linearizability. */
   examineWeaker?(question: Question<Weaker>): Examination;
-  /** The promises that `examineWeaker` checks. Default: all consistency models. */
+  /** The weaker guarantees that `examineWeaker` can check. Default: all consistency models. */
   readonly weaker?: readonly Weaker[];
 }
 
-/** False for a successful read that returned nothing. */
+/** Whether an operation has a usable result. False only for a successful read that returned nil. */
 export function isAnswered({ f, outcome, output }: Operation): boolean {
   return outcome !== 'ok' || !f.startsWith('read') || (output ?? null) !== null;
 }

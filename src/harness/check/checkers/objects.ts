@@ -10,11 +10,11 @@ export const versionedRegister: Checker = {
   examine: ({ initial: [first] }) => linearizable(new OperationStore(), startsOf(first ?? null).map(versionedRegisterModel)),
 };
 
-/** The initial value is a value at any version, or [version, value]. */
+/** Returns the possible initial states. `initial` is either a value at any version, or [version, value]. */
 function startsOf(initial: unknown): { readonly version: number | null; readonly value: unknown }[] {
   const isVersioned = Array.isArray(initial) && initial.length === 2 && Number.isSafeInteger(initial[0]);
   if (!isVersioned) return [{ version: null, value: initial }];
-  // The register may also hold pairs, and begin with this one.
+  // A pair is ambiguous: it may be [version, value], or the value itself in a register that holds pairs.
   return [
     { version: initial[0] as number, value: initial[1] },
     { version: 0, value: initial },

@@ -13,7 +13,7 @@ import type { OperationStore } from '../operation-store.ts';
 import { type CheckerVerdict, type Finding, judged } from '../verdict.ts';
 import type { Log, LogRecord, LogSink } from './log-sink.ts';
 
-/** The promises that each anomaly breaks. */
+/** The delivery guarantees that each anomaly breaks. */
 const BREAKS = {
   lost: ['exactly-once', 'at-least-once'],
   conflicting: DELIVERIES,
@@ -25,7 +25,7 @@ const BREAKS = {
 type Anomaly = keyof typeof BREAKS;
 const ANOMALIES = Object.keys(BREAKS) as Anomaly[];
 
-/** The words for one case, and the rows of its operations. The first row is the culprit. */
+/** One case of an anomaly: its description, then the store rows of its operations. The first row is the operation to blame. */
 type Case = readonly [description: string, ...rows: number[]];
 type Note = (anomaly: Anomaly, explain: () => Case) => void;
 
@@ -80,9 +80,12 @@ class LogCheck {
   readonly #note: Note;
   /** The records in the order of their offsets. */
   readonly #sorted: readonly LogRecord[];
-  /** For each record, the position in `#sorted` of the first one at its offset. */
+  /** The rank of each record: the index in `#sorted` of the first record at its offset. */
   readonly #ranks: Int32Array;
-  /** For each rank, the highest rank at which a gap ends that begins there, and the gap's poll. */
+  /**
+   * Gaps that polls skipped, by the rank at which they begin. `#gapEnds` has the end of the longest gap, and `#gapPolls` its
+   * poll.
+   */
   readonly #gapEnds: Int32Array;
   readonly #gapPolls: Int32Array;
 
@@ -106,7 +109,7 @@ class LogCheck {
     return this.#checkLosses();
   }
 
-  /** Each offset has one value, each value one offset, and nothing is put before a known record. */
+  /** Checks that each offset has one value, that each value has one offset, and that no record is inserted before a known one. */
   #checkRecords(): void {
     const places = new Map<unknown, LogRecord>();
     for (const record of this.#log.records) {
@@ -162,7 +165,7 @@ class LogCheck {
     if (numbers.length === 0) return;
     const row = this.#log.polls.at(poll);
     const after = this.#store.at(row).input as Offset | null;
-    // Nearly every poll has just the records that follow its offset.
+    // Fast path: nearly every poll returns exactly the records that follow its offset.
     const first = this.#ranks[numbers[0] as number] as number;
     const isNext = (this.#sorted[first - 1]?.offset ?? null) === after;
     if (isNext && numbers.every((number, at) => this.#ranks[number] === first + at)) return;
@@ -244,7 +247,7 @@ function byOffset(records: readonly LogRecord[]): LogRecord[] {
   return records.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : Number(keyOf(a) > keyOf(b))));
 }
 
-/** A list or an object is kept as a NUL and its JSON. */
+/** Formats a record's value. `keyOf` has stored lists and objects as a NUL character followed by their JSON. */
 function show(value: unknown): string {
   return describeValue(typeof value === 'string' && value.startsWith('\u0000') ? JSON.parse(value.slice(1)) : value);
 }

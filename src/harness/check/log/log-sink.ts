@@ -1,4 +1,5 @@
-// Receives the operations on logs. Keeps each record once, and of a poll only the records' numbers.
+// Stores the operations on Kafka-like logs. To save memory, each record is stored once, and a poll keeps only the records'
+// indexes.
 
 import { isOffset, type Offset } from '../../history/offsets.ts';
 import { IntList } from '../int-list.ts';
@@ -13,7 +14,7 @@ export interface LogRecord {
   /** The operation that showed the record first, and the position of its return. */
   readonly shownBy: number;
   readonly shownAt: number;
-  /** Another record at the same offset. */
+  /** An earlier record with another value at the same offset, if there is one. */
   readonly rival: LogRecord | undefined;
   readonly number: number;
 }
@@ -22,11 +23,14 @@ export class Log {
   readonly key: string | undefined;
   /** All records, in the order in which they became known. */
   readonly records: LogRecord[] = [];
-  /** The append of each value. */
+  /** The store row of each value's append. */
   readonly appends = new Map<unknown, number>();
-  /** The polls that succeeded. */
+  /** The store rows of the polls that succeeded. */
   readonly polls = new IntList(16);
-  /** The numbers of the records that polls returned, one poll after the other, and where each poll ends. */
+  /**
+   * `polled` has the indexes of the records that all polls returned, one poll after the other. `ends` has the end of each poll in
+   * it.
+   */
   readonly polled = new IntList(16);
   readonly ends = new IntList(16);
   readonly #byOffset = new Map<Offset, LogRecord>();
@@ -35,7 +39,7 @@ export class Log {
     this.key = key;
   }
 
-  /** Returns the number of the record. */
+  /** Notes that an operation showed this value at this offset. Returns the index of the record. */
   show(offset: Offset, value: unknown, shownBy: number, shownAt: number): number {
     const rival = this.#byOffset.get(offset);
     for (let known = rival; known !== undefined; known = known.rival) if (known.value === value) return known.number;

@@ -182,7 +182,7 @@ function ends(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, SHOWN_AT_ENDS), `  ... (${left} not shown)`, ...lines.slice(-SHOWN_AT_ENDS)];
 }
 
-/** Sorts cycles that need the order of time or process last. */
+/** Returns a cycle's sort key. Cycles that depend on real-time or process order come last. */
 function weight({ name }: Cycle): number {
   return name.endsWith('-realtime') ? 2 : name.endsWith('-process') ? 1 : 0;
 }

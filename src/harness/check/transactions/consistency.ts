@@ -13,9 +13,9 @@ export interface Forbidden {
   /** Kinds of edges in forbidden cycles. */
   readonly mask: number;
   readonly walk: Walk;
-  /** With session orders, a cycle counts only if it needs one of them. */
+  /** For session guarantees: a cycle is forbidden only if it depends on one of these orders within a process. */
   readonly sessions?: readonly SessionOrder[];
-  /** Forbidden anomalies without a cycle. */
+  /** The classes of anomalies that the model forbids even without a cycle. */
   readonly gravity: readonly Gravity[];
 }
 

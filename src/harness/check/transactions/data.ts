@@ -5,11 +5,11 @@ import type { DependencyGraph } from './dependency-graph.ts';
 
 /** Which consistency models an anomaly rules out. */
 export type Gravity =
-  /** All models, because nothing in the history can be trusted. */
+  /** Rules out all models, because nothing in the history can be trusted. */
   | 'all'
-  /** Models that promise committed reads: all but read uncommitted. */
+  /** Rules out the models that promise committed reads: all but read uncommitted. */
   | 'committed'
-  /** Snapshot isolation, repeatable read and stronger models. */
+  /** Rules out snapshot isolation, repeatable read and stronger models. */
   | 'snapshot';
 
 export interface Anomaly {
@@ -43,7 +43,7 @@ export interface TransactionData {
   connect(graph: DependencyGraph): readonly Anomaly[];
   describe(transaction: number): string;
   reads(transaction: number): boolean;
-  /** Whether it changed anything, or the given key. */
+  /** Whether the transaction wrote anything. With `key`, whether it wrote that key. */
   writes(transaction: number, key?: string): boolean;
   /** Explains an edge. `first` and `second` are the names to use for the transactions. */
   because(kind: number, before: number, after: number, first: string, second: string): Reason;

@@ -9,12 +9,15 @@ export const RW = 4;
 /** Order of the transactions of one process. */
 export const PROCESS = 8;
 export const REAL_TIME = 16;
-/** Second half of a dependency through a node that connects many transactions. Always allowed. */
+/**
+ * An edge out of a helper node, which stands for dependencies between many transactions. It continues the edge that led to the
+ * helper node, so every search may follow it.
+ */
 export const ONWARD = 32;
 
 /**
- * Which walks count. `free`: all. `apart`: without two rw edges in a row, ignoring ONWARD edges.
- * `single`: with at most one rw edge.
+ * Which paths a cycle search accepts. `free`: all. `apart`: those without two rw edges in a row, ignoring ONWARD edges. `single`:
+ * those with at most one rw edge.
  */
 export type Walk = 'free' | 'apart' | 'single';
 
@@ -27,7 +30,7 @@ export class DependencyGraph {
   #begin = new Int32Array(1);
   /** Edges grouped by node. */
   #edges = new Int32Array(0);
-  // State of searches, by node and rw flag. Stamps make it unnecessary to clear it.
+  // Scratch arrays of `path`, indexed by node and rw flag. Each search uses a new stamp, so they never need clearing.
   #stamp = 0;
   #stamps = new Int32Array(0);
   #arrivedBy = new Int32Array(0);
@@ -101,7 +104,7 @@ export class DependencyGraph {
    */
   components(mask: number, walk: 'free' | 'apart' = 'free'): number[][] {
     const allowed = mask | ONWARD;
-    // A place is a node. For `apart`, it also says whether an rw edge led there.
+    // The search visits "places". A place is a node, and for `apart` also a flag that says whether an rw edge led there.
     const places = walk === 'free' ? this.#nodes : 2 * this.#nodes;
     const index = new Int32Array(places);
     const low = new Int32Array(places);
@@ -226,7 +229,7 @@ export class DependencyGraph {
     for (let distance = 0; front.length > 0 && distance < limit; distance++) {
       const following: number[] = [];
       let arrived = -1;
-      // Grows during the loop: onward edges lead to the same distance.
+      // `front` grows during this loop, because the target of an ONWARD edge has the same distance.
       for (const place of front) {
         if (this.#stamps[place] === stamp && (this.#distance[place] as number) < distance) continue;
         const node = place >>> 1;
@@ -273,7 +276,9 @@ export class DependencyGraph {
   }
 }
 
-/** Returns the flag after an edge: 1 if no rw edge may follow, else 0. -1: not allowed. */
+/**
+ * Returns the rw flag after following an edge: 1 if no rw edge may come next, otherwise 0. Returns -1 if the edge is not allowed.
+ */
 function flagAfter(walk: Walk, flag: number, kind: number): number {
   if (walk === 'free') return 0;
   if (kind === ONWARD) return flag;

@@ -34,7 +34,7 @@ class List {
   }
 }
 
-/** Appends after the last version of a key that was read. */
+/** The appends to a key that come after its last version that any transaction read. */
 interface Tail {
   readonly node: number;
   readonly writers: readonly number[];
@@ -68,8 +68,8 @@ function connectApart(graph: DependencyGraph, writers: readonly number[]): (writ
 export class ListTransactions implements TransactionData {
   readonly name = 'list-append';
   /**
-   * Values are numbers of appended elements, lengths of read lists, or -1 - the number of a
-   * contradicting list. Unsuccessful transactions have only appends.
+   * The steps of all transactions. An append's value is an index into `#elements`. A read's value is the length of its list, or
+   * `-1 - index` into `#odd` if it contradicts the longest list. Unsuccessful transactions have only appends.
    */
   readonly #steps = new StepTable();
   readonly #elements: unknown[] = [];
@@ -301,7 +301,7 @@ export class ListTransactions implements TransactionData {
 
   /** Finds reads that end between two appends of another transaction. */
   #intermediateReads(): Anomaly[] {
-    // Goes through elements first, because few lists end in the middle of a transaction.
+    // First collect the list lengths that end in the middle of a transaction. There are few, so most reads need no check.
     const middles = new Map<List, Map<number, number>>();
     for (const list of this.#lists) {
       for (const [at, element] of list.longest.entries()) {
@@ -380,7 +380,7 @@ export class ListTransactions implements TransactionData {
       graph.addEdge(reader, node, RW);
       return [];
     }
-    // The reader appended too. Through the shared node, it would come before itself.
+    // The reader is one of the writers too. An edge to the shared node would order it before itself, so connect it separately.
     if (updaters.includes(reader)) return [];
     updaters.push(reader);
     tail.apart ??= connectApart(graph, writers);
@@ -430,7 +430,7 @@ export class ListTransactions implements TransactionData {
     throw new AssertionError(`no dependency of kind ${kind} between transactions ${before} and ${after}`);
   }
 
-  /** Returns undefined if the two steps are not the reason. */
+  /** Explains the dependency between two steps. Returns undefined if these steps did not cause it. */
   #reasonOf(kind: number, earlier: number, later: number, first: string, second: string): string | undefined {
     const { longest, name } = this.#lists[this.#steps.key(later)] as List;
     const shown = showName(name);

@@ -5,7 +5,9 @@ import type { TransactionData } from './data.ts';
 import { ONWARD, REAL_TIME, type DependencyGraph } from './dependency-graph.ts';
 import type { TransactionSink } from './sink.ts';
 
-/** Adds a chain of moments, from returned transactions to later calls. The cost is linear. */
+/**
+ * Adds the real-time order as a chain of helper nodes, from transactions that returned to those called later. The cost is linear.
+ */
 export function connectRealTime(graph: DependencyGraph, transactions: TransactionSink, data: TransactionData): void {
   // For each position in the history: transaction + 1 for a call, -transaction - 1 for a return.
   const events = new IntList();

@@ -77,7 +77,7 @@ function checkSessions(
 }
 
 const SERIAL: readonly ConsistencyModel[] = ['serializable', 'repeatable-read'];
-/** Models that the known dependencies decide alone. */
+/** The consistency models that the dependency graph alone can decide, without a search for an order. */
 const WEAKER = CONSISTENCY_MODELS.slice(CONSISTENCY_MODELS.indexOf('snapshot-isolation'));
 /** Up to this many transactions, serializability is always checked. */
 const MAX_SERIAL = 100;

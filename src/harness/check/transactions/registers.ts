@@ -44,7 +44,7 @@ class Register {
 export interface RegisterTransactionsOptions {
   /** Initial value of every register. Default: null. */
   readonly initial?: unknown;
-  /** Whether a read that returned nil shows nothing. Default: false, so there was no value. */
+  /** Whether a read of nil means "result unknown". Default: false, which means that the register had no value. */
   readonly nilIsUnknown?: boolean;
   /** Whether the values that a process writes to a register keep their order. Default: false. */
   readonly inSessionOrder?: boolean;

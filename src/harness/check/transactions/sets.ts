@@ -55,7 +55,7 @@ export class SetTransactions implements TransactionData {
   #outcomeOf: (transaction: number) => Operation['outcome'] = () => 'ok';
   #reads = 0;
 
-  /** @param nilIsUnknown whether a read that returned nil shows nothing; else the set was empty */
+  /** @param nilIsUnknown whether a read of nil means "result unknown"; otherwise it means that the set was empty */
   constructor(nilIsUnknown = false) {
     this.#nilIsUnknown = nilIsUnknown;
   }
@@ -147,9 +147,8 @@ export class SetTransactions implements TransactionData {
   }
 
   /**
-   * Creates two nodes per version. `present` is after those who added its elements and before its
-   * readers. `absent` is after readers of the previous version and before those who added what that
-   * lacks.
+   * Adds a set's dependencies to the graph, with two helper nodes per version of the set. `present` orders the adders of the
+   * version's elements before its readers. `absent` orders its readers before the adders of the elements that it lacks.
    */
   #connectSet(graph: DependencyGraph, { elements, reads }: GrowingSet): void {
     const placed = new Uint8Array(elements.length);

@@ -1,5 +1,5 @@
-// A part of the dependency graph in which each transaction precedes all others. Finds its anomalies
-// and the consistency models that hold.
+// A "tangle" is a strongly connected component of the dependency graph: each of its transactions must precede all others. This
+// file finds a tangle's anomalies, and the consistency models that it rules out.
 
 import type { Operation } from '../operation.ts';
 import { spanOf } from '../operation-line.ts';
@@ -47,15 +47,16 @@ interface Found {
 
 export class Tangle {
   readonly #graph = new DependencyGraph();
-  /** Transactions of the first nodes. */
+  /** The transaction number of each of the graph's first nodes. The remaining nodes are helper nodes. */
   readonly #transactions: readonly number[];
   readonly #data: TransactionData;
   readonly #operationOf: (transaction: number) => Operation;
   readonly #maxSteps: number;
 
   /**
-   * @param component nodes of `whole`; transactions are below `count`
-   * @param maxSteps edges per search
+   * Copies one component of the whole dependency graph.
+   * @param component nodes of `whole`; those below `count` are transactions
+   * @param maxSteps maximum number of edges that one search may visit
    */
   constructor(
     whole: DependencyGraph,
@@ -95,7 +96,7 @@ export class Tangle {
     return this.#operationOf(this.#transactions[node] as number);
   }
 
-  /** Whether a cycle rules out the model. Undefined if the budget was too small. */
+  /** Whether a cycle rules out the consistency model. Undefined if the search reached its step limit. */
   rulesOut(model: ConsistencyModel): boolean | undefined {
     const { mask, walk, sessions } = FORBIDDEN[model];
     if (sessions !== undefined) {
@@ -119,7 +120,7 @@ export class Tangle {
       for (const [earlier, later] of orders) this.#connectSession(graph, session, earlier, later, starts);
     }
     graph.seal();
-    // Without real time, most sessions are in no cycle.
+    // Search only within strongly connected components. Without real-time edges, most sessions are in none.
     const components = new Map(
       graph.components(mask).flatMap((component) => {
         const members = new Set(component);
@@ -186,7 +187,7 @@ export class Tangle {
       if (graph.kind(edge) === ONWARD && hop !== undefined) hop.to = graph.to(edge);
       else hops.push({ kind: graph.kind(edge), from: graph.from(edge), to: graph.to(edge) });
     }
-    // Begins with the transaction that was called first.
+    // Rotate the cycle, so that it begins with the transaction that was called first.
     const earliest = Math.min(...hops.map(({ from }) => from));
     hops.unshift(...hops.splice(hops.findIndex(({ from }) => from === earliest)));
     const label = (node: number) => `T${hops.findIndex(({ from }) => from === node) + 1}`;
