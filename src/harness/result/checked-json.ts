@@ -6,7 +6,8 @@ import { readSavedText } from '../../runtime/saved-text.ts';
 import { ResultError } from './error.ts';
 
 /**
- * @param what the content, for messages: 'gate'
+ * Reads a JSON file, and validates it.
+ * @param what the kind of content, for messages, such as 'gate'
  * @throws ResultError missing, unreadable, empty, truncated, not-json or invalid
  */
 export async function readChecked<T>(path: string, schema: z.ZodType<T>, what: string): Promise<T> {
@@ -35,7 +36,7 @@ export function parseJson(text: string, file: string): unknown {
   }
 }
 
-/** Whether V8 complains about the end of the text, not about something in it. */
+/** Whether a JSON syntax error means that the text is truncated, judged by V8's message and the text's last character. */
 function isCutOff(text: string, reason: string): boolean {
   const position = /at position (\d+)/.exec(reason)?.[1];
   return (

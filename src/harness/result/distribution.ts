@@ -1,10 +1,12 @@
 // Response times in a few dozen bytes: counts in buckets of equal width on a log axis, ten per
 // decade. Coarser than LatencyHistogram, but small enough for every second of a run.
 
-/** Buckets per decade. Each ends 26 % above its beginning. */
+/** Number of buckets per power of ten. Each bucket's upper bound is 26 % above its lower bound. */
 const PER_DECADE = 10;
 
-/** Bucket 0 begins at 1 us and also holds less. The last one ends at 1.1 h and also holds more. */
+/**
+ * Number of buckets. The first begins at 1 us and also counts faster times. The last ends at 1.1 h and also counts slower ones.
+ */
 export const BUCKETS = 96;
 
 /** Edges of the buckets, in microseconds. */
@@ -68,7 +70,7 @@ export class Distribution {
 function bucketOf(us: number): number {
   if (us < 1) return 0;
   const near = Math.min(BUCKETS - 1, Math.floor(Math.log10(us) * PER_DECADE));
-  // The logarithm is rounded, so the exact edges decide.
+  // The logarithm has rounding errors, so compare with the exact bucket edges.
   if (us < (EDGES[near] as number)) return near - 1;
   return us >= (EDGES[near + 1] as number) ? Math.min(BUCKETS - 1, near + 1) : near;
 }

@@ -48,7 +48,7 @@ async function describeCheckout(folder: string, clock: Clock): Promise<Environme
   const commit = await git(folder, clock, 'rev-parse', 'HEAD');
   if (commit === undefined) return undefined;
   const branch = await git(folder, clock, 'symbolic-ref', '--short', '--quiet', 'HEAD');
-  // Untracked files do not count, as in `git describe --dirty`: results are such files.
+  // Ignore untracked files, as `git describe --dirty` does. Result folders are usually untracked.
   const changes = await git(folder, clock, 'status', '--porcelain', '--untracked-files=no');
   // If git cannot say that the checkout is clean, it counts as dirty.
   return { commit, ...(branch ? { branch } : {}), dirty: changes !== '' };

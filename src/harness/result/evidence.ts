@@ -55,7 +55,7 @@ export function promiseWords({ promised, strongest, verdict }: CheckResult): str
   ];
 }
 
-/** Returns the `tailPaths` whose time is mostly in the part 'other'. */
+/** Returns the breakdowns of slow requests (see `tailPaths`) in which more than half of the time is unattributed ('other'). */
 export function unexplainedPaths(traces: Pick<ScenarioTraces, 'criticalPaths'>): CriticalPath[] {
   return tailPaths(traces).filter(isUnexplained);
 }
@@ -64,14 +64,14 @@ export function isUnexplained({ shares }: CriticalPath): boolean {
   return shares.some(({ part, share }) => part === 'other' && share > 0.5);
 }
 
-/** Returns the path at p99, or else that of the slowest requests, for each load and phase except the warm-up. */
+/** Returns the time breakdown at p99, or else that of the slowest requests, for each load and phase except the warm-up. */
 export function tailPaths({ criticalPaths }: Pick<ScenarioTraces, 'criticalPaths'>): CriticalPath[] {
   const has99 = ({ load, phase }: CriticalPath) =>
     criticalPaths.some((path) => path.load === load && path.phase === phase && path.bucket === 'p99');
   return criticalPaths.filter((path) => path.phase !== 'warmup' && path.bucket === (has99(path) ? 'p99' : 'slowest'));
 }
 
-/** Loads without a single success, which matters more than whatever else was measured. */
+/** Returns the loads in which no operation succeeded. Reports show them before any other measurement. */
 export function loadsWithoutSuccess({ loads: all = [], status }: Pick<ScenarioResult, 'loads' | 'status'>): LoadResult[] {
   return all.filter(({ ended, failed, dropped }) => ended === failed && (status === 'complete' || ended + dropped > 0));
 }

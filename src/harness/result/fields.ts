@@ -1,4 +1,4 @@
-// Kinds of fields that many parts of a result have.
+// Schemas of the basic field types that many parts of a result share.
 
 import { z } from 'zod';
 
@@ -11,7 +11,7 @@ export const PHASES = ['warmup', 'baseline', 'fault', 'recovery', 'after'] as co
 export const phase = z.enum(PHASES).describe('Every statistic is split by phase');
 export type Phase = z.infer<typeof phase>;
 
-/** Jepsen's words, except that a compare-and-set which found another value is `ok`, not `fail`. */
+/** The outcome of an operation, named as in Jepsen. Unlike in Jepsen, a compare-and-set that found another value is `ok`. */
 export const outcome = z
   .enum(['ok', 'fail', 'info'])
   .describe(

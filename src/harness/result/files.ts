@@ -55,9 +55,9 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
 }
 
 /**
+ * Reads and validates a run.json.
  * @param path the file or its folder
- * @throws ResultError missing, empty, truncated, not-json, not-a-result, older-schema, newer-schema
- * or invalid
+ * @throws ResultError missing, empty, truncated, not-json, not-a-result, older-schema, newer-schema or invalid
  */
 export async function readRun(path: string): Promise<Run> {
   const file = await runFile(path);
@@ -83,7 +83,7 @@ export async function readRun(path: string): Promise<Run> {
   throw new ResultError('invalid', `${file} does not fit its schema (was it edited?): ${problems(checked.error)}`);
 }
 
-/** @param path run.json or its folder @throws ResultError 'missing' */
+/** Returns the path of run.json, given the file or its folder. @throws ResultError 'missing' */
 async function runFile(path: string): Promise<string> {
   const candidate = await stat(path).catch((error: unknown) => {
     throw new ResultError('missing', `no result at ${path}`, { cause: error });

@@ -43,7 +43,9 @@ export const diagnosis = z.strictObject({
 });
 export type Diagnosis = z.infer<typeof diagnosis>;
 
-/** Splits a sentence of a finding at its backticks. Names are text from outside, and need escaping. */
+/**
+ * Splits a finding's sentence into plain text and the names in backticks. Names come from the tested system, and need escaping.
+ */
 export function piecesOf(sentence: string): { readonly text: string; readonly isName: boolean }[] {
   return sentence
     .split('`')

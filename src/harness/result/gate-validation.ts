@@ -55,11 +55,11 @@ export type Validation = z.infer<typeof validationSchema>;
 
 type ValidationWord = 'slower' | 'faster' | 'same' | 'undecided';
 
-/** Other methods, which decide from the first rounds. */
+/** Simpler statistical methods with which the gate is compared. They decide from the first rounds only. */
 export const CONTROLS = ['single ratio over 5 %', 'Mann-Whitney on raw samples', 'like benchstat'] as const;
 export type Control = (typeof CONTROLS)[number];
 
-/** Benchmarks of one kind, named as in a table: 'the same code, quiet', 'work 5 %'. */
+/** Results for one group of benchmarks, such as 'the same code, quiet' or 'work 5 %'. It is one row of the validation table. */
 export interface ValidationRow {
   readonly name: string;
   readonly isSame: boolean;
@@ -82,10 +82,10 @@ export interface ValidationSummary {
   readonly swapped: SwappedSides;
 }
 
-/** How often the gate would call the same code changed, in gates drawn from measured ones. */
+/** The gate's false alarm rate on identical code, estimated by randomly swapping BASE and HEAD in measured gates. */
 export interface SwappedSides {
   readonly draws: number;
-  /** Shares of benchmarks with an alarm, and of gates with one, 0 to 1. NaN without any. */
+  /** Share of benchmarks with a false alarm, from 0 to 1. `gates` is the share of gates with one. NaN without any. */
   readonly benchmarks: number;
   readonly gates: number;
 }

@@ -13,7 +13,7 @@ export const GATE_FILE = 'gate.json';
 /** Verdicts, with those that need attention first. */
 export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed', 'same'] as const;
 
-/** The measures of a benchmark. The first is always shown, the others if they changed. */
+/** The quantities that the gate measures for a benchmark. Time is always shown, and the others only if they changed. */
 const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions'] as const;
 
 const tree = z.strictObject({

@@ -9,7 +9,7 @@ import { quantileRanks95 } from './quantile-ranks.ts';
 /** Longest latency that can be recorded, an hour. Longer ones are recorded as this, and counted in `clipped`. */
 const HIGHEST_US = 3_600_000_000;
 
-/** With fewer samples above it, a percentile is too noisy to report. */
+/** Minimum number of samples above a percentile. With fewer, the percentile is too noisy to report. */
 const SAMPLES_ABOVE = 10;
 
 /** Each doubling of the latency has 2^10 buckets. Below 2^11 us, each microsecond has its own. */
@@ -42,7 +42,7 @@ export class LatencyHistogram {
 
   /** @param us a latency in microseconds, >= 0 */
   record(us: number): void {
-    // Not `assert`, which would build the message for every sample.
+    // This avoids `assert`, which would build the message string for every sample.
     if (!(us >= 0)) throw new AssertionError(`a latency is not negative: ${us} us`);
     if (us > HIGHEST_US) this.#clipped++;
     this.#add(Math.min(HIGHEST_US, us + 0.5) >>> 0, 1);
@@ -96,7 +96,7 @@ export class LatencyHistogram {
 
   /** Microseconds at percentile `p` (0 to 100); undefined if fewer than 10 samples lie above it. */
   percentile(p: number): number | undefined {
-    // 10 of 10,000 samples lie above p99.9, but 10,000 x (1 - 0.999) is 9.99... in binary.
+    // Round, because of floating point: 10 of 10,000 samples lie above p99.9, but 10,000 x (1 - 0.999) is 9.99...
     const above = Math.round(this.count * (100 - p) * 1e6) / 1e8;
     return above >= SAMPLES_ABOVE ? this.#ofRank(this.count - above) : undefined;
   }
@@ -117,7 +117,7 @@ export class LatencyHistogram {
     return [this.#ofRank(low), this.#ofRank(high)];
   }
 
-  /** The end of the bucket with the sample of this rank, from 1. A fraction is rounded up. */
+  /** Returns the upper bound of the bucket that holds the sample of this rank. Ranks start at 1, and a fraction is rounded up. */
   #ofRank(rank: number): number {
     const [counts, last] = [this.#counts, bucketOf(this.#max)];
     let bucket = this.#first;

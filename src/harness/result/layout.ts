@@ -16,7 +16,7 @@ export function roundNumber(value: number): number {
   return Math.abs(value) >= 1 ? Number(value.toFixed(3)) : Number(value.toPrecision(4));
 }
 
-/** @param exact undefined within a part whose numbers stay as they are */
+/** Formats one JSON value. `exact` is undefined inside a part whose numbers must not be rounded. */
 function render(value: unknown, indent: string, exact: readonly string[] | undefined): string {
   if (typeof value === 'number') return JSON.stringify(exact === undefined ? value : roundNumber(value));
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);

@@ -29,7 +29,7 @@ export const speed = z.strictObject({
   memory: nanoseconds,
   systemCall: nanoseconds,
 });
-/** Times of fixed pieces of work on this machine, at one moment. */
+/** The machine's speed at one moment: the nanoseconds that fixed pieces of work took. */
 export type Speed = z.infer<typeof speed>;
 
 export const yardstick = speed.extend({

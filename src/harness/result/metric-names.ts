@@ -1,4 +1,4 @@
-// A result has the metric of a threshold as the user wrote it, which may be with k6's name.
+// Classifies the metric names of thresholds. A result stores each name as the user wrote it, which may be k6's name for it.
 
 /** Maps k6's metric names to Windtunnel's. */
 export const K6_METRICS: ReadonlyMap<string, string> = new Map([

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 
-/** The kinds of parts of a request's time. */
+/** The kinds of parts into which the breakdown divides a request's response time. */
 export const PART_KINDS = [
-  /** The generator was late, had no free connection, or was too busy to read the response. */
+  /** Time in the load generator: it was late, had no free connection, or was too busy to read the response. */
   'generator',
   /** The round trip, where it was measured. */
   'network',

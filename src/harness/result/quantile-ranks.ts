@@ -22,7 +22,7 @@ export function quantileRanks95(n: number, p: number): readonly [low: number, hi
 function lowRank(n: number, p: number): number {
   let rank = 0;
   let below = 0;
-  // In logarithms, because (1 - p)^n underflows for large n.
+  // Compute the binomial terms as logarithms, because (1 - p)^n underflows for large n.
   let logTerm = n * Math.log1p(-p);
   const logOdds = Math.log(p) - Math.log1p(-p);
   while (rank < n) {

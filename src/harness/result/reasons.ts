@@ -61,7 +61,7 @@ export const reason = z.discriminatedUnion('kind', [
 ]);
 export type Reason = z.infer<typeof reason>;
 
-/** The reasons that can have one of these kinds. */
+/** The variants of `Reason` that can have one of the given kinds. */
 export type ReasonOf<Kind extends Reason['kind'], Each = Reason> = Each extends { readonly kind: infer Own }
   ? Kind extends Own
     ? Each

@@ -19,7 +19,7 @@ import { reason } from './reasons.ts';
 import { subject } from './subjects.ts';
 import { scenarioTraces } from './traces.ts';
 
-// Readers of a result name its parts through this file.
+// Re-exports the types of a result's parts, so that other modules need to import only this file.
 export type { FaultWindow, Casualty, SimulatedDisksResult, SkippedFault, RoleChange } from './faults.ts';
 export { PHASES, type Phase, type Outcome } from './fields.ts';
 export type { GeneratorMoment, GeneratorInstrument, AgentResult, Instrument } from './instrument.ts';
@@ -224,7 +224,7 @@ export const runSchema = z.strictObject({
 });
 export type Run = z.infer<typeof runSchema>;
 
-/** NaN and Infinity would silently become null. Undefined properties are left out. */
+/** Whether a value can be stored as JSON. NaN and Infinity cannot: they would silently become null. Undefined is allowed. */
 function isPlainJson(value: unknown): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (Array.isArray(value)) return value.every(isPlainJson);

@@ -47,11 +47,11 @@ function shownConfiguration(value: unknown, onSecret: OnSecret, sent: readonly s
   if (Array.isArray(value)) return value.map((each) => shownConfiguration(each, onSecret, sent));
   if (typeof value !== 'object' || value === null) return value;
   const shownEntry = (key: string, each: unknown): unknown => {
-    // Users name loads, services and checks as they like, 'request' included.
+    // The keys here are names that the user chose, so a load or service named 'request' must not be treated as that option.
     if (['loads', 'services', 'checks'].includes(name)) return shownConfiguration(each, onSecret, sent);
     if (typeof each !== 'string') return shownConfiguration(each, onSecret, sent, key);
     if (name === 'headers' || name === 'metadata') return shownHeader(key, each, onSecret);
-    // Options of the user's own kinds.
+    // Hide options whose names suggest a secret. User-defined workloads, systems and faults may have such options.
     if (/(password|secret|token|api_?key)$/i.test(key)) return shownData(each, onSecret, key);
     return shownConfiguration(each, onSecret, sent, key);
   };
@@ -66,7 +66,10 @@ const shownHeaderLine: Shown = (line, onSecret) => {
 };
 const shownBodyOrFile: Shown = (body, onSecret) => (body.startsWith('@') ? body : shownBody(body, onSecret));
 
-/** Flags whose values may be secret. Short flags may follow others that take no value. */
+/**
+ * Command-line flags whose values may be secret, each with the function that hides them. Short flags may be combined, as in
+ * '-kH'.
+ */
 const FLAGS: readonly (readonly [RegExp, Shown])[] = [
   [/^(-[kLsSgGIv]*H|--header(?:=|$))(.*)/s, shownHeaderLine],
   [/^(-[kLsSgGIv]*u|--user(?:=|$))(.*)/s, shownUser],
@@ -92,7 +95,8 @@ export function commandWithoutSecrets(args: readonly string[]): string[] {
       if (value === '' && !flag.endsWith('=')) ofNext = shown;
       return value === '' ? arg : flag + shown(value, onSecret);
     }
-    // Also 'otlp=URL' and '--traces=otlp=URL'. Globs and thresholds are no URLs.
+    // Find URLs after a prefix too, as in 'otlp=URL' and '--traces=otlp=URL'. Requiring a scheme leaves globs and thresholds
+    // alone.
     const [, start = '', url] = /^((?:[\w-]+=)*)([a-z\d+.-]+:\/\/.*)$/is.exec(arg) ?? [];
     if (url !== undefined) return start + shownUrl(url, onSecret);
     return args[0] === 'http' && !arg.startsWith('-') ? shownUrl(arg, onSecret) : arg;
@@ -101,7 +105,7 @@ export function commandWithoutSecrets(args: readonly string[]): string[] {
   return kept.map((arg) => hideSecrets(arg));
 }
 
-/** Whether a command line of a result lacks values, so that it cannot be repeated as it is. */
+/** Whether a stored command line has hidden secrets, so that it cannot be run again as it is. */
 export function hasHiddenValues(args: readonly string[]): boolean {
   return args.some((arg) => arg.includes(HIDDEN));
 }

@@ -1,4 +1,5 @@
-// The subjects of a scenario in run.json: everything that can fail, with its counts over time.
+// Schema for the "subjects" in run.json. A subject is anything that can fail, such as an operation, a request or a check. Each
+// has its counts over time.
 
 import { sum } from '../../runtime/sum.ts';
 import { z } from 'zod';
@@ -38,7 +39,7 @@ export const subject = z.strictObject({
 });
 export type Subject = z.infer<typeof subject>;
 
-/** Counts of some periods together. */
+/** The total counts of several periods. */
 export interface Tally {
   readonly succeeded: number;
   readonly failed: number;
@@ -56,7 +57,7 @@ export function isOperation({ kind }: Pick<SubjectId, 'kind'>): boolean {
   return kind === 'operation' || kind === 'iteration';
 }
 
-/** Whether a fault lasts in the phase, or the system has time to recover from one. */
+/** Whether the phase is `fault` (a fault is active) or `recovery` (the time just after a fault). */
 export function isDisturbed({ phase: name }: Pick<Period, 'phase'>): boolean {
   return name === 'fault' || name === 'recovery';
 }

@@ -1,4 +1,4 @@
-// Limits the length of text that a system under test or a user's function makes up.
+// Limits the length of text that comes from a system under test or from a user's function.
 
 import { inspect } from 'node:util';
 

@@ -1,4 +1,4 @@
-// Schema helpers. Messages begin with 'must', and get the option's path and value.
+// Helpers for the schemas of options. Their messages begin with 'must', and `problemsOf` adds the option's path and value.
 
 import { inspect } from 'node:util';
 import { z } from 'zod';
@@ -302,7 +302,7 @@ export class Kinds<T extends Descriptor> {
       schemas.set(kind, schema);
       return schema;
     };
-    // The generator of docs/reference reads `schemaOf`.
+    // Attach `schemaOf` as metadata, for the script that generates docs/reference.
     const anyKind = z.unknown().meta({ schemaOf: (name: string) => cached(this.named(name)) });
     return anyKind.transform((input, context): Readonly<Record<string, unknown>> => {
       const name = (input as Readonly<Record<string, unknown>> | null | undefined)?.[option];

@@ -1,4 +1,4 @@
-// Lets a type grow, although programs of earlier releases write its values by hand.
+// Lets a public type gain members without breaking user code that builds such values by hand for an earlier release.
 
 /**
  * The type `Today` with its members `Added` made optional, so that a test double written for an earlier release still
