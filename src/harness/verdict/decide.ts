@@ -11,7 +11,7 @@ import { findLimits } from './limits.ts';
 import { judgeRecovery } from './recovery.ts';
 import { neverSucceeded, tooManyFailures } from './subject-failures.ts';
 
-/** Returns the reasons that a result has recorded. Results of earlier releases have only their sentences. */
+/** Returns the reasons that a result has recorded. Results of earlier releases have none, so they are computed again. */
 export function reasonsFor(scenario: ScenarioResult): readonly Reason[] {
   return scenario.reasons ?? decide(scenario);
 }
@@ -25,7 +25,7 @@ export function findFailedSubject(scenario: ScenarioResult): Reason | undefined 
   return reasonsFor(scenario).find((reason) => 'subject' in reason && !isWarning(reason));
 }
 
-/** Returns every reason why the scenario has not passed, and its warnings. Reads nothing but the result. */
+/** Returns every reason why the scenario has not passed, and its warnings. It depends only on the result. */
 export function decide(scenario: ScenarioResult): Reason[] {
   const violations = judgeChecks(scenario, 'violated');
   const invalid = scenario.invalid.map((_, at): Reason => ({ kind: 'invalid', exitCode: EXIT.invalid, invalid: at }));
@@ -39,7 +39,10 @@ export function decide(scenario: ScenarioResult): Reason[] {
   return [...violations, ...(hasFailures ? failuresFirst(all) : all)];
 }
 
-/** A late generator does not excuse a failure, so its exit code must not take precedence. */
+/**
+ * Puts failures before the reasons that make a run invalid, and gives those the failures' exit code. A late load generator does
+ * not excuse failed operations.
+ */
 function failuresFirst(reasons: readonly Reason[]): Reason[] {
   const doubts = reasons.filter(({ exitCode }) => exitCode === EXIT.invalid);
   const others = reasons.filter(({ exitCode }) => exitCode !== EXIT.invalid);
@@ -61,7 +64,7 @@ function judgeMembers({ casualties = [] }: ScenarioResult): Reason[] {
   );
 }
 
-/** A fault without an observed effect proves nothing. */
+/** Returns a reason for each fault whose effect was not observed. A run with such a fault proves nothing. */
 function unprovenFaults({ faults, status }: ScenarioResult): Reason[] {
   return faults.flatMap(({ proof }, at) => {
     // A run that was killed has stored its faults without observations.
@@ -87,7 +90,7 @@ function judgeLoads(scenario: ScenarioResult): Reason[] {
 
 /** Gives each subject at most one reason: the most specific. */
 function judgeSubjects(scenario: ScenarioResult): Reason[] {
-  // Ctrl-C may have reached the members too.
+  // Do not judge an interrupted run: Ctrl-C may have stopped the members too, and caused failures.
   if (scenario.subjects === undefined || scenario.status === 'interrupted') return [];
   const limits = findLimits(scenario.thresholds);
   const withoutSuccess = loadsWithoutSuccess(scenario).map(({ load }) => load);
@@ -99,11 +102,12 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
     const ofLoad = unrecovered.filter(({ load }) => load === subject.load);
     if (ofLoad.some(({ kind, name }) => kind === subject.kind && name === subject.name)) return [];
     const operations = subjects.filter((each) => isOperation(each) && each.load === subject.load);
-    // The default thresholds judge a load as a whole.
+    // A load's only operation is not judged here, because the default thresholds already judge the whole load.
     const isWholeLoad = isOperation(subject) && operations.length === 1;
     const never = isWholeLoad ? undefined : neverSucceeded(subject, limits);
     if (never !== undefined && !isWarning(never)) return [never];
-    // Operations fail beyond the knee of a saturation.
+    // Skip the subject if the failures are already reported, or if its load is a saturation test, which is meant to overload the
+    // system.
     const isExempt = isKnown || ofLoad.length > 0 || scenario.saturation?.load === subject.load;
     return (isExempt ? undefined : tooManyFailures(subject, limits, operations)) ?? never ?? [];
   });

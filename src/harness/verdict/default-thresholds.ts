@@ -9,7 +9,7 @@ import { baselineLimit, DEFAULT_SHARE, findLimits, isNamed, isPartial, leftToDef
 
 const FEW_FAILURES = `rate<${DEFAULT_SHARE}`;
 const FEW_FAILED_CHECKS = `rate>${1 - DEFAULT_SHARE}`;
-/** Applies to each load, even if the scenario allows more failures. */
+/** The default threshold that requires at least one success. It applies to each load, even if the scenario allows failures. */
 export const NO_SUCCESS = 'rate<1';
 
 export interface DefaultsInput {
@@ -19,13 +19,13 @@ export interface DefaultsInput {
   readonly thresholds: readonly ThresholdResult[];
   /** The load that rises to saturation. Its operations fail beyond the knee, and each step is judged by itself. */
   readonly saturatedLoad: string | undefined;
-  /** Whether every load ran for its full time. Otherwise one that never began has not failed. */
+  /** Whether every load ran for its full time. If not, a load that never began does not count as failed. */
   readonly isWhole: boolean;
 }
 
 interface Default {
   readonly result: ThresholdResult;
-  /** Whether it is reported only if it is crossed, and no other threshold on failures is. */
+  /** Whether the threshold is hidden by default. It is reported only if it fails and no other threshold on failures does. */
   readonly isQuiet: boolean;
 }
 
@@ -55,7 +55,10 @@ export function hasTooManyFailures(result: ThresholdResult): boolean {
   return !result.passed && result.undecided !== true && isAboutFailures(result);
 }
 
-/** One threshold for all loads together, and a quiet one for each, so that a large load does not hide a small one. */
+/**
+ * Returns the default thresholds on failed operations: one for all loads together, and a hidden one for each load, so that a
+ * large load does not mask a small one.
+ */
 function failureDefaults({ loads, subjects, saturatedLoad }: DefaultsInput, limits: readonly Limit[]): Default[] {
   const operations = subjects.filter((subject) => isOperation(subject) && subject.load !== saturatedLoad);
   const isTogether = saturatedLoad === undefined && operations.every((each) => limitsOnLoad(each, limits).length === 0);
@@ -70,12 +73,15 @@ function failureDefaults({ loads, subjects, saturatedLoad }: DefaultsInput, limi
   return [...(isTogether ? judge('operations_failed', FEW_FAILURES, unjudged(operations, limits), false) : []), ...ofLoads];
 }
 
-/** Returns the limits on all failures of the subject's load, in some phase or in all. */
+/** Returns the scenario's thresholds that count all failures of the subject's load, in one phase or in all. */
 function limitsOnLoad(subject: Subject, limits: readonly Limit[]): Limit[] {
   return limitsOn(subject, limits).filter((limit) => !isPartial(limit) && !isNamed(limit));
 }
 
-/** The phase `after` has no threshold here, because `recovery.ts` compares it with the baseline. */
+/**
+ * Returns a load's default failure thresholds for each phase. The phase `after` gets none, because `recovery.ts` compares it with
+ * the baseline.
+ */
 function phaseDefaults(load: string, { periods, isRest }: Unjudged, ofBaseline: Limit | undefined): Default[] {
   return (['warmup', 'baseline', 'fault', 'recovery'] as const).flatMap((phase) =>
     judge(
@@ -87,7 +93,10 @@ function phaseDefaults(load: string, { periods, isRest }: Unjudged, ofBaseline: 
   );
 }
 
-/** Checks in phases that may fail as often as the baseline are left to the rule for single subjects. */
+/**
+ * Returns the default threshold on checks. It skips checks for which the scenario allows failures in the baseline, because
+ * `subject-failures.ts` judges those.
+ */
 function checkDefaults({ subjects }: DefaultsInput, limits: readonly Limit[]): Default[] {
   const checks = subjects.filter(({ kind }) => kind === 'check');
   const strict = checks.filter((check) => baselineLimit(limitsOn(check, limits)) === undefined);
@@ -115,7 +124,7 @@ function judge(metric: string, threshold: string, { periods, isRest }: Unjudged,
   return [{ result: { metric, threshold, observed, ...note, passed, aborted: false, isDefault: true }, isQuiet }];
 }
 
-/** A success in the warm-up does not excuse a load that has none afterwards. */
+/** Returns a failed threshold if the load had no success. Successes in the warm-up do not count if the load went on after it. */
 function missingSuccess(
   { load, droppedIn = [] }: DefaultsInput['loads'][number],
   { subjects, isWhole }: DefaultsInput,

@@ -14,7 +14,7 @@ interface Written extends MetricSelector {
 }
 
 export function doubtfulThresholds(scenario: Pick<ScenarioResult, 'thresholds' | 'subjects' | 'ownMetrics'>): Reason[] {
-  // Results without subjects are of releases that did not have these rules.
+  // A result without `subjects` comes from an earlier release, which did not have these rules.
   if (scenario.subjects === undefined) return [];
   const written = scenario.thresholds.flatMap(({ metric, threshold, isDefault }, at): Written[] =>
     isDefault === true ? [] : [{ at, writtenName: metric.replace(/\{.*/s, '').trim(), threshold, ...parseMetric(metric) }],
@@ -27,8 +27,8 @@ export function doubtfulThresholds(scenario: Pick<ScenarioResult, 'thresholds' |
 }
 
 /**
- * Finds thresholds such as `errors: ['rate<0.1']` beside a flow's own rate 'errors'. The author knows
- * the difference if another threshold selects the flow's metric, or if a tag fits only the built-in one.
+ * Finds a threshold such as `errors: ['rate<0.1']` that selects a built-in metric, although a flow has a custom metric of that
+ * name. It is not reported if another threshold selects the custom metric, or if a tag fits only the built-in one.
  */
 function ambiguous(written: readonly Written[], ownMetrics: NonNullable<ScenarioResult['ownMetrics']>): Reason[] {
   return ownMetrics.flatMap(({ kind, load, name }, ownMetric): Reason[] => {

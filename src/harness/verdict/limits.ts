@@ -31,7 +31,7 @@ export function findLimits(thresholds: readonly Pick<ThresholdResult, 'metric' |
 export function limitsOn({ kind, load, name }: SubjectId, limits: readonly Limit[]): Limit[] {
   return limits.filter(({ selector: { name: metric, tags } }) => {
     if ((metric === 'checks') !== (kind === 'check') || (tags.load ?? load) !== load) return false;
-    // A flow can also fail between its requests.
+    // A threshold on failed requests does not cover iterations and steps, because a flow can also fail between its requests.
     if (metric === 'requests_failed' && (kind === 'iteration' || kind === 'step')) return false;
     const named = tags.operation ?? tags.name;
     return named === undefined || named === name;
@@ -72,17 +72,20 @@ export function withoutJudged(periods: readonly Period[], limits: readonly Limit
 }
 
 /**
- * Returns the periods and failures that are left to the defaults. A scenario that limits the
- * failures of chosen phases has said when the subject must work, so it may fail during faults and
- * their recovery. A limit on the warm-up does not say that.
- * @param limits those on the subject
+ * Returns the periods and failures that the default thresholds must judge. If a scenario has failure thresholds for chosen
+ * phases, it has said when the subject must work, so the fault and recovery phases are left out. A threshold on the warm-up alone
+ * does not have that effect.
+ * @param limits the thresholds that select the subject
  */
 export function leftToDefaults(periods: readonly Period[], limits: readonly Limit[]): Period[] {
   const choosesPhases = limits.some((limit) => !isPartial(limit) && limit.selector.tags.phase !== 'warmup');
   return withoutJudged(periods, limits).filter((period) => !(choosesPhases && isDisturbed(period)));
 }
 
-/** Returns the limit on the baseline that allows some failures. The warm-up and the phase `after` may have as many. */
+/**
+ * Returns the threshold that allows some failures in the baseline, if any. The warm-up and the phase `after` get the same
+ * allowance.
+ */
 export function baselineLimit(limits: readonly Limit[]): Limit | undefined {
   const allowsSome = ({ selector, expression }: Limit): boolean =>
     expression.operator.startsWith(selector.name === 'checks' ? '>' : '<');

@@ -12,7 +12,7 @@ type NotRecovered = ReasonOf<'not-recovered'>;
 /** Minimum time for which an operation must have hung after the end of `recovery`. */
 const MIN_WAIT_MS = 1_000;
 
-/** Returns the reason for the first stretch of the phase `after` in which the subject did not work. */
+/** Returns a reason for the first `after` phase in which the subject (an operation, request or check) did not work. */
 export function firstFailure(scenario: Faulted, watched: Watched): NotRecovered | undefined {
   for (const { phase, startMs, endMs } of scenario.phases) {
     const failure = phase === 'after' && canBeJudged(scenario, endMs) ? failureIn(scenario, watched, startMs, endMs) : undefined;
@@ -21,7 +21,7 @@ export function firstFailure(scenario: Faulted, watched: Watched): NotRecovered 
   return undefined;
 }
 
-/** Judges one stretch of the phase `after`. */
+/** Judges one `after` phase. A scenario with several faults may have several. */
 function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: number, endMs: number): NotRecovered | undefined {
   const { subject, operations } = watched;
   const soFar = watched.periods.filter((period) => period.startMs < endMs);
@@ -49,7 +49,8 @@ function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: n
   if (!hangs || !isLoadBlocked) return undefined;
   const waiting = soFar.filter((period) => (period.lastFailureMs ?? 0) > startMs);
   const { failed, tried } = tally(waiting);
-  // Even a healthy system may never respond to a request that was lost during the fault.
+  // A hang counts as a failure only if the operation began after the last fault. Even a healthy system may never respond to a
+  // request that was lost during the fault.
   const isProven = waiting.some((period) => period.startMs >= lastToEnd(ended).endMs);
   return { kind: 'still-waiting', ...found, failed, tried, exitCode: isProven ? EXIT.thresholds : EXIT.invalid };
 }
@@ -65,7 +66,7 @@ function patienceMs({ longestMs }: Subject): number {
   return Math.max(MIN_WAIT_MS, 2 * longestMs);
 }
 
-/** Returns the first fault that no success followed, or else the one that ended last. */
+/** Chooses the fault to blame: the first one after which nothing succeeded, or else the one that ended last. */
 function blame(ended: readonly FaultWindow[], lastSuccessMs: number): FaultWindow {
   return ended.toSorted((a, b) => a.endMs - b.endMs).find(({ endMs }) => endMs > lastSuccessMs) ?? lastToEnd(ended);
 }

@@ -1,4 +1,4 @@
-// Compares how a subject did before and after faults. Both rules on recovery use these functions.
+// Compares a subject's failures before and after faults. `not-recovered.ts` and `unknown-recovery.ts` both use these functions.
 
 import type { FaultWindow, ScenarioResult } from '../result/schema.ts';
 import { isDisturbed, type Period, type Subject, type SubjectId, type Tally, tally } from '../result/subjects.ts';
@@ -7,7 +7,7 @@ import { DEFAULT_SHARE } from './limits.ts';
 
 export type Faulted = Pick<ScenarioResult, 'faults' | 'phases' | 'loads' | 'casualties' | 'status'>;
 
-/** A subject with what the rules need to know about it. */
+/** A subject (an operation, request or check), with the data that is needed to judge its recovery. */
 export interface Watched {
   readonly subject: Subject;
   /** The subject's periods, without the failures that a threshold on the phase `after` judges. */
@@ -20,8 +20,8 @@ export interface Watched {
 const MIN_FAILURES_IN_A_ROW = 3;
 
 /**
- * Whether recovery can be judged up to `untilMs`. It cannot after an unproven fault, which may not
- * have been undone, or after a member stayed down, which has its own reason or is allowed.
+ * Whether recovery can be judged up to `untilMs`. It cannot after an unproven fault, which may not have been undone. Nor can it
+ * after a member stayed down, which is reported separately or is allowed.
  */
 export function canBeJudged({ faults, casualties = [] }: Faulted, untilMs: number): boolean {
   return (
@@ -29,7 +29,10 @@ export function canBeJudged({ faults, casualties = [] }: Faulted, untilMs: numbe
   );
 }
 
-/** Counts how a subject did without faults. A warm-up with failures counts only if there is nothing else. */
+/**
+ * Counts a subject's successes and failures outside faults and recovery. A warm-up with failures counts only if there is no other
+ * data.
+ */
 export function tallyBefore(periods: readonly Period[]): Tally {
   const undisturbed = periods.filter((period) => !isDisturbed(period));
   const warm = tally(undisturbed.filter(({ phase, failures }) => phase !== 'warmup' || failures.length === 0));
@@ -49,7 +52,7 @@ export function lastToEnd(faults: readonly FaultWindow[]): FaultWindow {
   return faults.reduce((last, fault) => (fault.endMs > last.endMs ? fault : last));
 }
 
-/** A request that fails makes its step and its iteration fail too. Only the innermost subject is reported. */
+/** Keeps only the innermost failing subjects, because a request that fails makes its step and its iteration fail too. */
 export function withoutConsequences<T extends { readonly subject: SubjectId }>(all: readonly T[]): T[] {
   const inner: Partial<Record<Subject['kind'], readonly Subject['kind'][]>> = {
     iteration: ['step', 'request'],

@@ -19,9 +19,12 @@ export function judgeRecovery(scenario: Faulted, subjects: readonly Subject[], l
   return [...broken, ...unknownRecovery(scenario, others, onPhase('recovery'))];
 }
 
-/** Returns nothing for a subject that needs no judging here, or that a threshold on the phase `after` judges. */
+/**
+ * Prepares a subject for the recovery rules. Returns nothing for a connection, or if a threshold on the phase `after` judges the
+ * subject.
+ */
 function watch(subject: Subject, all: readonly Subject[], onAfter: readonly Limit[]): Watched[] {
-  // The operations of a connection show whether it works.
+  // A connection is not judged itself, because the operations that use it show whether it works.
   if (subject.kind === 'connection') return [];
   const ofLoad = all.filter(({ load }) => load === subject.load);
   // A flow and its requests fail together, so a threshold on either applies to both.

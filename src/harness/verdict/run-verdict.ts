@@ -14,7 +14,9 @@ export type RunReason = { readonly exitCode: number } & (
   | { readonly kind: 'interrupted' | 'nothing-measured' }
 );
 
-/** Exit codes by seriousness. In an interrupted run, only a violation is certain. */
+/**
+ * Exit codes, the most serious first. A violation ranks above an interruption, because it is certain even in an interrupted run.
+ */
 const SERIOUSNESS: readonly number[] = [
   EXIT.violated,
   EXIT.interrupted,

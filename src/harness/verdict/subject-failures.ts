@@ -17,7 +17,7 @@ import {
   withoutJudged,
 } from './limits.ts';
 
-/** Number of failures without a success that fails a run. Fewer give a warning. */
+/** A subject that never succeeded fails the run if it failed at least this often. Fewer failures give a warning. */
 export const MIN_FAILURES = 5;
 
 /**
@@ -25,7 +25,7 @@ export const MIN_FAILURES = 5;
  * failure, switches this off. Failures during faults and their recovery give only a warning.
  */
 export function neverSucceeded(subject: Subject, limits: readonly Limit[]): ReasonOf<'never-succeeded'> | undefined {
-  // A connection that worked for long counts as failed when it is lost.
+  // Skip connections: one that worked for a long time still counts only as a failure when it is lost.
   if (subject.kind === 'connection') return undefined;
   const later = subject.periods.filter(({ phase }) => phase !== 'warmup');
   // A success in the warm-up does not excuse a subject that has none afterwards.
@@ -56,7 +56,8 @@ export function tooManyFailures(
   limits: readonly Limit[],
   operations: readonly Subject[],
 ): ReasonOf<'too-many-failures'> | undefined {
-  // The counts do not say which operation of a mix a request belongs to.
+  // Thresholds on the enclosing operation apply to its requests too. In a mix, the counts do not say which operation made a
+  // request.
   const owners = isInsideOperation(subject)
     ? operations.filter(({ kind }) => kind === 'iteration' || operations.length === 1)
     : [];

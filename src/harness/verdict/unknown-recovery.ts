@@ -52,7 +52,7 @@ function isUnknown({ subject, periods }: Watched, last: FaultWindow): boolean {
   const withFailures = periods.filter((period) => withoutUnfinished(period).failures.length > 0);
   const lastFailureMs = latest(withFailures, 'lastFailureMs');
   const works = after.succeeded > 0 || latest(periods, 'lastSuccessMs') > Math.max(last.endMs, lastFailureMs);
-  // A request may belong to a login that no user repeats.
+  // Expect a request to run again only if it failed since the fault began. It may belong to a login that no user repeats.
   const isExpected = isOperation(subject) || lastFailureMs >= last.startMs;
   return isExpected && !works && after.failed <= MAX_UNJUDGED_FAILURES && tallyBefore(periods).succeeded > 0;
 }
