@@ -16,10 +16,10 @@ import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Reporter } from './reporter.ts';
 
 interface Case {
-  /** Contains no measured value, because CI servers track a case from run to run by its name. */
+  /** Name of the test case. It contains no measured value, because CI servers track a case from run to run by its name. */
   readonly name: string;
   readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
-  /** The observations. The first line is the message. */
+  /** Lines of text that describe the outcome. The first one becomes the case's message. */
   readonly lines: readonly (string | undefined)[];
   readonly durationMs?: number;
 }
@@ -51,7 +51,7 @@ function runSuite(run: Run): Suite {
   return {
     name: 'windtunnel',
     startedAt: run.startedAt,
-    // Servers add up the times of suites.
+    // This suite has no duration, because CI servers add up the times of all suites and would count the run twice.
     durationMs: 0,
     properties: { run: run.id, commit: run.environment.git?.commit, exitCode: run.exit.code },
     cases: [{ name: 'the run passes', outcome, lines: [words, ...reasons] }],
@@ -187,7 +187,7 @@ function suiteLines({ name, startedAt, durationMs, properties = {}, ...suite }: 
     name,
     package: 'windtunnel',
     id,
-    // UTC. Ant's schema allows neither a zone nor parts of a second.
+    // The time is in UTC. Ant's schema allows neither a time zone nor fractions of a second.
     timestamp: startedAt.slice(0, 'YYYY-MM-DDThh:mm:ss'.length),
     hostname: hostname || 'localhost',
     tests: cases.length,
@@ -212,7 +212,10 @@ function suiteLines({ name, startedAt, durationMs, properties = {}, ...suite }: 
   ];
 }
 
-/** GitLab shows `classname` and the text of a failure, but not the suite's name or the message. */
+/**
+ * Formats one test case. The suite's name and the message are repeated in `classname` and the text, because GitLab shows only
+ * those.
+ */
 function caseLine(each: Case, classname: string): string {
   const { name, outcome, durationMs = 0 } = each;
   const head = `    <testcase${attributes({ classname, name, time: seconds(durationMs) })}`;
@@ -230,14 +233,14 @@ function seconds(ms: number): string {
   return (ms / 1_000).toFixed(3);
 }
 
-/** Parsers would turn a plain tab or line feed in an attribute into a space. */
+/** Formats XML attributes. Tabs and line feeds are escaped, because parsers would turn them into spaces. */
 function attributes(values: Readonly<Record<string, string | number>>): string {
   return Object.entries(values)
     .map(([name, value]) => ` ${name}="${escaped(String(value)).replaceAll(/["\t\n]/g, reference)}"`)
     .join('');
 }
 
-/** XML cannot hold most control characters, or half a surrogate pair. They are shown as in JSON. */
+/** Escapes text for XML. Control characters and lone surrogates, which XML cannot hold, are written as \uXXXX. */
 function escaped(text: string): string {
   const shown = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return text.replaceAll(/(?![\t\n\r])[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, shown).replaceAll(/[&<>\r]/g, reference);

@@ -17,7 +17,7 @@ import {
 } from '../text/blocks/block.ts';
 import { type Phrase, phrase, quote, renderPhrase } from '../text/blocks/phrase.ts';
 
-/** The rules of one place where GitHub shows Markdown. */
+/** Formatting rules for one place where GitHub shows Markdown: a pull request comment or a job summary. */
 export interface Destination {
   readonly title: (outcome: Outcome) => string;
   /** Formats text from a result as code, in which mentions and issue numbers have no effect. */
@@ -38,7 +38,7 @@ export const COMMENT: Destination = {
 
 const MAX_QUOTE_LENGTH = 400;
 
-/** The summary of a job. GitHub refuses one of more than 1 MiB. */
+/** The summary of a GitHub Actions job. GitHub rejects one that is larger than 1 MiB. */
 export const JOB_SUMMARY: Destination = {
   title: ({ emoji, words }) => `## ${emoji} Windtunnel: ${words}`,
   code: (text) => codeSpan(fit(text, MAX_QUOTE_LENGTH)),
@@ -83,7 +83,7 @@ export function renderMarkdown(blocks: readonly Block[], to: Destination): strin
   return `${parts.join('\n\n')}\n`;
 }
 
-/** Lists that follow each other become one list. The outcome leads its line. */
+/** Renders blocks as Markdown paragraphs. Adjacent lists are merged, and the outcome is moved to the front. */
 function renderBlocks(blocks: readonly Shown[], to: Destination): string[] {
   const parts: string[] = [];
   let lists: List[] = [];
@@ -139,7 +139,7 @@ function foldedSections(blocks: readonly Shown[], to: Destination): string[] {
   });
 }
 
-/** @param section selects the rows that are folded under this title, or else the open rows */
+/** Renders the rows of a table that are folded under the title `section`, or its unfolded rows if `section` is undefined. */
 function renderTable(table: Table, section: string | undefined, to: Destination): string[] {
   const { title, columns, caption, maxMarkdownRows: maxRows = to.maxRows } = table;
   const rows = table.rows.filter(({ foldedUnder }) => foldedUnder === section);
@@ -180,7 +180,7 @@ function escape(text: Phrase, to: Destination): string {
   });
 }
 
-/** Special characters become entities, so they cannot be markup or links. */
+/** Wraps text in a `<code>` element. Special characters become entities, so they cannot be markup or links. */
 function codeElement(text: string): string {
   const escaped = text.replaceAll(
     /[^\p{L}\p{N} ,%()/–·→-]|\.(?!\d)|(?<!\d)\./gu,

@@ -8,7 +8,7 @@ import type { Reporter } from './reporter.ts';
 /** Approximate number of characters per write. */
 const PIECE = 1 << 16;
 
-/** The recorded metrics of all scenarios, labelled with scenario, run and commit. */
+/** Reporter that exports the recorded metrics of all scenarios as OpenMetrics text, labelled with scenario, run and commit. */
 export const openMetrics: Reporter = {
   name: 'openmetrics',
   makes: 'the record of metrics',

@@ -7,7 +7,7 @@ export interface ReportContext {
   readonly resultPath: string;
   /** Path of the result's page, if there is one. */
   readonly page?: string | undefined;
-  /** The file that receives the report. Absent: it is printed. */
+  /** Path of the file that receives the report. If absent, the report is printed. */
   readonly file?: string | undefined;
   /** Colour and width of the terminal. Absent if the report goes to a file. */
   readonly terminal?: { readonly colour: boolean; readonly width: number };
@@ -21,8 +21,8 @@ export interface Reporter {
   /** Name of the output file beside run.json, unless users name one. If absent, the report is printed. */
   readonly defaultFile?: string;
   /**
-   * Returns the report, whole or in pieces. Every help text loads the reporters, so this function
-   * imports what is slow to load.
+   * Returns the report, whole or in pieces. Import slow modules inside this function, because every help text loads all
+   * reporters.
    */
   render(run: Run, context: ReportContext): string | Promise<string | Iterable<string>>;
 }

@@ -10,5 +10,5 @@ export function anchorOf(number: number, name: string): string {
   return `${scenarioId(number)}-${name}`;
 }
 
-/** An entry of the navigation. */
+/** One link in the page's navigation: the id of its target, and its text. */
 export type Stop = readonly [id: string, title: string];

@@ -10,13 +10,13 @@ import { linkScript } from './link-script.ts';
 export interface Assets {
   readonly style: string;
   readonly script: string;
-  /** The policy allows only this style and this script. That protects the page if a text was not escaped. */
+  /** A Content Security Policy that allows only this style and this script. It protects the page if some text was not escaped. */
   readonly contentSecurityPolicy: string;
 }
 
 const read = new Map<boolean, Assets>();
 
-/** @param hasFlames whether to add the library for flame graphs, which few pages need */
+/** Returns the page's style and script. `hasFlames` adds the library for flame graphs, which few pages need. */
 export function pageAssets(hasFlames = false): Assets {
   const assets = read.get(hasFlames) ?? readAssets(hasFlames);
   read.set(hasFlames, assets);
@@ -34,7 +34,7 @@ function readAssets(hasFlames: boolean): Assets {
     sheet('./traces.css'),
     sheet('./members.css'),
   ].join('\n');
-  // The licence must be included.
+  // uPlot's licence requires that its text is included with the code.
   const script = [
     `/*!\n${library('LICENSE').trim()}\n*/`,
     library('dist/uPlot.iife.min.js'),

@@ -1,4 +1,4 @@
-// Creates the places where the browser code draws charts. They also work without mouse or scripts.
+// Creates the placeholder elements in which the browser code draws charts. They are accessible by keyboard and screen reader.
 
 import type { ChartData, HeatMap, Moments, PageData } from './client/chart-data.ts';
 import { type Markup, markup, type Part } from './markup.ts';
@@ -18,7 +18,7 @@ export class ChartPlaces {
     return this.#groups.push(moments) - 1;
   }
 
-  /** @param id makes the chart a target of links */
+  /** Registers a chart, and returns its placeholder element. `id` lets links point to the chart. */
   add(chart: ChartData, note?: Part, id?: string): Markup {
     const attributes = markup`data-chart="${this.#charts.push(chart) - 1}"${id !== undefined && markup` id="${id}"`}`;
     return figure(chart.title, attributes, note);

@@ -12,7 +12,7 @@ import { momentsOf, percentileChart, type Point, pointsEvery, rate, worst } from
 import { seriesStyle } from './shades.ts';
 
 export interface Side {
-  /** Such as 'base'. */
+  /** Name of this result in legends, such as 'base' or 'head'. */
   readonly label: string;
   /** 0 for the base, then the heads in their order. */
   readonly number: number;
@@ -26,7 +26,7 @@ function sideStyle({ label, number }: Side): Omit<ChartSeries, 'values'> {
   return { label, ...(number === 0 ? { colour: 'e', style: 'dashed' } : seriesStyle(number - 1)) };
 }
 
-/** @param sides the base first */
+/** Draws several results of one scenario in shared charts. The base must be first in `sides`. */
 export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
   const curves = sides.map((side) => ({ ...sideStyle(side), times: successTimes(side.scenario) }));
   const spread = [
@@ -43,7 +43,10 @@ export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
   ];
 }
 
-/** Plots shares instead of counts, because the runs may differ in length. Empty for old results. */
+/**
+ * Returns the chart of the response time distributions. It plots shares, because the runs may differ in length. Empty for results
+ * of older versions.
+ */
 function distributionChart(sides: readonly Side[]): ChartData[] {
   const counts = sides.map(({ scenario: { timeline } }) => {
     const later = timeline.filter(({ phase }) => phase !== 'warmup');

@@ -28,8 +28,8 @@ import { dataTable, figures, numberColumns } from './tables.ts';
 const BAR_WIDTH = 200;
 
 /**
- * Text from results cannot become markup or script.
- * @param runs the base, then the head of each comparison; none for files of other runners
+ * Renders the comparison page. All text from results is escaped.
+ * @param runs the base run, then the head run of each comparison; empty if files of other benchmark runners were compared
  */
 export function renderComparisonPage(originals: readonly Comparison[], runs: readonly Run[] = []): string {
   const comparisons = originals.map((each) => plainDeep(each));
@@ -52,7 +52,7 @@ ${comparisons.map((each, at) => timesSection(each, labelOf(at + 1)))}</main>`.te
   );
 }
 
-/** Highlights a clear slowdown, although recorded times never change the exit code. */
+/** Shows the outcome of one comparison. A clear slowdown is highlighted, although recorded times never change the exit code. */
 function board(comparison: Comparison, label: string): Markup {
   const { base, head, measurements, counts, exit } = comparison;
   const slower = byEffect(measurements).find(({ verdict }) => verdict === 'slower');

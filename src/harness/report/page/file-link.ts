@@ -14,7 +14,7 @@ export function fileLink(isBesideResult: boolean): FileLink {
   };
 }
 
-/** Only accepts paths below the folder. A tampered result must not link anywhere else. */
+/** Whether a path stays inside the result's folder. A tampered result must not link anywhere else. */
 export function isBelow(path: string): boolean {
   return !/^[/\\]|^[a-z][a-z0-9+.-]*:/i.test(path) && !path.split(/[/\\]/).includes('..');
 }

@@ -10,7 +10,10 @@ import { type Markup, markup, type Part } from './markup.ts';
 /** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
 const MAX_OPEN = 2;
 
-/** @param has whether the page has an element with this id; a link to any other is left out */
+/**
+ * Shows a scenario's findings and open questions.
+ * @param has whether the page has an element with this id; links to missing elements are left out
+ */
 export function findingsPart({ diagnosis }: ScenarioResult, number: number, has: (id: string) => boolean): Part {
   const { findings = [], notKnown = [] } = diagnosis ?? {};
   if (findings.length + notKnown.length === 0) return undefined;
@@ -34,10 +37,10 @@ ${isOpen || list === false ? list : markup`<details class="note"><summary>Eviden
 ${target !== undefined && markup`<p><a class="onward" href="${`#${target}`}">See ${words}</a></p>`}</li>`;
 }
 
-/** The members' figures whose charts findings name. */
+/** Maps the chart that a finding links to, to the member figure that it shows. */
 const FIGURES: Record<'cpu' | 'memory' | 'gc', MemberFigure> = { cpu: 'cpu', memory: 'memoryBytes', gc: 'gcMsPerSecond' };
 
-/** Ids that may show the evidence, the best first. */
+/** Returns the ids of the page elements that may show a finding's evidence, the most specific first. */
 function targetsOf(link: FindingLink, number: number): string[] {
   if (link.to === 'trace') return [`trace-${link.traceId}`];
   const section = { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
@@ -45,7 +48,7 @@ function targetsOf(link: FindingLink, number: number): string[] {
   return [`${section}-${own}`, section].map((name) => anchorOf(number, name));
 }
 
-/** Sets the names in backticks as code. */
+/** Renders the names in backticks as `<code>` elements. */
 export function withNames(sentence: string): Part {
   return piecesOf(sentence).map(({ text, isName }) => (isName ? markup`<code>${text}</code>` : text));
 }

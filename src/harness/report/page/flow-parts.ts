@@ -83,7 +83,7 @@ function failures(count: number): Markup {
   return count > 0 ? markup`<strong class="bad">${formatCount(count)}</strong>` : markup`0`;
 }
 
-/** A value in the user's own unit. */
+/** Formats the value of a user-defined metric, whose unit is unknown. */
 function plain(value: number): string {
   return Math.abs(value) >= 1_000 ? formatCount(value) : String(Number(value.toPrecision(4)));
 }

@@ -13,7 +13,7 @@ const MAX_COLUMNS = 600;
 /** Number of colours in the style sheet: --heat-1 to --heat-7. */
 const COLOURS = 7;
 
-/** @param most limit for the number of columns */
+/** Shows the heat map of a scenario's response times, with at most `most` columns. */
 export function heatMapPart(scenario: ScenarioResult, charts: ChartPlaces, group: number, most: number): Part {
   const points = pointsOf(scenario, Math.min(MAX_COLUMNS, most));
   if (points.length < 2) return undefined;

@@ -101,11 +101,11 @@ export function keyFigures(scenario: ScenarioResult): Part {
 
 const SPARK_POINTS = 40;
 
-/** Draws the course of a figure, from zero to its highest value. */
+/** Draws a sparkline of a figure over time, scaled from zero to its highest value. */
 function sparkline(scenario: ScenarioResult, { colour, ofSecond }: KeyFigure): Markup | undefined {
   const values = pointsOf(scenario, SPARK_POINTS).flatMap(({ seconds }, at) => {
     const known = seconds.flatMap((second) => (second.phase === 'warmup' ? [] : (ofSecond(second) ?? [])));
-    // The lowest rate is the worst one.
+    // Plot the worst second of each point: the lowest for the success rate, and the highest for the other figures.
     return known.length === 0 ? [] : [{ at, value: colour === 'ok' ? Math.min(...known) : Math.max(...known) }];
   });
   const highest = Math.max(0, ...values.map(({ value }) => value));

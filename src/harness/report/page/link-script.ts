@@ -41,7 +41,10 @@ function javascriptOf(url: URL): string {
   return url.pathname.endsWith('.ts') ? withoutTypes(source) : source;
 }
 
-/** Hides Node's warning that this function is experimental. No other can occur meanwhile. */
+/**
+ * Strips TypeScript types, and suppresses Node's warning that this is experimental. The call is synchronous, so no other warning
+ * is lost.
+ */
 function withoutTypes(source: string): string {
   const emitWarning = process.emitWarning.bind(process);
   process.emitWarning = () => {};

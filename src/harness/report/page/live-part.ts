@@ -1,4 +1,4 @@
-// The top of the page during a run and just after it.
+// Shows the status banner of the live page, during a run and just after it.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { Phase } from '../../result/schema.ts';
@@ -30,7 +30,7 @@ export type LiveState = RunningState | OverState;
 export function runningBoard({ step, load }: RunningState): Markup {
   const happening =
     load === undefined ? step : `${step}, phase ${load.phase}${load.fault === undefined ? '' : ` (${load.fault})`}`;
-  // Screen readers must not read the progress every second.
+  // Keep the progress outside the element with `role="status"`, so that screen readers do not announce it every second.
   return markup`<div class="outcome running"><p><strong><span class="seal" aria-hidden="true">●</span> running</strong> <span role="status">${happening}</span></p>
 ${load !== undefined && progressOf(load)}</div>`;
 }

@@ -14,7 +14,7 @@ import { renderContent, renderPage } from './page.ts';
 const HOST = '127.0.0.1';
 const PERIOD_MS = 1_000;
 
-/** Largest share of this thread's time for the page. Faults and thresholds need the thread too. */
+/** Largest share of the main thread's time that building the page may take. Faults and thresholds run on that thread too. */
 const SHARE = 0.1;
 
 /** Maximum number of open pages. More are probably a mistake. */
@@ -64,7 +64,11 @@ export class LiveServer {
     server.on('connection', (socket) => socket.unref());
   }
 
-  /** @param port 0 chooses a free one @throws LivePageError if the server cannot listen there */
+  /**
+   * Starts the server.
+   * @param port 0 chooses a free one
+   * @throws LivePageError if the server cannot listen there
+   */
   static async open(port: number, clock: Clock, listen: Listen = listenHere): Promise<LiveServer> {
     const server = createServer();
     try {
@@ -84,7 +88,7 @@ export class LiveServer {
     return `http://${HOST}:${this.#port}/`;
   }
 
-  /** @param getView called at most once per second, and only while a page is open */
+  /** Starts sending regular updates to open pages. `getView` is called for each update, and only while a page is open. */
   show(getView: GetLiveView): void {
     this.#getView = getView;
     const wait = (delayMs: number) => {

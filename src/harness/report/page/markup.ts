@@ -9,7 +9,7 @@ export class Markup {
   }
 }
 
-/** Value in a template. `undefined` and `false` insert nothing. */
+/** A value that can be inserted into a `markup` template. `undefined` and `false` insert nothing. */
 export type Part = Markup | string | number | undefined | false | readonly Part[];
 
 /** Escapes all parts, for text and for attributes in double quotes. */

@@ -35,7 +35,7 @@ export function latencyPart(scenario: ScenarioResult): Part {
 <p class="note">${noteOf(groups)}; a percentile with fewer than ten samples above it is not shown</p></section>`;
 }
 
-/** A single load needs no table. */
+/** Shows a table with a row for each load. Absent if there is only one load. */
 export function loadsPart({ loads = [] }: ScenarioResult): Part {
   if (loads.length < 2) return undefined;
   const columns = ['load', 'ok', 'of', 'failed', 'dropped', 'ok/s'].map((head) => ({ head, isNumber: head !== 'load' }));
@@ -90,7 +90,7 @@ export function thresholdPart(scenario: ScenarioResult): Part {
   return markup`<section class="part"><h3>Thresholds</h3>${dataTable('Thresholds', columns, rows)}</section>`;
 }
 
-/** Has a column per phase, if the result has phases. */
+/** Shows the table of errors, with a column for each phase if the result has phases. */
 export function errorPart(scenario: ScenarioResult): Part {
   const all = failureRows(scenario);
   if (all.length === 0) return undefined;
@@ -122,7 +122,7 @@ export function errorPart(scenario: ScenarioResult): Part {
   return markup`<section class="part"><h3>Errors</h3>${dataTable('Errors', columns, rows)}</section>`;
 }
 
-/** Shows the steps of a ramp and its knee. @param chart chart of the steps */
+/** Shows the steps of a rising load, and the knee: the highest rate that held. `chart` is the chart of those steps. */
 export function saturationPart(saturation: Saturation, chart: Part): Part {
   const { load, operation, limitMs, steps, outcome } = saturation;
   const of = operation === undefined ? load : `${operation} of ${load}`;

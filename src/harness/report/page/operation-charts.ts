@@ -13,7 +13,7 @@ import { seriesStyle } from './shades.ts';
 export function operationsPart({ operationTimelines, durationMs }: ScenarioResult, { charts, group }: ScenarioContext): Part {
   if (operationTimelines === undefined) return undefined;
   const { intervalMs, operations } = operationTimelines;
-  // An incomplete last interval would look like a collapse.
+  // Leave out an incomplete last interval, because its low count would look like a drop in throughput.
   const length = Math.min(Math.floor(durationMs / intervalMs), operations[0]?.ok.length ?? 0);
   if (length < 2) return undefined;
   const hasLoads = new Set(operations.map(({ load }) => load)).size > 1;

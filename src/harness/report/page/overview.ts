@@ -13,7 +13,7 @@ import { KEY_FIGURES, wholeOf } from './key-figures.ts';
 import { type RunningState, runningBoard } from './live-part.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 
-/** @param isRunning whether the run is still in progress */
+/** Shows the run's id, commit, time and machine. `isRunning` says whether the run is still in progress. */
 export function pageHeader({ id, profile, startedAt, finishedAt, environment: on }: Run, isRunning: boolean): Markup {
   const facts = [
     ...(profile === undefined ? [] : [`profile ${profile}`]),
@@ -26,7 +26,7 @@ export function pageHeader({ id, profile, startedAt, finishedAt, environment: on
 <ul class="facts">${facts.map((fact) => markup`<li>${fact}</li>`)}</ul></header>`;
 }
 
-/** @param ofScenarios one link for each scenario, or for each section if there is only one scenario */
+/** Shows the navigation bar. `ofScenarios` has a link for each scenario, or for each section if there is only one scenario. */
 export function navigation({ microbenchmarks }: Run, ofScenarios: readonly Stop[]): Markup {
   const stops: Stop[] = [
     ['verdicts', 'Overview'],
@@ -41,7 +41,7 @@ export function stopList(stops: readonly Stop[]): Markup {
   return markup`<ul class="stops">${stops.map(([target, name]) => markup`<li><a href="${`#${target}`}">${name}</a></li>`)}</ul>`;
 }
 
-/** @param running absent after the run has ended */
+/** Shows the run's outcome and each scenario's verdicts. `running` is undefined after the run has ended. */
 export function verdictBoard(run: Run, running: RunningState | undefined): Markup {
   const { scenarios } = run;
   const judged = running?.isUnderWay === true ? scenarios.length - 1 : scenarios.length;
@@ -66,7 +66,7 @@ function outcome(run: Run): Markup {
   ]);
 }
 
-/** Further reasons are folded, so that the figures stay on the first screen. */
+/** Number of reasons that are shown unfolded. Further ones are folded, so that the figures stay on the first screen. */
 const MAX_REASONS = 3;
 
 function reasonList(reasons: readonly string[]): Part {
@@ -112,7 +112,7 @@ export function unaskedPart(scenario: ScenarioResult, at: number): Part {
   return markup`<section class="part"><h3>Not judged</h3><dl class="answers">${open.map((verdict) => verdictCell(verdict, at))}</dl></section>`;
 }
 
-/** Links a violation to its drawing. */
+/** Shows one verdict with its explanation. The verdict `violated` links to the drawing of the violation. */
 function verdictCell({ question, verdict, symbol, mood, words }: ShownVerdict, at: number): Markup {
   const shown = verdict === 'violated' ? markup`<a href="${`#${anchorOf(at, 'violation')}`}">${verdict}</a>` : verdict;
   return markup`<div class="${mood}"><dt>${question}</dt><dd><strong><span aria-hidden="true">${symbol}</span> ${shown}</strong> <span class="note">${withNames(words)}</span></dd></div>`;

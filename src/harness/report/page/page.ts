@@ -19,10 +19,10 @@ import type { ScenarioSpans } from './trace-part.ts';
 const ALL_POINTS = 12_000;
 const MIN_POINTS = 200;
 
-/** Fewer points during the run, because the page is built every second. */
+/** Maximum number of points on a live page. It is lower, because that page is rebuilt every second. */
 const LIVE_POINTS = 2_400;
 
-/** Limit in characters up to which waterfalls are added. Keeps the page below 2 MB. */
+/** Trace waterfalls are added only until the page has this many characters, which keeps it below 2 MB. */
 const MAX_CHARACTERS = 1_900_000;
 
 export interface PageOptions {
@@ -34,7 +34,7 @@ export interface PageOptions {
   readonly spans?: readonly (ScenarioSpans | undefined)[];
 }
 
-/** Text from the run cannot become markup or script, or hide or reorder other text. */
+/** Renders the HTML page of a run. Text from the run cannot become markup or script, or hide or reorder other text. */
 export function renderPage(run: Run, options: PageOptions): string {
   const { spans = [], ...without } = options;
   const page = pageOf(renderContent(run, without), options);
@@ -49,7 +49,7 @@ function pageOf(content: PageContent, { live }: PageOptions): string {
   return renderDocument(content, { skipTo, ...(live && { alsoAllowed: "connect-src 'self'" }) });
 }
 
-/** @param traceBytes space for the waterfalls of each scenario, if there are `spans` */
+/** Renders the page's title, body and chart data. `traceBytes` is the space for each scenario's trace waterfalls. */
 export function renderContent(original: Run, { isBesideResult, live, spans = [] }: PageOptions, traceBytes = 0): PageContent {
   const run = plainRun(original);
   const running = live?.kind === 'running' ? live : undefined;

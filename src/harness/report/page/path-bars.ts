@@ -19,7 +19,7 @@ export type PartClass = (part: PathPart) => string;
 
 /** Number of classes in traces.css for parts that the system has named. */
 const OWN_COLOURS = 16;
-/** Units of the longest bar of a figure, and of the shortest that can be seen. */
+/** Widths in SVG units: of a figure's longest bar, and of the shortest bar that is still visible. */
 const WIDTH = 1_000;
 const MIN_WIDTH = 4;
 /** The legend leaves out parts that are too thin to be seen. */

@@ -94,7 +94,7 @@ ${limits.length > 0 && markup`<p class="note">Limits: ${limits.join('; ')}.</p>`
 <div class="columns">${drawings}${machine}</div></section>`;
 }
 
-/** The limit of open files is shown only if the member came close to it. */
+/** Describes a member's resource limits. The limit on open files is shown only if the member reached half of it. */
 function limitWords({ member, limits = {}, figures }: MemberResources): string[] {
   const { cores, memoryBytes, openFiles = Infinity } = limits;
   const words = [

@@ -59,7 +59,7 @@ function busiest(names: readonly string[], roles: readonly RoleChange[]): readon
   return names.filter((name) => chosen.has(name));
 }
 
-/** Keeps the end of a name, where members differ. */
+/** Shortens a long name to its end, because member names usually differ there. */
 function endOf(name: string): string {
   return name.length <= LONGEST_NAME ? name : `…${name.slice(1 - LONGEST_NAME)}`;
 }
@@ -81,10 +81,10 @@ function inSeconds(ms: number): number {
   return Math.round(ms) / 1_000;
 }
 
-/** Returns a member's roles. It is up before its first change, from the start or since it joined. */
+/** Returns the periods of a member's roles. Before its first role change it counts as 'up', from the start or since it joined. */
 function stretchesOf(member: string, { roles, faults, durationMs }: ScenarioResult): Stretch[] {
   const reported = roles.filter((change) => change.node === member).sort((a, b) => a.atMs - b.atMs);
-  // A run that stopped its members saw all of them go down, except those that never ran.
+  // A member without any role change never ran, if the run recorded other members going down when it stopped them.
   if (reported.length === 0 && roles.some(({ role, atMs }) => role === 'down' && atMs >= durationMs)) return [];
   const firstMs = reported[0]?.atMs ?? Infinity;
   const joined = faults.find(({ kind, nodes, startMs }) => kind === 'join' && nodes.includes(member) && startMs <= firstMs);

@@ -8,7 +8,7 @@ import type { FileLink } from './file-link.ts';
 import { type Markup, markup } from './markup.ts';
 import { figures } from './tables.ts';
 
-/** @param isRunning whether the run is still in progress; then there are no next steps */
+/** Shows the run's details, environment and commands. While `isRunning`, it suggests no next steps. */
 export function runPart(run: Run, link: FileLink, isRunning: boolean): Markup {
   const { environment: on, command, scenarios } = run;
   const seeds = [...new Set(scenarios.map(({ seed }) => seed))];

@@ -22,7 +22,7 @@ import { violationMs } from './violation-part.ts';
 /** Minimum value on a log axis: one microsecond, in milliseconds. */
 const MIN_MS = 0.001;
 
-/** Points on a percentile curve per doubling of the rarity. */
+/** Number of points on a percentile curve each time the remaining share halves, as from p50 to p75. */
 const POINTS_PER_DOUBLING = 8;
 
 /** Minimum number of samples above a percentile that is shown. */
@@ -57,7 +57,10 @@ export interface Point {
   readonly seconds: readonly Second[];
 }
 
-/** Combines seconds into `most` points. An incomplete last second would look like a collapse. */
+/**
+ * Combines a scenario's seconds into at most `most` chart points. An incomplete last second is left out, because it would look
+ * like a drop in throughput.
+ */
 export function pointsOf(scenario: ScenarioResult, most: number): Point[] {
   return pointsEvery(scenario, Math.max(1, Math.ceil(wholeSeconds(scenario).length / most)));
 }
@@ -66,7 +69,7 @@ function wholeSeconds({ timeline, durationMs }: ScenarioResult): Second[] {
   return timeline.filter(({ atMs }) => atMs + 1_000 <= durationMs);
 }
 
-/** @param each seconds per point */
+/** Combines a scenario's whole seconds into chart points of `each` seconds. */
 export function pointsEvery(scenario: ScenarioResult, each: number): Point[] {
   const whole = wholeSeconds(scenario);
   return Array.from({ length: Math.ceil(whole.length / each) }, (_, number) => {
@@ -113,7 +116,7 @@ export function timeCharts(points: readonly Point[], group: number, requests: re
         series('offered', 'offered', 'dashed', points, (point) => rate(point, ({ scheduled }) => scheduled)),
         series('failed', 'bad', 'line', points, (point) => rate(point, ({ fail, info }) => fail + info)),
         series('dropped', 'dropped', 'dotted', points, (point) => rate(point, ({ dropped }) => dropped)),
-        // A red line at zero would look like trouble.
+        // Leave out series that are always zero, except 'ok'. A red line at zero would look like a problem.
       ].filter(({ label, values }) => label === 'ok' || values.some(Boolean)),
     },
   ];
@@ -210,10 +213,10 @@ export function instrumentCharts(
     return points.length < 2 ? [] : [{ ...late, at: points.map(({ at }) => at), series: [lag] }];
   }
   const all = [...new Set(generators.flatMap(({ moments }) => moments.map(({ atMs }) => atMs)))].sort((a, b) => a - b);
-  // The last moment is often incomplete and would look like a change.
+  // Leave out the last interval if it is less than half as long as the one before, because it would look like a change.
   const starts = all.filter((start, number) => number === 0 || durationMs - start >= (start - (all[number - 1] as number)) / 2);
   if (starts.length < 2) return [];
-  // A moment lasts until the next one.
+  // Plot each interval at its middle. It lasts until the next one starts.
   const at = starts.map((start, number) => seconds((start + Math.min(durationMs, starts[number + 1] ?? durationMs)) / 2));
   const of = (label: string, value: (moment: GeneratorMoment) => number | undefined) =>
     generators.map(({ generator, moments }, number): ChartSeries => {
@@ -287,7 +290,7 @@ function series(
   return { label, colour, style, values: points.map(value) };
 }
 
-/** Returns the largest value, because percentiles cannot be averaged. */
+/** Returns the largest value among a point's seconds, because percentiles cannot be averaged. */
 export function worst({ seconds: all }: Point, name: 'p50' | 'p95' | 'p99' | 'max' | 'lagMax'): number | null {
   const values = all.flatMap((second) => (name === 'max' || name === 'lagMax' ? second[name] : percentileOf(second, name)) ?? []);
   return values.length === 0 ? null : onLog(Math.max(...values));

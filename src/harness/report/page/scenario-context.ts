@@ -8,7 +8,7 @@ export interface ScenarioContext {
   /** Index of the scenario in the run. */
   readonly number: number;
   readonly charts: ChartPlaces;
-  /** Gives a chart the scenario's clock, faults, cursor and zoom. */
+  /** Chart group of the scenario. Charts in it share the time axis, fault markers, cursor and zoom. */
   readonly group: number;
   /** Maximum number of points in a chart over time. Keeps the page of a long run small. */
   readonly mostPoints: number;

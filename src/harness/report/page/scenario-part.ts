@@ -87,7 +87,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   ];
 }
 
-/** @param isAlone whether the run has no other scenario; if it has, each lists its own sections */
+/** Renders one scenario. If it is not the run's only one (`isAlone`), it gets its own list of section links. */
 export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioContext, 'group'>, isAlone: boolean): ScenarioPart {
   const context = { ...given, group: given.charts.addGroup(momentsOf(scenario)) };
   const { number, link, isUnderWay } = context;
@@ -99,7 +99,7 @@ export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioConte
   const sections = sectionsOf(scenario, context, traces).filter(([, , content]) => !isEmpty(content));
   const cards = markup`${sections.map(([name, , content]) => card(name, content))}`;
   const stops = sections.map(([name, title]): Stop => [anchorOf(number, name), title]);
-  // Quotation marks in the run's texts are escaped, so only an attribute can match.
+  // Look for the id in the HTML. Text from the run cannot match, because its quotation marks are escaped.
   const findings = findingsPart(scenario, number, (target) => cards.text.includes(` id="${target}"`));
   const aside = [
     card('violation', violationPart(scenario, link)),
@@ -178,7 +178,9 @@ function totalsPart(scenario: ScenarioResult): Markup {
   ])}${conditions !== undefined && markup`<p class="note">${conditions}</p>`}</section>`;
 }
 
-/** Splits a sentence from the program output that may follow it. */
+/**
+ * Shows a status reason: its first line as a sentence, and any further lines, which are a program's output, as preformatted text.
+ */
 function reasonParts(reason: string): Markup {
   const [sentence, ...output] = reason.split('\n');
   return markup`<p>${sentence}</p>${output.length > 0 && markup`<pre tabindex="0" role="region" aria-label="Output">${output.join('\n')}</pre>`}`;
@@ -230,7 +232,10 @@ function instrumentPart(scenario: ScenarioResult, context: ScenarioContext): Par
 ${instrumentTable(scenario.instrument)}<div class="columns">${charts}</div></section>`;
 }
 
-/** Explains which time span percentiles cover. @param each seconds per point */
+/**
+ * Returns the note of the response time chart, which says over how many seconds percentiles are taken. `each` is the seconds per
+ * point.
+ */
 function latencyNote({ timeline }: ScenarioResult, each: number, { requests = [] }: ChartData): string {
   return [
     'of what succeeded',

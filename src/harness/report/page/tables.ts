@@ -16,12 +16,12 @@ export function numberColumns(heads: readonly string[], above?: string): Column[
 
 export interface Row {
   readonly cells: readonly Part[];
-  /** Shown below the cells, across the whole table. */
+  /** Extra content that is shown below the row's cells, across the whole table. */
   readonly below?: Part;
   readonly mood?: string;
 }
 
-/** The first cell of a row is its heading. Only screen readers see `caption`. */
+/** Renders a table. The first cell of each row is its heading. Only screen readers see `caption`. */
 export function dataTable(caption: string, columns: readonly Column[], rows: readonly Row[]): Markup {
   const align = (at: number) => (columns[at]?.isNumber === true ? 'n' : 't');
   const cell = (part: Part, at: number) =>

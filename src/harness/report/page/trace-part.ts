@@ -28,7 +28,7 @@ export function pathPart({ traces }: ScenarioResult): Part {
 ${pathBars(traces)}</section>`;
 }
 
-/** Closed until a reader or a link opens it. @param all result of `shownTraces` */
+/** Shows the traces that `shownTraces` chose. The section is folded until a reader or a link opens it. */
 export function tracePart(
   { traces }: ScenarioResult,
   link: FileLink,
@@ -83,8 +83,8 @@ ${own.map(({ part }) => part)}</details>`;
 }
 
 /**
- * Sorts traces that findings link to first. Then it takes one for each reason, load and phase in
- * turn. The warm-up comes last.
+ * Sorts traces by usefulness. Those that findings link to come first, then one for each reason, load and phase in turn. The
+ * warm-up comes last.
  */
 function byUse(list: readonly KeptTrace[], linked: readonly string[]): KeptTrace[] {
   const counts = new Map<string, number>();

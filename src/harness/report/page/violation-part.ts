@@ -13,7 +13,7 @@ export function violationMs({ atMs, violations = [] }: CheckResult): number | un
   return atMs ?? (began.length === 0 ? undefined : Math.max(0, ...began));
 }
 
-/** Violations with a drawing come first. */
+/** Shows each violated check. Violations with a drawing come first. */
 export function violationPart({ checks }: ScenarioResult, link: FileLink): Part {
   const violated = checks.filter(({ verdict, explanation }) => verdict === 'violated' || explanation !== undefined);
   if (violated.length === 0) return undefined;
@@ -21,7 +21,7 @@ export function violationPart({ checks }: ScenarioResult, link: FileLink): Part 
   return violated.toSorted((a, b) => drawings(b) - drawings(a)).map((check, at) => violation(check, at === 0, link));
 }
 
-/** @param isFirst whether to show its text at once, if it has no drawing */
+/** Shows one violation. If it is the first (`isFirst`) and has no drawing, its text starts expanded. */
 function violation(check: CheckResult, isFirst: boolean, link: FileLink): Markup {
   const { reason, explanation, explanationFile: file, violations = [] } = check;
   const name = nameOfCheck(check);

@@ -15,16 +15,16 @@ import type { PartClass } from './path-bars.ts';
 /** Maximum number of spans in a waterfall, and maximum indentation depth. */
 const MAX_ROWS = 200;
 const MAX_DEPTH = 9;
-/** Units of the axis, and the least width of a bar. */
+/** Width of the time axis in SVG units, and the minimum width of a bar. */
 const WIDTH = 1_000;
 const MIN_WIDTH = 2;
-/** Clock differences above this are mentioned. */
+/** A span's details mention its clock correction if that is at least this many milliseconds. */
 const MOVED_MS = 1;
 
 interface Row {
   readonly placed: Placed;
   readonly depth: number;
-  /** Whether the span is below a replication to a peer. */
+  /** Whether the span is part of a Raft replication to another node. */
   readonly isPeer: boolean;
 }
 
@@ -34,7 +34,7 @@ interface Stretch {
   readonly toMs: number;
 }
 
-/** @param faults faults with times in milliseconds since the epoch */
+/** Draws the waterfall of one trace. The times of `faults` are in milliseconds since the Unix epoch. */
 export function waterfall(trace: AssembledTrace, faults: readonly FaultWindow[], classOf: PartClass): Markup {
   const stretch = stretchOf(trace);
   const rows = rowsOf(trace, stretch);
@@ -97,10 +97,10 @@ function rowMarkup({ placed, depth, isPeer }: Row, stretch: Stretch, shades: Par
 `;
 }
 
-/** Leaves out the service of a remote call, which would fill the row. Its attributes have it. */
+/** Returns a span's name for its row. An RPC's service prefix is left out, because it would fill the row. */
 function shortName(span: ReceivedSpan): string {
   const { name, attributes } = span;
-  // All statements of a driver may have the same name.
+  // Show the statement's text, because a database driver may give all its spans the same name.
   const statement = isForeign(span) ? statementOf(span) : undefined;
   if (statement !== undefined) return statement;
   return name === attributes['rpc.method'] ? name.slice(name.lastIndexOf('/') + 1) : name;
@@ -119,7 +119,7 @@ function attributeList({ span, shiftMs }: Placed, { fromMs }: Stretch): Markup {
   return markup`<dl>${entries.map(([key, value]) => markup`<dt>${key}</dt><dd>${String(value)}</dd>`)}${events.map(({ name, timeMs, attributes: own }) => markup`<dt>${signed(timeMs + shiftMs)}</dt><dd>${name}${Object.entries(own).map(([key, value]) => ` ${key}=${value}`)}</dd>`)}${entries.length + events.length === 0 && markup`<dt>no attributes</dt>`}</dl>`;
 }
 
-/** Expects milliseconds since the beginning of the axis. */
+/** Returns the SVG attributes that position a bar. Times are milliseconds from the start of the axis. */
 function place(fromMs: number, toMs: number, stretch: Stretch): Markup {
   const lengthMs = stretch.toMs - stretch.fromMs;
   const at = (ms: number) => Math.round((WIDTH * Math.min(lengthMs, Math.max(0, ms))) / lengthMs);
@@ -139,7 +139,7 @@ function partOf(span: ReceivedSpan, isPeer: boolean): PathPart {
   return partByKind(span, isPeer) ?? (wrapper && WRAPPERS[wrapper]) ?? (span.kind === 'server' ? 'server' : 'other');
 }
 
-/** Spans that consist of several parts. */
+/** The part whose colour is used for a span that wraps several parts of the breakdown. */
 const WRAPPERS: Readonly<Partial<Record<SpanName, PathPart>>> = {
   'load.operation': 'generator wait',
   'client.execute': 'other',

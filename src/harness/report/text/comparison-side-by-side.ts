@@ -5,10 +5,10 @@ import type { ComparisonTextOptions } from './comparison-text.ts';
 import { quantityText, ratioText, sideText } from './comparison-format.ts';
 import { type Cell, hang, layoutOf, plainDeep, rule, table } from './text.ts';
 
-/** Differences below this (a factor of 1.25) are shown only with --all. */
+/** Results that differ by less than a factor of 1.25 are shown only with --all. Stored as a logarithm. */
 const CLOSELY = Math.log(1.25);
 
-/** @param comparisons the same BASE with each of the others */
+/** Renders several comparisons in one table. All of them must have the same BASE. */
 export function renderSideBySide(comparisons: readonly Comparison[], options: ComparisonTextOptions): string {
   const all = comparisons.map((each) => plainDeep(each));
   const { style, width } = layoutOf(options);

@@ -30,7 +30,7 @@ function messageLines({ headers, body = '' }: ShownMessage): string[] {
   return body === '' ? lines : [...lines, '', ...bodyLines(body)];
 }
 
-/** Keeps what helps to find a mistake: the names of cookies, and the scheme of an authorization. */
+/** Hides a secret header value. Cookie names and the authorization scheme are kept, because they help to find mistakes. */
 function headerValue(name: string, value: string): string {
   if (/^cookie$/i.test(name)) return value.replaceAll(/=[^;]+/g, `=${HIDDEN}`);
   if (/^set-cookie$/i.test(name)) return value.replace(/^([^=;]*=)[^;]+/, `$1${HIDDEN}`);
@@ -55,7 +55,7 @@ function bodyLines(body: string): string[] {
   return lines.join('\n').length < text.length ? [...lines, '(and more)'] : lines;
 }
 
-/** A field named `code` is not hidden, because most APIs use it for error codes. */
+/** Whether a JSON field holds a credential. A field named `code` does not count, because most APIs use it for error codes. */
 function isCredential(name: string): boolean {
   return name !== 'code' && isTokenName(name);
 }

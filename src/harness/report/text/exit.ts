@@ -11,7 +11,7 @@ export function exitOf(run: JudgedRun): Run['exit'] {
   return { code: reasons[0]?.exitCode ?? EXIT.passed, reasons: reasons.flatMap((reason) => describeRunReason(reason) ?? []) };
 }
 
-/** Returns undefined if other reasons say the same. */
+/** Returns the sentence for one reason of a run. Undefined if another reason already says the same. */
 export function describeRunReason(found: RunReason): string | undefined {
   switch (found.kind) {
     case 'scenario': {

@@ -14,7 +14,7 @@ export interface FailureRow {
   readonly count: number;
   /** Number of operations by the phase in which they were due. */
   readonly phases: ReadonlyMap<Phase, number>;
-  /** Most frequent message, and the number of others. */
+  /** The most frequent error message, followed by the number of other messages. */
   readonly sample?: string;
   /** Stack of the first failure, one frame per line. */
   readonly stack?: string;
@@ -68,13 +68,13 @@ const ADVICE: Readonly<Record<string, string>> = {
 const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
 const TRUST = 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate';
 
-/** Explains a code if its engine has no message, and names the option that changes it. */
+/** Returns advice for an error code: what it usually means, and which option changes it. Undefined if there is none. */
 function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined {
   const { code, load, sample } = row;
   const { configuration, stepFailures = [] } = scenario;
-  // A default deadline can look like a broken service.
+  // Name the timeout that applied, because a default timeout that is too short can look like a broken service.
   if (/^deadline.exceeded$/i.test(code)) {
-    // The clients of flows name the limit that applied to each request.
+    // No advice is needed for flows, whose error messages already name each request's timeout.
     if (stepFailures.some((each) => each.load === load && each.code === code)) return undefined;
     const ownMs = timeoutOf(load, configuration);
     const limitMs = ownMs ?? configuration['operationTimeoutMs'];
@@ -138,7 +138,7 @@ function grouped(failures: readonly Failure[]): FailureRow[] {
 
 function rowOf({ load, code, outcome }: Failure, same: readonly Failure[]) {
   const messages = sums(same, ({ message }) => message);
-  // Results keep only a few messages of each code.
+  // A failure without a message means that some messages were not stored, because results keep only a few for each code.
   const isCut = messages.delete(undefined);
   const [first, ...others] = [...messages].sort(([, a], [, b]) => b - a).map(([message]) => message);
   const stack = same.find(({ message, stack: of }) => message === first && of !== undefined)?.stack;

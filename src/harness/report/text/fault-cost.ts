@@ -11,7 +11,10 @@ interface Cost extends Tally {
   readonly subject: Subject;
 }
 
-/** Returns facts such as '`GET /orders` 48 of 50 failed', the worst first. Empty if there is only one subject. */
+/**
+ * Returns facts such as '`GET /orders` failed 48 of 50 times', the worst first. Empty if only one operation, request or check
+ * ran.
+ */
 export function describeCosts(fault: FaultWindow, scenario: Counted): string[] {
   const all = findCosts(fault, scenario);
   return all.length < 2 ? [] : all.map((cost) => describeCost(cost, scenario));

@@ -44,7 +44,7 @@ export function figuresOf(scenario: ScenarioResult): Figures {
   };
 }
 
-/** Says why a threshold on service times can be below the table's times. Empty without one. */
+/** Returns a note that the table shows response times, while some thresholds judge service times. Empty if no threshold does. */
 export function timesLegend({ thresholds }: ScenarioResult): string {
   const onService = thresholds.filter(({ metric }) => /^(service|request)_time$/.test(metricNameOf(metric)));
   const names = new Set(onService.map(({ metric }) => metric.replace(/\{.*/s, '').trim()));
@@ -64,7 +64,10 @@ function valuesOf(entry: Headline, hasDrops: boolean): string[] {
   ];
 }
 
-/** As in the headline, counts include the warm-up. Times and rates leave it out, if they can. */
+/**
+ * Computes a table row for each name. As in the headline, counts include the warm-up, and times and rates exclude it if there is
+ * other data.
+ */
 function entriesOf(all: readonly Statistic[], nameOf: (each: Statistic) => string, scenario: ScenarioResult): Entry[] {
   return [...Map.groupBy(all, nameOf)].map(([name, own]) => {
     const ok = own.filter(({ outcome }) => outcome === 'ok');

@@ -16,7 +16,7 @@ export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, s
   return terminalLines([findingList(findings, MAX_IN_FULL), openQuestionList(notKnown)], style, width);
 }
 
-/** @param maxInFull number of findings that are listed with their evidence */
+/** Lists the findings. Only the first `maxInFull` of them get their evidence. */
 export function findingList(findings: readonly Finding[], maxInFull = Infinity): List {
   const items = findings.map((finding, at): Item => ({
     text: quote(finding.sentence),
@@ -26,7 +26,7 @@ export function findingList(findings: readonly Finding[], maxInFull = Infinity):
   return { kind: 'list', marker: '▸', items };
 }
 
-/** Lists what is not known, each with the step that would tell. */
+/** Lists the open questions, each with what to add to the next run to answer it. */
 export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
   const items = notKnown.map(({ sentence, wouldTell }): Item => ({ text: quote(sentence), detail: quote(wouldTell) }));
   return { kind: 'list', marker: '?', tone: 'doubtful', items };

@@ -7,7 +7,7 @@ export interface ScreenPart {
   readonly rank: number;
   /** Each item is a group of lines that is shown whole or not at all. The last item is dropped first. */
   readonly items: readonly (readonly string[])[];
-  /** Lines before the first item, if that is shown. */
+  /** Heading lines, which are shown before the items if at least one item is shown. */
   readonly head?: readonly string[];
   /** Number of items that are dropped only after all others, of any rank. Default 0. */
   readonly keep?: number;

@@ -14,7 +14,7 @@ export function changeText(ratio: number | undefined): string {
   return `${percent <= -0.05 ? '-' : '+'}${digits}%`;
 }
 
-/** An interval of fewer than four rounds would look too certain. */
+/** Minimum confidence for an interval to be shown. One from fewer than four rounds would look more certain than it is. */
 const MIN_CONFIDENCE = 0.85;
 
 /** Formats a confidence interval, such as '+3.1% to +7.4%'. */
@@ -79,7 +79,7 @@ const MINUTE_SECONDS = 60;
 export function adviceText({ subjects, added, command, budgetSeconds, startedAt, finishedAt }: Gate): string | undefined {
   const hasCommand = command.some((arg) => arg.startsWith('--command'));
   if (subjects.length === 0 && added.length > 0 && !hasCommand) return '--suites head measures them on the code of BASE.';
-  // All figures of a command share its rounds, and so its seconds.
+  // Count a command's time once, because all its figures come from the same rounds.
   const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : contestOf(each));
   const timed = subjects.filter(({ measure }) => measure !== 'instructions');
   const open = new Map(timed.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
@@ -91,7 +91,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
   const seconds = sum(missing);
   if (seconds === 0) return 'All rounds were run. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
   const took = (Date.parse(finishedAt) - Date.parse(startedAt)) / 1_000;
-  // A fifth is added for reruns.
+  // Add 20 % for the reruns that confirm slowdowns.
   const needed = Math.ceil((1.2 * (Math.max(took, budgetSeconds) + seconds)) / MINUTE_SECONDS);
   return `--budget ${needed}m gives every benchmark the rounds that it may need.`;
 }

@@ -1,4 +1,4 @@
-// Finds the tokens that a page hands to its browser: in fields, meta tags, attributes and scripts.
+// Hides the secret tokens in an HTML response, such as CSRF tokens in fields, meta tags, attributes and scripts.
 
 import { isSecretName } from '../../../runtime/hidden-values.ts';
 import { HIDDEN, rememberSecrets } from '../../../runtime/secrets.ts';
@@ -8,11 +8,11 @@ const FIELD = /<(?:input|meta)\b(?:[^"'>]+|"[^"]*"?|'[^']*'?)*/gi;
 const ATTRIBUTE = /(?<=[\s"'/])([\w:-]+)\s*=\s*(?:"([^"]*)"?|'([^']*)'?|([^\s"'>]+))/g;
 /** Matches an assignment, such as data-csrf="..." in a tag, or csrfToken: '...' in a script. */
 const ASSIGNMENT = /(?<![\w-])([\w-]{1,60})["']?\s{0,4}[:=]\s{0,4}["']([^\s"'<>]{8,})/g;
-/** One long word that is neither a path nor a URL. */
+/** Matches a value that looks like a token: one long word that is neither a path nor a URL. */
 const TOKEN = /^(?!\/[a-z/-]*(?:$|[\d?.])|https?:)\S{16,}$/;
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 
-/** Lengths of the values that are looked for in later requests. */
+/** Minimum and maximum length of a token that is remembered, so that it is hidden in later requests too. */
 const SHORTEST_REMEMBERED = 8;
 const LONGEST_REMEMBERED = 4_096;
 

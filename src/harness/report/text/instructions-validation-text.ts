@@ -1,4 +1,4 @@
-// Formats judged tries of counting instructions.
+// Formats the validation of instruction counting: how often it found added work, and how often it raised a false alarm.
 
 import { formatCount } from '../../../runtime/numbers.ts';
 import { table } from './text.ts';
@@ -8,7 +8,7 @@ export interface JudgedTry {
   readonly moreWork: number;
   readonly base: readonly number[];
   readonly verdict: 'more' | 'fewer' | 'same' | 'undecided';
-  /** ln(HEAD / BASE). */
+  /** The change in instructions, as ln(HEAD / BASE). */
   readonly change: number;
 }
 

@@ -61,7 +61,10 @@ export function groupsOf({
 }: Pick<ScenarioResult, 'statistics' | 'steps' | 'loads'>): Group[] {
   const ok = all.filter(({ outcome }) => outcome === 'ok');
   const loads = [...new Set(all.map(({ load }) => load))];
-  /** Drops count only in their own phase, if the result names it. */
+  /**
+   * Dropped arrivals make the times a lower bound only in the phases in which they occurred. Older results do not name those
+   * phases.
+   */
   const lacksDropped = ({ load, phase }: Statistic) =>
     phase !== 'warmup' &&
     results.some((result) => result.load === load && result.dropped > 0 && (result.droppedIn?.includes(phase) ?? true));
@@ -126,7 +129,7 @@ function sideBySide(groups: readonly Group[], style: Style, width: number): stri
 function labelled(time: Time, groups: readonly Group[], style: Style, width: number): string[] {
   const rows = groups.flatMap((group, at): (Cell | string)[][] => {
     const { label, remark = '' } = group;
-    // A long label would be cut, and lose its remark.
+    // If the label is too long, put its remark on a separate row, so that it is not cut off.
     const isSplit = remark !== '' && label.length > width - BESIDE_LABELS.one;
     const row = [
       // Only the first group of each kind shows the kind.
@@ -157,7 +160,7 @@ export function numbers({ statistics, isLowerBound }: Group, time: Time): string
     const us = merged.percentile(p);
     return us === undefined ? undefined : us / 1_000;
   });
-  // The histogram's own maximum has only three digits.
+  // Use the stored maximum, because the histogram's own has only three significant digits.
   const max = statistics.length === 0 ? undefined : Math.max(...statistics.map((statistic) => statistic[time].max));
   return [...percentiles, max].map((ms) => `${isLowerBound && ms !== undefined ? '≥' : ''}${formatLatency(ms)}`);
 }

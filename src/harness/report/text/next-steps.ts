@@ -23,7 +23,7 @@ function stepsAfter(run: Run): NextStep[] {
   const find = (is: (scenario: ScenarioResult) => boolean) => run.scenarios.find(is);
   const again = (scenario: ScenarioResult, why: string) => {
     const command = runAgain(run, scenario);
-    // Only the first and most serious reason for a command is shown.
+    // If several reasons suggest the same command, show it once, with the first and most serious reason.
     if (!steps.some((step) => step.command === command)) steps.push({ command, why: why + withVariables(scenario) });
   };
   if (run.exit.code === EXIT.interrupted) steps.push({ command: commandLine(run.command), why: 'from the beginning' });
@@ -37,7 +37,7 @@ function stepsAfter(run: Run): NextStep[] {
     ({ verdicts, status }) => status === 'complete' && (verdicts.fast === 'unknown' || verdicts.correct === 'unknown'),
   );
   if (undecided !== undefined) {
-    // Only percentiles and checks are helped by more operations.
+    // A longer run helps only with undecided checks and thresholds on response times.
     const needsTime = undecided.thresholds.every(
       (each) => each.undecided !== true || /_time$|^first_byte$/.test(metricNameOf(each.metric)),
     );
@@ -60,7 +60,7 @@ function afterSuccess(run: Run): NextStep[] {
   return steps;
 }
 
-/** Results contain only the names of variables, because values may be secret. */
+/** Reminds the user to set the same environment variables. Results store only their names, because values may be secret. */
 function withVariables({ variables = [] }: ScenarioResult): string {
   return variables.length === 0 ? '' : `, with the same ${variables.join(', ')} in the environment`;
 }
@@ -82,7 +82,7 @@ export function commandLine(args: readonly string[]): string {
   return ['npx --no-install windtunnel', ...args.map(quoted)].join(' ');
 }
 
-/** The file that --write created exists now, so the flag would fail. */
+/** Removes --seed and --write with their values. The file that --write created exists now, so that flag would fail. */
 function withoutSeedAndFile(args: readonly string[]): string[] {
   return args.filter((arg, at) => !/^--(seed|write)(=|$)/.test(arg) && !/^--(seed|write)$/.test(args[at - 1] ?? ''));
 }

@@ -16,7 +16,7 @@ interface OwnFigure {
   readonly facts: readonly string[];
 }
 
-/** Checks that failed come first. */
+/** Returns the figures of a scenario's streams, checks and custom metrics. Failed checks come first. */
 function ownFigures({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): OwnFigure[] {
   const named = (name: string, load: string): string => (loads.length > 1 ? `${name} (${load})` : name);
   const all = [
@@ -70,7 +70,7 @@ function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamR
   ];
 }
 
-/** With too few values for a percentile, the mean and the maximum are shown instead. */
+/** Formats p50 and p95. With too few values for a percentile, the mean or the maximum is shown instead. */
 function timeWords({ p50, p95, mean, max }: TrendFigures): string {
   const middle = p50 === undefined ? `avg ${formatDuration(mean)}` : `p50 ${formatDuration(p50)}`;
   return `${middle} ${p95 === undefined ? `max ${formatDuration(max)}` : `p95 ${formatDuration(p95)}`}`;

@@ -19,7 +19,7 @@ import { fit } from '../../../runtime/plain-text.ts';
 const PHASES_SHOWN: readonly Phase[] = ['baseline', 'fault'];
 const BUCKETS_SHOWN: readonly PathBucket[] = ['p50', 'p90', 'p99', 'slowest'];
 
-/** Parts with a smaller share in all columns have no row. */
+/** A part gets a row only if it has at least this share of the time in some column. */
 const MIN_SHARE = 0.005;
 const INDENT = 4;
 const GAP = '    ';
@@ -36,7 +36,7 @@ export function pathTable({ traces }: ScenarioResult, style: Style, width: numbe
   const { criticalPaths, failedPaths = [] } = traces;
   const all = [...criticalPaths, ...failedPaths];
   const where = destinationLines(traces, style, width);
-  // Without spans of its own, a service would have a single row with 100 %.
+  // Skip the table if the service sent no spans, because it would have a single row with 100 %.
   if (all.length > 0 && !all.some(isNamed)) return where;
   const loads = [...new Set(all.map(({ load }) => load))];
   const title = `  ${style.strong('where the time went')}`;
@@ -59,18 +59,18 @@ export function pathTable({ traces }: ScenarioResult, style: Style, width: numbe
   return [title, ...tables, ...note, ...where];
 }
 
-/** Whether a breakdown says more than how long its requests took. */
+/** Whether a breakdown has anything to show: an exception, or a visible part other than 'other'. */
 export function isNamed({ shares, exceptions }: Pick<CriticalPath, 'shares' | 'exceptions'>): boolean {
   return exceptions !== undefined || shares.some(({ part, share }) => part !== 'other' && share >= MIN_SHARE);
 }
 
-/** Returns the paths of the usual phases. If there are none, returns those of the first phase. */
+/** Returns the breakdowns of the baseline and fault phases. If there are none, returns those of the first phase. */
 function shownPhases<Path extends Pick<CriticalPath, 'phase'>>(paths: readonly Path[]): Path[] {
   const shown = paths.filter(({ phase }) => PHASES_SHOWN.includes(phase));
   return shown.length > 0 ? shown : paths.filter(({ phase }) => phase === paths[0]?.phase);
 }
 
-/** Shows phases side by side if they fit. */
+/** Returns the breakdown table of one load, with its phases side by side if they fit. */
 function loadTable(all: readonly Column[], title: string, style: Style, width: number): string[] {
   if (all.length === 0) return [];
   const phases = [...Map.groupBy(all, ({ phase }) => phase).values()];
@@ -114,7 +114,7 @@ function destinationLines(traces: ScenarioTraces, style: Style, width: number): 
   const [places, link] = [tracePlaces(traces), slowestLink(traces)];
   if (places.length === 0) return [];
   const [first = '', ...rest] = hang('  traces ', places, width);
-  // A link that is wrapped cannot be clicked.
+  // Do not wrap the link, because it could then not be clicked.
   return [first.replace('traces', style.strong('traces')), ...rest, ...(link === undefined ? [] : [`    the slowest: ${link}`])];
 }
 

@@ -53,7 +53,7 @@ export interface Progress {
   begin(title: string, totalMs: number): void;
   /** May be called often: redraws at most five times per second. Does nothing before `begin`. */
   update(state: ProgressState): void;
-  /** Shows what happens now, in place of any work. @param share how much is done, from 0 to 1 */
+  /** Shows the current step instead of the progress of a load. `share` is how much of it is done, from 0 to 1. */
   step(text: string, share?: number): void;
   /** Prints a permanent line above the progress. */
   note(text: string): void;
@@ -99,7 +99,7 @@ class LiveProgress implements Progress {
     this.#state = state;
     const waitMs = this.#drawnAtMs + REDRAW_MS - this.#clock.now();
     if (waitMs <= 0) this.#draw();
-    // The last of many updates is drawn later.
+    // Too soon to redraw: schedule one redraw, which will show the latest state.
     else this.#cancelRedraw ??= this.#clock.scheduleBackground(waitMs, () => this.#draw());
   }
 
@@ -186,7 +186,8 @@ class LoggedProgress implements Progress {
     this.end();
     const waitMs = this.#dueMs - this.#clock.now();
     if (this.#isVerbose || waitMs <= 0) this.#print(plain(text));
-    // Steps with a share follow each other quickly, and a timer would disturb what they measure.
+    // Print a delayed line only for a step without a share. The others follow each other quickly, and a timer would disturb what
+    // they measure.
     else if (share === undefined) this.#cancelStep = this.#clock.scheduleBackground(waitMs, () => this.#print(plain(text)));
   }
 
@@ -205,7 +206,7 @@ class LoggedProgress implements Progress {
   }
 }
 
-/** Such as 'leader-crash ━━━━━━──────  12.0s/25.0s'. A long title is cut to leave room for the bar. */
+/** Formats the progress line, such as 'leader-crash ━━━━━━──────  12.0s/25.0s'. A long title is cut to leave room for the bar. */
 function liveLine({ title, totalMs }: Work, state: ProgressState, style: Style, columns: number): string {
   const facts: Cell[] = [{ text: timeOf(state, totalMs) }, ...factsOf(state, totalMs, style)];
   const free = columns - 1 - sum(facts, ({ text }) => text.length + 2);

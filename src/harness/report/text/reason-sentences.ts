@@ -21,7 +21,7 @@ export function describeWarnings(scenario: ScenarioResult): string[] {
     .flatMap((reason) => describeReason(reason, scenario) ?? []);
 }
 
-/** Returns undefined if other reasons of the scenario say the same. */
+/** Returns the sentence for one reason of a scenario. Undefined if another reason already says the same. */
 export function describeReason(reason: Reason, scenario: ScenarioResult): string | undefined {
   switch (reason.kind) {
     case 'violation':
@@ -97,7 +97,7 @@ function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): st
 }
 
 function describeBreakdown({ statusReason = 'no reason given', invalid }: ScenarioResult): string | undefined {
-  // A failure that makes the numbers invalid is said once.
+  // Skip this sentence if it would only repeat the reasons why the scenario is invalid.
   const unsaid = invalid.reduce((rest, text) => rest.replace(text, ''), statusReason);
   if (invalid.length > 0 && /^[; ]*$/.test(unsaid)) return undefined;
   // Other lines may contain a program's output, which is shown with the scenario.

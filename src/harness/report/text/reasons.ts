@@ -26,7 +26,7 @@ export function briefReasonsOf(scenario: ScenarioResult): string[] {
   return reasonsOf(scenario).filter((sentence) => sentence !== failures && !sentence.endsWith(NO_CAUSE));
 }
 
-/** Says which faults may have met no load, or only a part of it. Each doubt is said once. */
+/** Lists the doubts about the faults' proofs, such as that a fault's target may have had no load. Each is listed once. */
 export function faultDoubts({ faults }: ScenarioResult): string[] {
   return [...new Set(faults.flatMap(({ kind, proof }) => (proof.doubt === undefined ? [] : `${kind}: ${proof.doubt}`)))];
 }
@@ -84,7 +84,7 @@ function withoutOutageWords(fault: FaultWindow, scenario: ScenarioResult): strin
 /** Describes a system that stopped serving, and did not come back. */
 function outageWords({ timeline }: ScenarioResult): string | undefined {
   const lastServed = timeline.findLastIndex(({ ok }) => ok > 0);
-  // Ignore seconds in which no operation started. Require two seconds, because the last one may be very short.
+  // An outage needs two seconds with started operations and no success, because the last second may be very short.
   const [first, second] = timeline.slice(lastServed + 1).filter(({ started }) => started > 0);
   if (lastServed < 0 || first === undefined || second === undefined) return undefined;
   return `no operation succeeded from ${formatDuration(first.atMs)} to the end of the run`;
@@ -113,7 +113,7 @@ function slownessWords(scenario: ScenarioResult): string | undefined {
   const [slowest] = (met.length > 0 ? met : paths).toSorted((a, b) => b.responseMs - a.responseMs);
   if (slowest === undefined) return undefined;
   const { load, phase } = slowest;
-  // Members' resources may show a cause where no span does.
+  // If a finding gives the cause, for example from the members' resource use, do not say that the cause is unknown.
   const isFound = scenario.diagnosis?.findings.some(
     (each) => each.load === load && each.phase === phase && each.share !== undefined,
   );

@@ -60,7 +60,7 @@ function heading(scenario: ScenarioResult, style: Style, width: number): string[
   const warmUp = warmUpWords(scenario);
   const facts = [
     `${target} system`,
-    // Only the address of an external service is known.
+    // An external system has no member count, because only its address is known.
     ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
     ...(scenario.memberNetwork === 'private' ? ['private network'] : []),
@@ -129,7 +129,7 @@ function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, w
   const nameWidth = Math.max(LOST.length, ...all.map((check) => nameOfCheck(check).length));
   for (const check of all) {
     const { verdict, operations, durationMs, counts, reason, explanation, explanationFile } = check;
-    // Checkers that read a history together report their time once.
+    // Checkers that share one pass over a history have a duration of 0, except the first.
     const took = durationMs > 0 ? ` in ${formatDuration(durationMs)}` : '';
     const facts = [`${formatCount(operations)} operations${took}`, ...countedWords(counts)];
     const [symbol, paint] = VERDICTS[verdict](style);
@@ -137,7 +137,7 @@ function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, w
     const [head = first, ...rest] = hang(first, facts, width);
     lines.push(`    ${paint(head.slice(4, first.length))}${head.slice(first.length)}`, ...rest);
     lines.push(...promiseWords(check).flatMap((words) => hang('      ', words, width)));
-    // Most explanations begin with the reason.
+    // Print the reason only if the explanation does not already contain it.
     if (reason !== undefined && explanation?.includes(reason) !== true) lines.push(...hang('      ', reason, width));
     // Keeps line breaks and indentation, because they may be a drawing.
     const drawn = (explanation ?? '').split('\n').filter((text) => text.trim() !== '');

@@ -6,8 +6,8 @@ import { renderSummary, type SummaryOptions } from './summary.ts';
 import { renderForTerminal } from './terminal-renderer.ts';
 
 /**
- * Maximum number of lines, by command. Together with the earlier output, including npm's, the
- * default loads of `http` and `grpc` take 25 lines, and `npm run bench` takes 60.
+ * Maximum number of summary lines, by command. With the lines printed before the summary, including npm's, a default `http` or
+ * `grpc` run then fits in 25 lines, and `npm run bench` in 60.
  */
 const MAX_LINES: ReadonlyMap<string | undefined, number> = new Map([
   ['http', 21],

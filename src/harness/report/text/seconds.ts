@@ -7,8 +7,8 @@ const NAMES = ['p99', 'p95', 'p50'] as const;
 export type OverTime = (typeof NAMES)[number];
 
 /**
- * Returns a percentile as it is drawn. Each has its own window of seconds, so it is kept between
- * the lower percentiles and the maximum of this second.
+ * Returns a percentile for drawing. Each percentile is taken over its own window of seconds, so the value is clamped between the
+ * lower percentiles and this second's maximum.
  */
 export function percentileOf(second: Second, name: OverTime): number | undefined {
   if (second[name] === undefined) return undefined;

@@ -1,4 +1,4 @@
-// Sentences about single subjects: which one failed, how often, and which threshold would allow it.
+// Sentences about one operation, request or check (a "subject"): how often it failed, and which threshold would allow that.
 
 import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -47,7 +47,7 @@ export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<Scen
   if (isWholeLoad({ kind, load, name }, scenario)) return `the load ${load}`;
   const what = kind === 'check' || kind === 'step' ? `the ${kind} ` : '';
   const isShared = scenario.subjects?.some((other) => other.name === name && other.load !== load) === true;
-  // A backtick in the name would end its quotation.
+  // Replace backticks in the name, because one would end the quoted name early.
   return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of the load ${load}` : ''}`;
 }
 
@@ -89,10 +89,11 @@ function countFailures(
   return `${formatCount(failed)} of ${formatCount(tried)} ${NOUNS[subject.kind]} failed${code}`;
 }
 
-/** Returns a threshold that replaces the default for the subject, as a scenario would have it. */
+/** Returns a threshold that allows the subject's failures, in the syntax of a scenario file. */
 function allowance(subject: SubjectId, scenario: ScenarioResult): string {
   const { kind, load, name } = subject;
-  // A tag cannot hold commas or braces, and the other characters would change the quoted advice.
+  // Name the subject in a tag only if that is safe: a tag cannot hold commas or braces, and quotes or backslashes would break the
+  // advice.
   const isNamed = kind !== 'connection' && !isWholeLoad(subject, scenario) && !/[,{}'`\\]/.test(name);
   const tags = [`load:${load}`, ...(isNamed ? [`${kind === 'check' ? 'name' : 'operation'}:${name}`] : [])];
   const metric = kind === 'check' ? 'checks' : kind === 'request' && isNamed ? 'requests_failed' : 'operations_failed';

@@ -19,7 +19,7 @@ import { clip, fitScreen, fixedLines, RANK, type ScreenPart } from './fit-screen
 import { type Cell, hang, layoutOf, type Paint, rule, type Style, table, type TextOptions } from './text.ts';
 
 /**
- * Returns text that ends in a newline.
+ * Renders blocks for the terminal, as text that ends in a newline.
  * @param maxLines blocks with a `shortening` are shortened until the text has at most this many lines
  */
 export function renderForTerminal(blocks: readonly Block[], options: TextOptions, maxLines = Infinity): string {
@@ -29,7 +29,9 @@ export function renderForTerminal(blocks: readonly Block[], options: TextOptions
   return `${withSingleGaps.join('\n').trimEnd()}\n`;
 }
 
-/** Returns all lines of the blocks, for the parts of the whole summary that the screen has too. */
+/**
+ * Renders blocks without shortening them. The full summary uses this for the parts that it shares with the one-screen summary.
+ */
 export function terminalLines(blocks: readonly Block[], style: Style, width: number): string[] {
   return fitScreen(layOut(blocks, style, width), Infinity);
 }
@@ -131,7 +133,7 @@ function rowNotes({ rows, nameRows = (names) => names.join(', ') }: Table): stri
   );
 }
 
-/** @param moreLine lays out the words for the items that were left out */
+/** Builds a part of the screen from its items. `moreLine` formats the line that replaces the items that are left out. */
 function screenPart(items: ScreenPart['items'], shortening: Shortening | undefined, moreLine: Paint): ScreenPart {
   const { rank = RANK.fixed, keep = 0, more } = shortening ?? {};
   return { rank, items, keep, ...(more !== undefined && { more: (count) => moreLine(more(count)) }) };

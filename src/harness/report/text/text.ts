@@ -79,7 +79,7 @@ function sgr(on: string, off: string): Paint {
   return (text) => (text === '' ? '' : `\u001b[${on}m${text}\u001b[${off}m`);
 }
 
-/** Cuts texts to `width`. Texts that would then be equal lose a part that they share instead. */
+/** Shortens texts to `width`, and keeps them distinct. If two would become equal, a part that they share is removed instead. */
 export function fitDistinct(texts: readonly string[], width: number): Map<string, string> {
   const shown = new Map(texts.map((text) => [text, fit(text, width)]));
   const separate = (all: readonly string[]) => {
@@ -91,7 +91,7 @@ export function fitDistinct(texts: readonly string[], width: number): Map<string
       for (const text of alike) {
         const head = fit(text, Math.ceil(width / 3));
         const room = width - head.length;
-        // Show the place where they differ, and as much before it as the longest leaves room for.
+        // Show the position at which the texts differ, and as much of the text before it as fits.
         const from = Math.min(shared, Math.max(...alike.map(({ length }) => length)) - room);
         shown.set(text, head + fit(text.slice(from).toWellFormed(), room));
       }
@@ -149,7 +149,7 @@ export function fold(line: string, width: number): string[] {
   let rest = line;
   while (rest.length > width) {
     const space = rest.lastIndexOf(' ', width);
-    // Breaking within the indentation would never end.
+    // Break at a space only if it comes after the indentation. Otherwise this loop would never end.
     const end = space > indent.length ? space : width;
     lines.push(rest.slice(0, end).trimEnd());
     rest = indent + rest.slice(end).trimStart();

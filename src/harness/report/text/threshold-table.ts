@@ -14,7 +14,10 @@ export function thresholdTable(scenario: ScenarioResult, style: Style, width: nu
   return all.length === 0 ? [] : [`  ${style.strong('thresholds')}`, ...thresholdRows(all, style, width).flat()];
 }
 
-/** The tables count the warm-up and thresholds do not, so 'after the warm-up' is added to a count in a note. */
+/**
+ * Returns the thresholds for display. Counts in their notes get the words 'after the warm-up', because the tables include the
+ * warm-up and thresholds do not.
+ */
 export function shownThresholds({ thresholds, statistics }: ScenarioResult): ThresholdResult[] {
   if (!statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
   return thresholds.map((each) =>
@@ -24,7 +27,10 @@ export function shownThresholds({ thresholds, statistics }: ScenarioResult): Thr
   );
 }
 
-/** Leaves out the rule that something must succeed, if it held and there is another threshold on failures. */
+/**
+ * Returns the thresholds for the short report. It omits the rule that something must succeed, if that held and another threshold
+ * judges failures.
+ */
 export function askedThresholds(scenario: ScenarioResult): ThresholdResult[] {
   const all = shownThresholds(scenario);
   const hasOther = all.some((each) => isAboutFailures(each) && each.threshold !== NO_SUCCESS);

@@ -13,9 +13,12 @@ const LABEL = 8;
 /** Columns for the range to the right of a chart. */
 const RANGE = 22;
 
-/** Draws the two charts. Combines seconds if there are too many columns. Empty for less than two seconds. */
+/**
+ * Draws sparklines of throughput and of the highest percentile. If the run is too long, one column covers several seconds.
+ * Returns no lines for a run shorter than two seconds.
+ */
 export function timelineChart({ timeline, durationMs }: ScenarioResult, style: Style, width: number): string[] {
-  // The last second is often incomplete and would look like a collapse.
+  // Leave out an incomplete last second, because it would look like a drop in throughput.
   const whole = timeline.filter(({ atMs }) => atMs + 1_000 <= durationMs);
   if (whole.length < 2) return [];
   const columns = inColumns(whole, Math.max(10, width - 4 - LABEL - RANGE));

@@ -42,9 +42,9 @@ export interface ChartData {
   /** Positions on the x axis, ascending. */
   readonly at: readonly number[];
   readonly series: readonly ChartSeries[];
-  /** Index in `groups`. Charts of a scenario share its moments, cursor and zoom. */
+  /** Index into `PageData.groups`. The charts of one group share their time markers, cursor and zoom. */
   readonly group?: number;
-  /** Whether to show the names of the moments. */
+  /** Whether to label the time markers (warm-up, faults, new leaders and violations) above the chart. */
   readonly named?: boolean;
   readonly requests?: readonly ChartRequest[];
 }
@@ -53,7 +53,7 @@ export interface ChartData {
 export interface HeatMap {
   readonly title: string;
   readonly height: number;
-  /** See ChartData. */
+  /** Index into `PageData.groups`. The charts of one group share their time markers, cursor and zoom. */
   readonly group: number;
   /** Middle of each column, in seconds. */
   readonly at: readonly number[];
@@ -64,7 +64,7 @@ export interface HeatMap {
   /** Lowest and highest bucket that is not empty. */
   readonly lowest: number;
   readonly highest: number;
-  /** Minimum count of each colour, ascending from 1. */
+  /** The colour scale: the smallest operation count that each colour stands for, ascending from 1. */
   readonly levels: readonly { readonly from: number; readonly colour: number }[];
 }
 
@@ -73,11 +73,11 @@ export interface FlameData {
   readonly name: string;
   readonly busyMs: number;
   readonly functions: readonly (readonly [name: string, place: string])[];
-  /** See `stacks` of a profile in run.json. */
+  /** The call tree, in the format of a profile's `stacks` in run.json. */
   readonly stacks: readonly (readonly [caller: number, called: number, ms: number])[];
 }
 
-/** Moments of a scenario, in seconds since its start. */
+/** The time markers of a scenario's charts: warm-up, faults, new leaders and violations. Times are seconds since its start. */
 export interface Moments {
   readonly endS: number;
   readonly warmupEndS: number;
@@ -104,7 +104,7 @@ export interface LiveEvent {
   readonly isOver: boolean;
 }
 
-/** Data that is drawn now. It changes during the run. */
+/** The data that a chart currently shows. On a live page it is replaced with each update. */
 export interface Shown<T> {
   data: T;
   moments: Moments | undefined;

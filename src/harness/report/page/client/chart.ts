@@ -10,15 +10,15 @@ import { percentileText, positionText, tickText } from './values.ts';
 const LEFT = 56;
 const RIGHT = 20;
 
-/** Steps of the time axis in seconds, as on clocks. */
+/** Allowed distances between the ticks of the time axis, in seconds. */
 const TIME_STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 14_400, 43_200, 86_400];
 
 const RESULT_STEPS = [1, 2, 5, 10, 20, 50, 100];
 
-/** Factor by which a log axis reaches beyond its values. */
+/** Factor by which a logarithmic axis extends beyond its smallest and largest value. */
 const ROOM = 1.4;
 
-/** Steps of an axis of bytes, whose labels are in KiB and MiB. */
+/** Allowed distances between the ticks of a byte axis. They give round labels in KiB and MiB. */
 const BYTE_STEPS = [0, 1, 2, 3, 4].flatMap((power) => [1, 2, 5, 10, 20, 50, 100, 200, 500].map((each) => each * 1_024 ** power));
 
 const FONT = '11px system-ui, sans-serif';
@@ -80,7 +80,7 @@ function xScale({ x }: ChartData): Plot.Scale {
 }
 
 function yScale({ scale }: ChartData): Plot.Scale {
-  // While all series are hidden, there are no limits.
+  // uPlot passes no minimum and maximum while all series are hidden, so fall back to 1 and 10.
   if (scale === 'log') return { distr: 3, log: 10, range: (_, min, max) => [(min || 1) / ROOM, (max || 10) * ROOM] };
   return { range: (_, __, max) => [0, Math.max(max, Number.MIN_VALUE) * 1.08] };
 }
@@ -122,12 +122,12 @@ export function yAxis(chart: Pick<ChartData, 'unit'> & Partial<Pick<ChartData, '
   };
 }
 
-/** Multiples of the powers of ten at which a log axis may have lines, the most first. */
+/** Sets of tick positions within one decade of a logarithmic axis, from the densest to the sparsest. */
 const MULTIPLES = [[1, 1.5, 2, 3, 4, 5, 7], [1, 2, 5], [1, 3], [1]];
 
 /**
- * Gives a log axis only lines that have a label. By itself it has nine in each decade.
- * @param room how many labels fit, times the pixel ratio
+ * Limits the grid lines of a logarithmic axis to those that get a label. By default uPlot draws nine per decade.
+ * @param room returns how many labels fit, times the device pixel ratio
  */
 function roundSplits(room: (plot: Plot) => number): Pick<Plot.Axis, 'splits' | 'filter'> {
   return {
@@ -156,7 +156,7 @@ function seriesOf(chart: ChartData, { label, colour, style }: ChartSeries): Plot
   };
 }
 
-/** Returns lone points between two gaps, to which no line leads. Null means all points. */
+/** Returns the indexes of isolated points, which have a gap on both sides and so no line. Null leaves the choice to uPlot. */
 function pointsToShow(plot: Plot, series: number, areShown: boolean): number[] | null {
   if (areShown) return null;
   const values = plot.data[series] ?? [];

@@ -29,9 +29,9 @@ export interface Figure {
 export interface FigureOptions {
   readonly place: HTMLElement;
   readonly moments: Moments | undefined;
-  /** Called when keys zoom. All figures of the group must follow. */
+  /** Called when the user zooms with the keyboard. All figures of the group must then zoom too. */
   readonly onZoom: (range: Range | undefined) => void;
-  /** Called when the chart with the moments' names shows another range. */
+  /** Called when the time range of the scenario's main chart changes, so that the role timeline can follow. */
   readonly onTime: (plot: Plot) => void;
 }
 
@@ -175,7 +175,7 @@ function underCursor(plot: Plot, map: HeatMap): string {
   const { idx, left = -1, top = -1 } = plot.cursor;
   if (typeof idx !== 'number' || left < 0) return '';
   const position = positionText({ x: 'time' }, map.at[idx] as number);
-  // The cursor of another chart has a time, but no row.
+  // If the cursor is only synchronised from another chart, it has a time but no row in this heat map.
   const isHere = top > 0 && plot.root.closest('.plot:hover, .plot:focus') !== null;
   return `${position} · ${isHere ? cellText(map, idx, rowOf(map, plot.posToVal(top, 'y'))) : columnText(map, idx)}`;
 }

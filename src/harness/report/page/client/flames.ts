@@ -32,12 +32,12 @@ const LIBRARY_FILE = /^$|^node:|^<|node_modules\/|\/pkg\/mod\/|@v\d|vendor\//;
 const GO_FUNCTION =
   /^(runtime|syscall|internal|net|io|os|bufio|bytes|strings|strconv|sort|slices|maps|sync|time|fmt|log|math|hash|reflect|regexp|context|errors|unicode|encoding|compress|crypto|database|html|text|mime|path)[./]/;
 
-/** The width of the window when each place was drawn. */
+/** The window width at which each flame graph was last drawn. */
 const widths = new WeakMap<Element, number>();
 
 drawAll();
 addEventListener('resize', drawAll);
-// A live page gets its profiles at the end of a scenario, and empties their places with each update.
+// Redraw when the page changes: a live page gets its profiles at the end of a scenario, and each update empties their elements.
 new MutationObserver(drawAll).observe(document.body, { childList: true, subtree: true });
 
 function drawAll(): void {

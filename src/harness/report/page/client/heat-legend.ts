@@ -4,9 +4,9 @@ import { formatCount } from '../../../../runtime/numbers.ts';
 import type { HeatMap, Shown } from './chart-data.ts';
 
 export interface HeatLegend {
-  /** Shows the text for the cell at the cursor. '' if there is none. */
+  /** Shows the description of the cell under the cursor. Pass '' if there is none. */
   show(text: string): void;
-  /** Call this after the counts of the colours have changed. */
+  /** Redraws the colour scale. Call it after the heat map's `levels` have changed. */
   update(): void;
 }
 

@@ -19,7 +19,7 @@ export function createHeatMap(element: HTMLElement, shown: Shown<HeatMap>, hooks
       y: { distr: 3, log: 10, range: () => [edgeMs(shown.data.lowest), edgeMs(shown.data.highest + 1)] },
     },
     axes: [xAxis({ x: 'time' }), yAxis({ unit: 'ms', scale: 'log' })],
-    // A scale needs a series, but only the cells are drawn.
+    // uPlot needs a series to create a scale, so add an invisible one. The cells are drawn by `fillCells`.
     series: [{}, { paths: () => null, points: { show: false } }],
     hooks: {
       ...hooks,
@@ -35,7 +35,7 @@ export function createHeatMap(element: HTMLElement, shown: Shown<HeatMap>, hooks
   return new uPlot(options, heatMapNumbers(shown.data), element);
 }
 
-/** Returns one row in uPlot's format, because the cells are drawn separately. */
+/** Returns placeholder data in uPlot's format, which sets up the axes. The cells are drawn separately. */
 export function heatMapNumbers({ at, lowest }: HeatMap): Plot.AlignedData {
   return [at, at.map(() => edgeMs(lowest))] as unknown as Plot.AlignedData;
 }

@@ -60,7 +60,7 @@ function zoomed(plot: Plot, around: number, factor: number): Range {
   const times = plot.data[0];
   const span = (max - min) * factor;
   if (span >= (times.at(-1) as number) - (times[0] as number)) return undefined;
-  // Shows at least three points.
+  // Do not zoom in further if fewer than three points would be visible.
   if (span < 3 * ((times[1] as number) - (times[0] as number))) return { min, max };
   return { min: around - span / 2, max: around + span / 2 };
 }

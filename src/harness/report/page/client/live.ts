@@ -5,7 +5,7 @@ import { morph } from './morph.ts';
 
 const PARTS = ['header.page', 'nav', 'main'];
 
-/** @param show draws the charts into their places */
+/** Applies the server's updates to the page. `show` draws the charts with the new data. */
 export function followRun(show: (data: PageData) => void): void {
   const events = new EventSource('/events');
   events.addEventListener('message', ({ data }) => {

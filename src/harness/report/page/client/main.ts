@@ -67,7 +67,7 @@ function fillNumbers(place: HTMLElement, figure: Figure): void {
   if (place.querySelector('details.numbers[open]')) place.querySelector('.scroll')?.replaceChildren(figure.table());
 }
 
-/** Replaces a chart whose series have changed by an empty place. */
+/** Destroys a chart whose series have changed, and returns a new, empty element to draw it in. */
 function anew(place: HTMLElement, { plot }: Figure): HTMLElement {
   const hadFocus = place.querySelector('.plot') === document.activeElement;
   plot.destroy();

@@ -1,4 +1,4 @@
-// Marks moments on charts: warm-up and faults as shades, new leaders and violations as lines.
+// Draws time markers on charts: the warm-up and faults as shaded areas, new leaders and violations as vertical lines.
 
 import type Plot from 'uplot';
 import type { Moments } from './chart-data.ts';
@@ -16,18 +16,18 @@ const VIOLATION: Pen = { width: 2, dashes: [] };
 /** Height of a row of names in pixels. */
 const ROW = 15;
 
-/** Returns the height of the names in pixels. Above the chart, no lines hide them. */
+/** Returns the height in pixels that the markers' labels need. They are drawn above the chart, where no lines cross them. */
 export function namesHeight(moments: Moments): number {
   return namesOf(moments).length * ROW;
 }
 
-/** Call this before the series are drawn. */
+/** Shades the warm-up and the faults. Call it before the series are drawn. */
 export function shadeMoments(plot: Plot, { warmupEndS, faults }: Moments): void {
   shade(plot, 0, warmupEndS, colourOf('warmup'));
   for (const { fromS, toS } of faults) shade(plot, fromS, toS, colourOf('fault'));
 }
 
-/** Call this after the series are drawn. */
+/** Draws lines for new leaders and violations, and the labels if `named` is true. Call it after the series are drawn. */
 export function markMoments(plot: Plot, moments: Moments, named: boolean): void {
   const { min = 0, max = 0 } = plot.scales['x'] ?? {};
   const elections = moments.leaders.filter(({ atS }) => min <= atS && atS <= max);
@@ -89,7 +89,7 @@ interface Name {
   readonly colour: 'faint' | 'fault-text' | 'leader' | 'bad';
 }
 
-/** Writes names where their moments begin, if there is room. @param above row, from 1 */
+/** Draws one row of marker labels, and skips labels that would overlap. `above` is the row's number above the chart, from 1. */
 function writeNames(plot: Plot, names: readonly Name[], above: number): void {
   const { ctx, bbox } = plot;
   const { min = 0, max = 0 } = plot.scales['x'] ?? {};

@@ -1,6 +1,6 @@
 // Updates a part of the page in place, and keeps the reader's focus, scrolling and open details.
 
-/** Elements that the browser code fills. Only their captions are updated. */
+/** Selects the chart elements, which the browser code fills. An update changes only their captions. */
 const DRAWN = '[data-chart], [data-heat]';
 
 /** Attributes that identify an element. */
@@ -22,7 +22,10 @@ function morphAttributes(old: Element, next: Element): void {
   }
 }
 
-/** Old and new nodes have the same order, so search only after the previous match. */
+/**
+ * Updates the children of `old` to match those of `next`. Both have the same order, so each search starts after the previous
+ * match.
+ */
 function morphChildren(old: Element, next: Element): void {
   let at: ChildNode | null = old.firstChild;
   for (const child of Array.from(next.childNodes)) {

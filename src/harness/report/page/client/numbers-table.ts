@@ -37,7 +37,7 @@ export function heatMapTable(map: HeatMap): HTMLElement {
   );
 }
 
-/** Returns a column's count, and its shortest, longest and most frequent rows, if any. */
+/** Returns the operation count of a heat map column, and its fastest, slowest and most frequent buckets, if any. */
 export function spreadOf(map: HeatMap, at: number) {
   const counts = [...columnOf(map, at).counts];
   const rows = [...counts.keys()].filter((row) => counts[row] !== 0);

@@ -37,7 +37,7 @@ export function createDots(shown: Shown<ChartData>): Dots {
   };
 }
 
-/** The Tab key skips these links. The chart's own keys open them. */
+/** Creates the dot that links to a request's trace. The Tab key skips it, because the chart's own keys open traces. */
 function linkTo({ trace, label, hasFailed }: ChartRequest): HTMLAnchorElement {
   const link = document.createElement('a');
   link.className = hasFailed === true ? 'dot bad' : 'dot';

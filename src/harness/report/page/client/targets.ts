@@ -3,7 +3,7 @@
 export function followLinks(): void {
   const open = () => reveal(location.hash.slice(1));
   addEventListener('hashchange', open);
-  // A second click on the same link does not change the address.
+  // Handle clicks too, because a second click on the same link fires no `hashchange` event.
   document.addEventListener('click', ({ target }) => {
     const link = target instanceof Element ? target.closest('a') : null;
     if (link?.hash) reveal(link.hash.slice(1));
@@ -21,6 +21,6 @@ function reveal(id: string): void {
   const target = document.getElementById(id);
   for (let element: Element | null = target; element !== null; element = element.parentElement)
     if (element instanceof HTMLDetailsElement) element.open = true;
-  // Elements above may have opened and moved the target.
+  // Scroll again, because opening the folded elements may have moved the target.
   target?.scrollIntoView();
 }

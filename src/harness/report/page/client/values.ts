@@ -14,7 +14,7 @@ export function valueText(chart: ChartData, value: number | null | undefined): s
   return chart.unit === 'per second' ? formatRate(value) : trendValueText(chart.unit, value);
 }
 
-/** Expects the round values of the y axis. */
+/** Formats a tick label of the y axis. The value must be a round number. */
 export function tickText(chart: Pick<ChartData, 'unit'>, value: number): string {
   if (chart.unit === 'ns' || chart.unit === 'bytes') return value === 0 ? '0' : trendValueText(chart.unit, value);
   if (chart.unit === 'share') return `${Number((value * 100).toPrecision(3))}%`;
@@ -35,7 +35,7 @@ export function positionText(chart: Pick<ChartData, 'x' | 'names'>, x: number): 
   return x % 60 === 0 ? `${x / 60}m` : formatDuration(x * 1_000);
 }
 
-/** Uses as many digits as needed: 99.9 for a rarity of 1,000. */
+/** Converts a rarity, 1 / (1 - quantile), to a percentile with as many digits as needed: '99.9' for 1,000. */
 export function percentileText(rarity: number): string {
   const percentile = 100 * (1 - 1 / rarity);
   return String(Number(percentile.toFixed(Math.max(1, Math.ceil(Math.log10(rarity)) - 1))));

@@ -62,11 +62,11 @@ export interface Alarm extends Placed {
   readonly pointer?: string;
 }
 
-/** A paragraph without text is left out. */
+/** A paragraph of text. It is left out if its text is empty. */
 export interface Paragraph extends Placed {
   readonly kind: 'paragraph';
   readonly text: Phrase;
-  /** Comes before the text, such as 'only in HEAD'. */
+  /** A label that is shown before the text, such as 'only in HEAD'. */
   readonly label?: string;
   readonly tone?: Tone | undefined;
   /** Spaces before each line in the terminal. Default 2. A label starts at the margin. */
@@ -98,7 +98,7 @@ export interface Item {
   readonly detail?: Phrase | undefined;
 }
 
-/** A table without rows is left out, with its title and caption. */
+/** A table. If it has no rows, it is left out together with its title and caption. */
 export interface Table extends Placed {
   readonly kind: 'table';
   /** The terminal draws the title in a horizontal line. Markdown has it above the first column. */
@@ -110,9 +110,9 @@ export interface Table extends Placed {
   readonly indent?: number;
   /** Names the rows that share a note in the terminal. Default: their names, with commas. */
   readonly nameRows?: (names: readonly string[]) => string;
-  /** Applies to the rows after the first `fixedRows`. */
+  /** How the table is shortened when the screen is full. The first `fixedRows` rows are always shown. */
   readonly shortening?: Shortening & { readonly fixedRows: number };
-  /** Replaces the limit of a job summary for this table. */
+  /** Maximum number of rows in Markdown. Default: the limit of the Markdown destination. */
   readonly maxMarkdownRows?: number;
 }
 
@@ -147,7 +147,7 @@ export interface Gap {
   readonly isOptional?: boolean;
 }
 
-/** Lines whose layout has no counterpart in Markdown, which leaves them out. */
+/** Lines that are laid out for the terminal only. Markdown leaves them out. */
 export interface Drawing {
   readonly kind: 'drawing';
   readonly draw: (style: Style, width: number) => readonly ScreenPart[];

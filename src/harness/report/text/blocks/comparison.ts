@@ -21,13 +21,13 @@ import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, series } from './phrase.ts';
 
-/** A smaller relative difference in allocated bytes is noise. */
+/** Allocated bytes that differ by less than this share count as unchanged. */
 const ALLOCATION_NOISE = 0.05;
 
-/** Columns that the numbers of a time need, with their interval. */
+/** Terminal columns that a table of times needs besides its labels, if it includes the interval. */
 const NUMBERS_WIDTH = 69;
 
-/** Maximum number of names to list that only one side has, unless all are asked for. */
+/** Maximum number of names in the lists 'only in BASE' and 'only in HEAD', unless `all` is set. */
 const MAX_MISSING = 20;
 
 /** Maximum number of inconclusive times to list, and the smallest effect that they must have. */
@@ -37,7 +37,7 @@ const MIN_UNCLEAR_EFFECT = Math.log(1.25);
 const TONES = { slower: 'bad', faster: 'good', same: 'faint', inconclusive: 'faint', incomparable: 'doubtful' } as const;
 const EMOJIS = { '✓': '✅', '✗': '❌', '!': '⚠️', '?': '⚠️' } as const;
 
-/** @param all whether to list the times and counts that did not change, too */
+/** Returns the report of a comparison. With `all`, it also lists the times and counts that did not change. */
 export function comparisonBlocks(original: Comparison, { all }: { readonly all: boolean }): Block[] {
   const comparison = plainDeep(original);
   return [

@@ -11,7 +11,7 @@ const MARKS: Readonly<Record<CountComparison['verdict'], Omit<MarkedCell, 'text'
   undecided: { tone: 'doubtful', emoji: '❔' },
 };
 
-/** @param all whether to list the counts that stayed the same, too */
+/** Returns the table of deterministic counts. With `all`, it also lists those that stayed the same. */
 export function countsTable(counts: readonly CountComparison[], all: boolean): Table {
   const changed = counts.filter(({ verdict }) => verdict !== 'same');
   return {

@@ -45,12 +45,12 @@ const MARKS: Readonly<Record<GateSubject['verdict'], Omit<MarkedCell, 'text'>>> 
   same: { tone: 'faint' },
 };
 
-/** Whether a reviewer can ignore the subject. */
+/** Whether a reviewer can ignore this benchmark or scenario: it is unchanged, or undecided but not much slower. */
 export function isQuiet({ verdict, harmless }: GateSubject): boolean {
   return verdict === 'same' || (verdict === 'undecided' && harmless === true);
 }
 
-/** @param path of gate.json, as shown in the terminal */
+/** Returns the report of a gate. `path` is the path of gate.json, as the terminal shows it. */
 export function gateBlocks(original: Gate, path?: string): Block[] {
   const gate = plainDeep(original);
   return [
@@ -133,7 +133,7 @@ function remarks({ subjects, unused, counting, lapsed = [], skipped = [], added,
   const timed = counting?.timed ?? [];
   const whyTimed = phrase`Timed, because only synchronous functions can be counted: ${series(timed.map(quote))}`;
   return [
-    // Markdown has room for an acceptance in the row of its subject.
+    // Accepted slowdowns are listed here only for the terminal. Markdown shows them in the table's rows.
     ...subjects.flatMap(({ id, acceptance }): Block[] =>
       acceptance === undefined ? [] : [{ ...remark('accepted', quote(`${id} ${acceptanceText(acceptance)}`)), only: 'terminal' }],
     ),
@@ -157,7 +157,7 @@ function remarks({ subjects, unused, counting, lapsed = [], skipped = [], added,
 function verdict(gate: Gate, path: string | undefined): Block[] {
   const { subjects, counts, exit } = gate;
   const growth = subjects.flatMap((each) => each.growth ?? []).map(growthPhrase);
-  // A comment on a pull request gives no advice on subjects that it folds away.
+  // Leave the advice out of the Markdown if all undecided benchmarks are folded away there.
   const isAdviceFolded = subjects.length > 0 && subjects.every((each) => each.verdict !== 'undecided' || isQuiet(each));
   return [
     drawing((style, width) => [fixedLines([rule('verdict', style, width)])]),

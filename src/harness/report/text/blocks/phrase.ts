@@ -1,7 +1,7 @@
 // The text inside a block. It keeps our own words apart from text that comes from a result, which
 // each format must escape in its own way.
 
-/** A string is our own words. An array is its parts, one after the other. */
+/** Text in a report. A plain string is Windtunnel's own wording, and an array is a sequence of phrases. */
 export type Phrase = string | Quote | Series | readonly Phrase[];
 
 export interface Quote {

@@ -24,7 +24,10 @@ export interface RunFiles {
 const MAX_REASON_LINES = 4;
 const MAX_MARKDOWN_BENCHMARKS = 500;
 
-/** @param files only the terminal shows paths, because a reader of Markdown is on another machine */
+/**
+ * Returns the short report of a run. Only the terminal shows the paths in `files`, because a reader of Markdown is on another
+ * machine.
+ */
 export function runBlocks(original: Run, files?: RunFiles): Block[] {
   const run = plainDeep(original);
   const { path = '', page } = plainDeep(files) ?? {};
@@ -39,7 +42,7 @@ export function runBlocks(original: Run, files?: RunFiles): Block[] {
   ];
 }
 
-/** The screen has room for one benchmark from each suite. Markdown folds a table of all away. */
+/** Lists the microbenchmarks. The screen shows one from each suite, and Markdown has all of them in a folded table. */
 function microbenchmarks(all: readonly Microbenchmark[]): Block[] {
   if (all.length === 0) return [];
   const rows = all.map(({ id, status, nanoseconds, operationsPerSecond = 0 }) => ({
@@ -56,7 +59,9 @@ function microbenchmarks(all: readonly Microbenchmark[]): Block[] {
   ];
 }
 
-/** Benchmarks that failed are left out, because the reasons for the exit code name them. */
+/**
+ * Lists the first measured benchmark of each suite. Failed ones are left out, because the reasons for the exit code name them.
+ */
 function firstOfEachSuite(all: readonly Microbenchmark[], style: Style, width: number): ScreenPart[] {
   const measured = all.filter(({ nanoseconds }) => nanoseconds !== undefined);
   const facts = [...Map.groupBy(measured, ({ id }) => id.split('/')[0]).values()].flatMap(([first]) =>
@@ -93,7 +98,7 @@ function reasonList(reasons: readonly string[]): List {
   };
 }
 
-/** Paths and commands are not wrapped, so that they can be copied. */
+/** Lists where to find the result, its page and its traces. The lines are not wrapped, so that they can be copied. */
 function places({ scenarios }: Run, path: string, page: string | undefined, style: Style): ScreenPart {
   const traced = scenarios.flatMap(({ traces }) => traces ?? []);
   const [link] = traced.flatMap((traces) => slowestLink(traces) ?? []);

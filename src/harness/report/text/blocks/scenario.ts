@@ -35,11 +35,11 @@ import {
 } from './block.ts';
 import { phrase, quote } from './phrase.ts';
 
-/** Limits on the screen for one sentence, and for a drawing or a program's output. */
+/** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
 const MAX_QUOTED_LINES = 12;
 
-/** @param folder folder of run.json, as shown to the user */
+/** Returns the short report of one scenario. `folder` is the folder of run.json, as shown to the user. */
 export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[] {
   const redirected = redirectedLoads(scenario).map((text) => `redirected: ${text}`);
   const unsteady = unsteadyLoads(scenario).map((text) => `not steady: ${text}`);
@@ -92,7 +92,7 @@ function alarm({ status, invalid }: ScenarioResult): Block[] {
 function figures(scenario: ScenarioResult): Block[] {
   const { heads, rows, totals } = figuresOf(scenario);
   const [nameHead, ...valueHeads] = heads;
-  // A flow's requests are its main figures. The loads of other scenarios are a detail.
+  // On a full screen, keep the rows of a flow's requests longer than the rows of other scenarios' loads, which matter less.
   const shortening: Shortening = scenario.steps
     ? { rank: RANK.figure, more: (count) => `and ${formatCount(count)} more` }
     : { rank: RANK.aside };
@@ -195,7 +195,7 @@ function failureName({ load, code, outcome }: FailureRow, { loads = [] }: Scenar
   return `${code}${loads.length > 1 && load !== undefined ? ` in ${load}` : ''}${outcome === 'info' ? ', maybe applied' : ''}`;
 }
 
-/** Open questions are shown only if a threshold on speed was missed. */
+/** Lists the findings. Open questions are added only if a threshold on speed was missed. */
 function findings({ diagnosis, thresholds: all }: ScenarioResult): List[] {
   if (diagnosis === undefined) return [];
   const isFastEnough = all.every((each) => each.passed || isAboutFailures(each));
@@ -217,7 +217,7 @@ function quotations({ checks, casualties = [], statusReason = '' }: ScenarioResu
       .map((line) => clip(fold(`      ${line}`, width), MAX_SENTENCE_LINES, width)),
   });
   const [reason = '', ...output] = statusReason.split('\n');
-  // The verdict shows the whole reason. Only its last sentence, which names the output, is repeated.
+  // Introduce the program's output with the last sentence of the reason, which names it. The verdict shows the whole reason.
   const source = fold(`    ${reason.split(/(?<=\.) (?=[A-Z])/).at(-1)}`, width);
   return [
     ...checks.flatMap(({ explanation = '', explanationFile: file }): ScreenPart[] => [
