@@ -44,11 +44,15 @@ export function parseExposition(text: string | Iterable<string>): Family[] {
       declare(line.slice(0, LONGEST_SAMPLE), declared);
       continue;
     }
-    if (++count > MAX_SAMPLES) throw new ExpositionError(`more than ${MAX_SAMPLES} series`);
+    if (++count > MAX_SAMPLES)
+      throw new ExpositionError(`the metrics have more than ${MAX_SAMPLES} series, which is the limit for one scrape`);
     if (line.length > LONGEST_SAMPLE)
-      throw new ExpositionError(`a line of more than ${LONGEST_SAMPLE} characters: ${JSON.stringify(line.slice(0, 60))}`);
+      throw new ExpositionError(
+        `the metrics have a line of more than ${LONGEST_SAMPLE} characters, which is the limit: ${JSON.stringify(line.slice(0, 60))}`,
+      );
     const sample = parseSample(line);
-    if (sample === undefined) throw new ExpositionError(`not a line of metrics: ${JSON.stringify(line.slice(0, 120))}`);
+    if (sample === undefined)
+      throw new ExpositionError(`a line is not in the Prometheus text format: ${JSON.stringify(line.slice(0, 120))}`);
     const { key, type, help } = familyOf(sample.name, declared);
     let family = families.get(key);
     if (family === undefined) families.set(key, (family = { name: key, type, help, samples: [] }));

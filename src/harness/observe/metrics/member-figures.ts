@@ -58,7 +58,7 @@ export function growthFigure({ members, periods, endMs, expression }: FigureQues
   if (doubts.length > 0)
     return { observed: least / unit, bound: 'at least', note: firstOf(doubts), ...(!isDecided && { undecided: true }) };
   if (isDecided) return { observed: likely / unit };
-  const note = `it grew by ${least} to ${most}: the scrapes cannot tell on which side of the phase's edge the rest was counted`;
+  const note = `the metric grew by between ${least} and ${most}: the scrapes cannot tell whether the difference was counted inside or outside the phase`;
   return { observed: least / unit, bound: 'at least', note, undecided: true };
 }
 

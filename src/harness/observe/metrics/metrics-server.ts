@@ -31,7 +31,9 @@ export async function serveMetrics({ host, port }: ListenAddress, listen: Listen
   const state: { source: MetricsSource | undefined } = { source: undefined };
   const server = createServer((request, response) => {
     if (request.url?.split('?', 1)[0] !== '/metrics') {
-      response.writeHead(404, { 'content-type': 'text/plain; charset=utf-8' }).end('there is only /metrics\n');
+      response
+        .writeHead(404, { 'content-type': 'text/plain; charset=utf-8' })
+        .end('not found: this server has only the path /metrics\n');
       return;
     }
     const nothing: Exposition = { contentType: 'text/plain; version=0.0.4; charset=utf-8', text: '' };

@@ -186,7 +186,7 @@ test('the record ends at its limit, with whole lines', async () => {
   const target = recorder.addTarget({ job: 'j', instance: 'i' });
   for (let at = 1; at <= 1_000; at++) recorder.scraped(target, at, { families: parseExposition(`a ${at}\n`), tookMs: 1 });
   await recorder.close();
-  expect(recorder.problem).toContain('has reached its limit');
+  expect(recorder.problem).toContain('has reached its size limit');
   expect(readFileSync(path, 'utf8')).toMatch(/^[^]{950,1023}\n$/);
 });
 

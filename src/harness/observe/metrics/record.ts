@@ -158,7 +158,7 @@ export class MetricsRecorder {
 
   get #tooManySeries(): string {
     const { series, seriesCharacters } = this.#limits;
-    return `more than ${series} different series in this run, or more than ${seriesCharacters} characters of their names and labels`;
+    return `the target exceeded a limit for one run: more than ${series} different series, or more than ${seriesCharacters} characters in their names and labels`;
   }
 
   /**
@@ -194,7 +194,7 @@ export class MetricsRecorder {
     const text = `${JSON.stringify(line)}\n`;
     this.#bytes += Buffer.byteLength(text);
     if (this.#bytes <= this.#limits.bytes) this.#stream.write(text);
-    else this.#problem = `it has reached its limit of ${this.#limits.bytes / 2 ** 20} MiB`;
+    else this.#problem = `the file has reached its size limit of ${this.#limits.bytes / 2 ** 20} MiB`;
   }
 }
 

@@ -85,7 +85,7 @@ test('a failed scrape is recorded with its reason, and the target is asked again
   await passTime(1_000);
   await stopped;
   const problems = (await scrapes()).filter(({ of }) => of === 0).map(({ problem }) => problem);
-  expect(problems).toEqual([undefined, 'not a line of metrics: "<html></html>"', undefined, undefined]);
+  expect(problems).toEqual([undefined, 'a line is not in the Prometheus text format: "<html></html>"', undefined, undefined]);
   expect(scraper.silent).toEqual([{ job: 'j', instance: 'never', problem: '/metrics responded with HTTP 404' }]);
 });
 

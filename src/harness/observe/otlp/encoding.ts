@@ -41,7 +41,9 @@ export function decodeRequest(signal: Signal, body: Buffer, format: Format): unk
     return type.toObject(type.decode(body), { longs: LONGS[signal] });
   } catch (error) {
     // Any error here is the sender's: the body is truncated, not protobuf, or nested too deeply.
-    throw new OtlpError(`not an ${name} in protobuf (${body.length} bytes): ${errorMessage(error)}`, { cause: error });
+    throw new OtlpError(`the request body is not an ${name} in protobuf (${body.length} bytes): ${errorMessage(error)}`, {
+      cause: error,
+    });
   }
 }
 
@@ -53,7 +55,7 @@ export function decodeJson(text: string): unknown {
     // `trim` removes a byte order mark. A reviver is slow, so it is used only where it is needed.
     return JSON.parse(text.trim(), LARGE_INTEGER.test(text) ? withExactIntegers : undefined);
   } catch (error) {
-    throw new OtlpError(`not JSON: ${errorMessage(error)}`, { cause: error });
+    throw new OtlpError(`the data is not JSON: ${errorMessage(error)}`, { cause: error });
   }
 }
 

@@ -64,7 +64,9 @@ export class MemberSignals {
         const isTooMuch = sum(families, ({ samples }) => samples.length) > MAX_SAMPLES;
         this.#options.onMetrics(member, {
           atMs,
-          answer: isTooMuch ? { problem: `more than ${MAX_SAMPLES} series` } : { families, tookMs: 0 },
+          answer: isTooMuch
+            ? { problem: `the member sent more than ${MAX_SAMPLES} series, which is the limit` }
+            : { families, tookMs: 0 },
         });
       }
   }

@@ -132,5 +132,5 @@ function parseRequest<Schema extends z.ZodType>(signal: Signal, schema: Schema, 
   const parsed = schema.safeParse(decodeRequest(signal, body, format));
   if (parsed.success) return parsed.data;
   const [{ path, message } = { path: [], message: '' }] = parsed.error.issues;
-  throw new OtlpError(`not an ${REQUEST_NAMES[signal]}: ${path.join('.') || 'the request'}: ${message}`);
+  throw new OtlpError(`the request body is not an ${REQUEST_NAMES[signal]}: ${path.join('.') || 'the request'}: ${message}`);
 }

@@ -57,27 +57,35 @@ export async function profileGo({ origins, stem, clock, leftMs, ended, signal }:
     }
   }
   const why = [...problems].map(([origin, problem]) => `${origin}: ${problem}`).join('; ');
-  const problem = durationMs === 0 ? `it serves no /debug/pprof/profile (${why})` : `a piece is missing (${why})`;
+  const problem =
+    durationMs === 0
+      ? `the member does not serve /debug/pprof/profile (${why})`
+      : `a request for a part of the profile failed (${why})`;
   const isWhole = durationMs > 0 && !problems.has(candidates[0] ?? '');
   return { runtime: 'go', tree, files, durationMs, ...(!isWhole && { problem }) };
 }
 
 async function fetchPiece(origin: string, seconds: number, clock: Clock, signal: AbortSignal): Promise<Buffer> {
   const late = new AbortController();
-  const cancel = clock.schedule(seconds * 1_000 + ANSWER_WITHIN_MS, () => late.abort(new Error('no response in time')));
+  const cancel = clock.schedule(seconds * 1_000 + ANSWER_WITHIN_MS, () =>
+    late.abort(new Error('the pprof endpoint did not respond in time')),
+  );
   try {
     const options = { redirect: 'manual', signal: AbortSignal.any([signal, late.signal]) } as const;
     const response = await fetch(`${origin}/debug/pprof/profile?seconds=${seconds}`, options);
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     for await (const chunk of response.body ?? []) {
-      if ((bytes += chunk.length) > LARGEST_BYTES) throw new Error(`more than ${LARGEST_BYTES >> 20} MiB`);
+      if ((bytes += chunk.length) > LARGEST_BYTES)
+        throw new Error(`the profile is larger than the limit of ${LARGEST_BYTES >> 20} MiB`);
       chunks.push(chunk);
     }
     const body = Buffer.concat(chunks);
     // Go explains why it refuses, for example because another profile is in progress.
     if (!response.ok)
-      throw new Error(`HTTP ${response.status}${response.headers.has('x-go-pprof') ? `, ${body.toString().trim()}` : ''}`);
+      throw new Error(
+        `the server responded with HTTP ${response.status}${response.headers.has('x-go-pprof') ? `, ${body.toString().trim()}` : ''}`,
+      );
     return body;
   } finally {
     cancel();

@@ -94,7 +94,7 @@ function refusalIn(answer: Uint8Array): string | undefined {
   if (wrongServer !== undefined) return wrongServer.message;
   const { rejectedDataPoints = 0, errorMessage: why } =
     ProtobufMetricsSerializer.deserializeResponse(answer).partialSuccess ?? {};
-  return rejectedDataPoints > 0 ? `it rejected ${rejectedDataPoints} points${why ? `: ${why}` : ''}` : undefined;
+  return rejectedDataPoints > 0 ? `the receiver rejected ${rejectedDataPoints} points${why ? `: ${why}` : ''}` : undefined;
 }
 
 /** Describes a failed push. Includes the first line of the response body, which often says what is wrong. */

@@ -47,7 +47,7 @@ async function refuseForeign(folder: string): Promise<void> {
   const names = await readdir(folder).catch(() => []);
   const compose = await readFile(join(folder, COMPOSE_FILE), 'utf8').catch(() => '');
   if (names.length > 0 && !compose.includes(MARK))
-    throw new StackError(`${folder} has files that are not those of a stack: name a new or empty folder`);
+    throw new StackError(`${folder} already has files that windtunnel stack did not write: name a new or empty folder`);
 }
 
 /** Builds the Compose file. The programs require no password, so every port is published on loopback only. */

@@ -81,11 +81,11 @@ export class BodyReader {
         this.#pendingBytes += chunk.length;
         if (bytes > bodyBytes) refuse(new Refusal(413, `a request may have at most ${bodyBytes} bytes: send smaller batches`));
         else if (this.#pendingBytes > pendingBytes)
-          refuse(new Refusal(503, 'too many requests at one time: send this one again later'));
+          refuse(new Refusal(503, 'the receiver is reading too many requests at once: send this one again later'));
         else chunks.push(chunk);
       });
       request.once('end', () => resolve(Buffer.concat(chunks)));
-      request.once('close', () => reject(new OtlpError(`the request ended after ${bytes} bytes, before its end`)));
+      request.once('close', () => reject(new OtlpError(`the request ended after ${bytes} bytes, before its body was complete`)));
     }).finally(() => (this.#pendingBytes -= bytes));
   }
 
@@ -96,7 +96,7 @@ export class BodyReader {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
         throw new Refusal(413, `a request may have at most ${unpackedBytes} bytes when unpacked: send smaller batches`);
-      throw new OtlpError(`not gzip (${packed.length} bytes): ${errorMessage(error)}`, { cause: error });
+      throw new OtlpError(`the request body is not gzip (${packed.length} bytes): ${errorMessage(error)}`, { cause: error });
     }
   }
 }

@@ -51,7 +51,7 @@ test('returns each span once, and takes an unknown trace for one that is still t
 test.each([
   [401, '', /status 401/],
   [200, '<html>', /not JSON/],
-  [200, '{"other":1}', /no \/api\/services/],
+  [200, '{"other":1}', /does not list services at \/api\/services/],
 ])('what answers %d %s is no Jaeger', async (status, body, why) => {
   const reader = await readerOf((_, response) => response.writeHead(status).end(body));
   await expect(reader.check()).rejects.toThrow(why);
@@ -60,5 +60,5 @@ test.each([
 test('an answer that is no trace is a problem, and no error', async () => {
   const reader = await readerOf((_, response) => response.end('{"data":[{"spans":5}]}'));
   expect(await reader.take([ID])).toEqual([]);
-  expect(reader.problem).toMatch(/^not a trace of Jaeger/);
+  expect(reader.problem).toMatch(/^the response is not a Jaeger trace/);
 });

@@ -41,7 +41,8 @@ export class JaegerReader implements SpanSource {
   async check(): Promise<void> {
     try {
       const answer = await this.#get('services');
-      if (typeof answer !== 'object' || answer === null || !('data' in answer)) throw new Error('it has no /api/services');
+      if (typeof answer !== 'object' || answer === null || !('data' in answer))
+        throw new Error('the server does not list services at /api/services, as Jaeger does');
     } catch (error) {
       throw new ConfigurationError(
         `no traces can be read from ${shownUrl(this.origin)}: ${reasonOf(error)}; --read-traces takes the address of Jaeger's page, usually with port 16686`,
@@ -89,12 +90,13 @@ export class JaegerReader implements SpanSource {
     if (!ok || body === null) {
       await body?.cancel();
       if (status === 404) return undefined;
-      throw new Error(`it responded with status ${status}`);
+      throw new Error(`the server responded with status ${status}`);
     }
     const pieces: Uint8Array[] = [];
     let bytes = 0;
     for await (const piece of body as AsyncIterable<Uint8Array>) {
-      if ((bytes += piece.length) > MAX_BYTES) throw new Error(`a response has more than ${MAX_BYTES} bytes`);
+      if ((bytes += piece.length) > MAX_BYTES)
+        throw new Error(`Jaeger's response has more than ${MAX_BYTES} bytes, which is the limit`);
       pieces.push(piece);
     }
     return decodeJson(Buffer.concat(pieces).toString('utf8'));

@@ -41,7 +41,7 @@ const FIELDS = /^(span\.kind|error|otel\.(status_|scope\.|library\.).*|internal\
 export function spansOfJaeger(json: unknown): ReceivedSpan[] {
   const { data, error } = answer.safeParse(json);
   if (data === undefined)
-    throw new OtlpError(`not a trace of Jaeger: ${z.prettifyError(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`);
+    throw new OtlpError(`the response is not a Jaeger trace: ${z.prettifyError(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`);
   const resourceSpans = data.data.flatMap(({ spans, processes }) =>
     Object.entries(processes).map(([id, process]) => ({
       resource: { attributes: attributesOf([...process.tags, { key: 'service.name', value: process.serviceName }]) },

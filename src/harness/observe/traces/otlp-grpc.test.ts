@@ -52,7 +52,7 @@ test('metrics and logs arrive unpacked, over gRPC and over HTTP at the same port
 
 test.each([
   ['metrics.v1.MetricsService', 'bad', /^INVALID_ARGUMENT: no metrics: 100 % wrong$/],
-  ['trace.v1.TraceService', 'bad', /^INVALID_ARGUMENT: not an ExportTraceServiceRequest/],
+  ['trace.v1.TraceService', 'bad', /^INVALID_ARGUMENT: the request body is not an ExportTraceServiceRequest/],
   ['logs.v1.LogsService', 'x'.repeat(200_000), /^RESOURCE_EXHAUSTED: a request may have at most 10000 bytes/],
   ['profiles.v1.ProfilesService', '', /^UNIMPLEMENTED: there is no method/],
 ])('a call of %s that cannot be taken says why', async (method, body, answer) => {

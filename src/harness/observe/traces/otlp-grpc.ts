@@ -57,7 +57,7 @@ async function call(
     throw new Refusal(404, `there is no method ${headers[':path']}: over HTTP/2, only OTLP over gRPC is accepted`);
   const framed = await reader.receive(stream);
   if (framed.length < PREFIX_BYTES || framed.readUInt32BE(1) !== framed.length - PREFIX_BYTES)
-    throw new OtlpError(`a call must contain exactly one complete message, but its ${framed.length} bytes do not`);
+    throw new OtlpError(`the gRPC request of ${framed.length} bytes does not contain exactly one complete message`);
   const encoding = framed[0] === 0 ? undefined : String(headers['grpc-encoding']);
   return encodeResponse(accept(signal, await reader.unpacked(framed.subarray(PREFIX_BYTES), encoding), 'protobuf'));
 }

@@ -140,7 +140,7 @@ test('a sender is told what there was no room for', async () => {
   room = 0;
   expect(await post(frame())).toEqual({
     status: 200,
-    answer: { partialSuccess: { rejectedSpans: '1', errorMessage: 'no room for 1 of 1 spans' } },
+    answer: { partialSuccess: { rejectedSpans: '1', errorMessage: 'the receiver is full, and dropped 1 of 1 spans' } },
   });
   const bytes = message('ExportTraceServiceRequest').serialize({
     resourceSpans: [
@@ -199,7 +199,7 @@ test('too many attributes and events are cut, with a note that survives storing'
 
 describe('a frame that is wrong is refused with what is wrong', () => {
   test.each<[string, string, RegExp]>([
-    ['no JSON', '{"resourceSpans": [', /^not JSON: /],
+    ['no JSON', '{"resourceSpans": [', /^the data is not JSON: /],
     ['a number', '5', /^the request must be an object, not 5$/],
     ['a list', '[]', /^the request must be an object, not \[\]$/],
     ['resources that are no list', '{"resourceSpans": {}}', /^resourceSpans must be a list, not \{\}$/],
@@ -262,7 +262,9 @@ describe('a frame that is wrong is refused with what is wrong', () => {
     for (const bytes of [whole.subarray(0, whole.length - 20), Buffer.from('hello, world'), Buffer.alloc(50, 255)]) {
       const { status, answer } = await post(bytes, { 'content-type': PROTOBUF_TYPE });
       expect(status).toBe(400);
-      expect(answer['message']).toMatch(/^not an ExportTraceServiceRequest in protobuf \(\d+ bytes\): |must be 16 bytes/);
+      expect(answer['message']).toMatch(
+        /^the request body is not an ExportTraceServiceRequest in protobuf \(\d+ bytes\): |must be 16 bytes/,
+      );
     }
   });
 

@@ -76,7 +76,7 @@ function acceptor({ onSpans, onSignal }: ReceiverOptions): Accept {
     }
     const spans = spansOf(decodeRequest(signal, body, format));
     const rejected = onSpans(spans);
-    const errorMessage = `no room for ${rejected} of ${spans.length} spans`;
+    const errorMessage = `the receiver is full, and dropped ${rejected} of ${spans.length} spans`;
     return rejected === 0 ? {} : { partialSuccess: { rejectedSpans: String(rejected), errorMessage } };
   };
 }
@@ -119,8 +119,8 @@ async function answer(request: IncomingMessage, reader: BodyReader, accept: Acce
   try {
     const signal = PATHS.get(request.url?.split('?')[0]);
     if (signal === undefined)
-      throw new Refusal(404, `there is nothing at ${request.url}: the paths are ${[...PATHS.keys()].join(', ')}`);
-    if (request.method !== 'POST') throw new Refusal(405, `${signal} are sent with POST, not ${request.method}`);
+      throw new Refusal(404, `the OTLP receiver has no path ${request.url}: its paths are ${[...PATHS.keys()].join(', ')}`);
+    if (request.method !== 'POST') throw new Refusal(405, `${signal} must be sent with POST, not ${request.method}`);
     if (type !== 'application/json' && type !== 'application/x-protobuf')
       throw new Refusal(415, `the content type must be application/x-protobuf or application/json, not '${type}'`);
     const body = await reader.unpacked(await reader.receive(request), request.headers['content-encoding']?.toLowerCase());

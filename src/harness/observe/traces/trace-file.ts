@@ -37,7 +37,7 @@ export async function readTraces(path: string): Promise<Map<string, ReceivedSpan
 
 function spansOfLine(line: string, place: string): ReceivedSpan[] {
   try {
-    if (line.length > MAX_LINE) throw new OtlpError(`a line of ${line.length} characters is too long`);
+    if (line.length > MAX_LINE) throw new OtlpError(`the line has ${line.length} characters, and the limit is ${MAX_LINE}`);
     return spansOf(decodeJson(line));
   } catch (error) {
     throw new OtlpError(`${place}: ${errorMessage(error)}`, { cause: error });
