@@ -93,7 +93,7 @@ describe('acknowledged writes', () => {
   });
 
   test.each([
-    ['0 invoke remove 1', 'event 0: a set has add and read-all, not remove'],
+    ['0 invoke remove 1', 'event 0: an operation on a set must be add or read-all, not remove'],
     ['0 invoke read-all \n 0 ok 3', 'event 0: read-all must return an array, not 3'],
   ])('refuses %j', async (text, message) => {
     await expect(check(text)).rejects.toThrow(message);

@@ -57,7 +57,7 @@ export function checkAcknowledgedWrites(operations: readonly Operation[]): Ackno
     } else if (operation.f === 'add') {
       addOnce(adds, elements.intern(operation.input), operation);
     } else {
-      throw new HistoryStructureError(operation.index, `a set has add and read-all, not ${operation.f}`);
+      throw new HistoryStructureError(operation.index, `an operation on a set must be add or read-all, not ${operation.f}`);
     }
   }
   if (finalRead === undefined) {

@@ -99,7 +99,8 @@ function listsOf(operations: readonly Operation[]): List[] {
     }
     list.operations++;
     if (f === 'append') addOnce(list, operation);
-    else if (f !== 'read') throw new HistoryStructureError(operation.index, `a list has append and read, not ${f}`);
+    else if (f !== 'read')
+      throw new HistoryStructureError(operation.index, `an operation on a list must be append or read, not ${f}`);
     else if (outcome === 'ok') list.reads.push(readLists.shorten(operation));
   }
   return [...lists.values()];

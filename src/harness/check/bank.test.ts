@@ -90,7 +90,7 @@ describe('a bank', () => {
     ]) {
       await expect(check(text), text).rejects.toBeInstanceOf(HistoryStructureError);
     }
-    expect(() => bankStartOf(null)).toThrow('a bank needs initial: { accounts, balance }, integers, not nil');
+    expect(() => bankStartOf(null)).toThrow('a bank needs initial: { accounts, balance } with two integers, not nil');
     expect(() => bankStartOf({ accounts: 0, balance: 1 })).toThrow(HistoryStructureError);
     expect([...bankStartOf({ accounts: 2, balance: 7 })]).toEqual([
       ['0', 7],

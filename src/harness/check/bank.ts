@@ -63,7 +63,7 @@ export function bankStartOf(initial: unknown): BankStart {
   if (counts && Number.isSafeInteger(balance) && (balance as number) >= 0) {
     return new Map(Array.from({ length: accounts as number }, (_, account) => [String(account), balance as number]));
   }
-  const reason = `a bank needs initial: { accounts, balance }, integers, not ${describeValue(initial)}`;
+  const reason = `a bank needs initial: { accounts, balance } with two integers, not ${describeValue(initial)}`;
   throw new HistoryStructureError(0, reason);
 }
 
@@ -169,7 +169,10 @@ class Bank {
     let wrong: CheckerVerdict | undefined;
     for (const operation of this.#operations) {
       if (operation.f !== 'transfer' && operation.f !== 'read-all') {
-        throw new HistoryStructureError(operation.index, `a bank has transfer and read-all, not ${operation.f}`);
+        throw new HistoryStructureError(
+          operation.index,
+          `an operation on a bank must be transfer or read-all, not ${operation.f}`,
+        );
       }
       if (operation.f === 'read-all' && operation.outcome === 'ok') {
         const balances = this.#balancesOf(operation);
@@ -315,7 +318,7 @@ function transferOf(operation: Operation, money: Money): Transfer {
   const amount = coinsIn((operation.input as { readonly amount?: unknown } | null)?.amount, money);
   if (from !== undefined && to !== undefined && amount !== undefined) return { operation, from, to, amount };
   const accounts = names.length > 8 ? `${names.slice(0, 8).join(', ')}, ...` : names.join(', ');
-  const reason = `a transfer needs { from, to, amount }, of the accounts ${accounts}, not ${describeValue(operation.input)}`;
+  const reason = `a transfer needs { from, to, amount } with known accounts (${accounts}), not ${describeValue(operation.input)}`;
   throw new HistoryStructureError(operation.index, reason);
 }
 

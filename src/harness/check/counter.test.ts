@@ -38,6 +38,6 @@ test('what nobody asked for cannot have been added; what may have been can', () 
   const doubtful = historyOf(['add', 5, 0, Number.POSITIVE_INFINITY], ['read', 15, 1, 2], ['read', 10, 3, 4]);
   expect(findImpossibleRead(doubtful, 10)).toBeUndefined();
   expect(findImpossibleRead(historyOf(['add', 5, 0, Number.POSITIVE_INFINITY], ['read', 16, 1, 2]), 10)).toMatchObject({
-    reason: 'a read returned 16 when it could be 15 at most, by what had been asked for',
+    reason: 'a read returned 16 when it could be 15 at most, by the additions that had begun',
   });
 });

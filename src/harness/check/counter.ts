@@ -32,7 +32,7 @@ export function findImpossibleRead(operations: readonly Operation[], initial: nu
     const reason =
       seen < least
         ? `a read returned ${describeValue(seen)} when it had to be at least ${describeValue(least)}, by what was acknowledged before`
-        : `a read returned ${describeValue(seen)} when it could be ${describeValue(most)} at most, by what had been asked for`;
+        : `a read returned ${describeValue(seen)} when it could be ${describeValue(most)} at most, by the additions that had begun`;
     const witness = seen < least ? lastBefore(read, reads, adds) : [];
     return {
       checker: 'linearizability',

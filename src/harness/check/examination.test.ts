@@ -20,5 +20,7 @@ test.each<[HistoryModel, Consistency, boolean]>([
 });
 
 test('a model without weaker promises refuses to be checked for one', () => {
-  expect(() => examine(question('mutex', 'causal'))).toThrow('a mutex is checked for linearizability only, not for causal');
+  expect(() => examine(question('mutex', 'causal'))).toThrow(
+    'the model mutex cannot be checked for causal: it supports linearizability only',
+  );
 });

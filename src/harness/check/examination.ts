@@ -20,7 +20,7 @@ export function examine(question: Question<Consistency>): Examination {
   const weaker = weakerOf(model);
   if (checker.examineWeaker !== undefined && weaker.includes(consistency)) return checker.examineWeaker(question);
   const possible = weaker.length === 0 ? 'linearizability only' : weaker.join(', ');
-  throw new UnsupportedConsistencyError(`a ${model} is checked for ${possible}, not for ${consistency}`);
+  throw new UnsupportedConsistencyError(`the model ${model} cannot be checked for ${consistency}: it supports ${possible}`);
 }
 
 /** Returns what a model can be checked for, besides the default. */

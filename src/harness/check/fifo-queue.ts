@@ -31,12 +31,12 @@ export async function checkFifoQueue(
     ...contradicted(reason, involved, describeQueueOperation),
   });
   const overtaken = findOvertaken(operations);
-  if (overtaken !== undefined) return violated('what went in later came out first', overtaken);
+  if (overtaken !== undefined) return violated('a value that went in later came out first', overtaken);
   if (operations.length <= MAX_SEARCHED) {
     const result = await checkLinearizability(operations, { ...limits, model: FIFO_QUEUE, maxSteps: MAX_STEPS });
     if (result.verdict === 'violated') {
       const witness = result.explanation.witness.map(({ operation }) => operation);
-      return violated('these cannot be put in any order', witness);
+      return violated('these operations cannot be put in any order', witness);
     }
   }
   return { ...unordered, checker: 'fifo-queue' };

@@ -227,8 +227,8 @@ test('a FIFO queue that is too long for the search still keeps its order', async
 test.each<[model: HistoryModel, history: string, message: string]>([
   ['register', '0 write 1; 0 cas [1 2 3]', 'cas needs [from, to], not [1,2,3]'],
   ['rw-register', '0 txn [[:r :x nil]] -> [[:w :x 1]]', 'does not match the request'],
-  ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:w :x]]', 'a step is [append, key, element]'],
-  ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:frob :x 1]]', 'a step is [append, key, element]'],
+  ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:w :x]]', 'a step of a txn must be [append, key, element]'],
+  ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:frob :x 1]]', 'a step of a txn must be [append, key, element]'],
 ])('a malformed operation of a %s is refused: %s', async (model, history, message) => {
   await expect(check(asEdn(history), { model })).rejects.toThrow(message);
 });

@@ -24,7 +24,7 @@ function roleOf(operation: Operation): Role {
   const { f, outcome } = operation;
   if (f === 'get') return outcome === 'ok' ? 'required' : 'ignored';
   if (f !== 'put' && f !== 'append') {
-    throw new HistoryStructureError(operation.index, `a key-value store has get, put and append, not ${f}`);
+    throw new HistoryStructureError(operation.index, `an operation on a key-value store must be get, put or append, not ${f}`);
   }
   if (typeof operation.input !== 'string') {
     throw new HistoryStructureError(operation.index, `${f} needs text, not ${describeValue(operation.input)}`);

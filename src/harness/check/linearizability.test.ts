@@ -100,7 +100,7 @@ describe('a register', () => {
 
   test('refuses what it does not know, naming the event', async () => {
     await expect(check('0 invoke increment 1 \n 0 ok')).rejects.toThrow(
-      'event 0: a register has read, write and cas, not increment',
+      'event 0: an operation on a register must be read, write or cas, not increment',
     );
     await expect(check('0 invoke read \n 0 ok null \n 0 invoke cas 4 \n 0 ok')).rejects.toThrow(
       'event 2: cas needs [from, to], not 4',

@@ -141,7 +141,7 @@ function locksIn(store: OperationStore): { locks: Lock[]; refused: number; fence
       continue;
     }
     if (f !== 'hold' && f !== 'write' && f !== 'release')
-      throw new HistoryStructureError(index, `a lock has acquire, hold, write and release, not ${f}`);
+      throw new HistoryStructureError(index, `an operation on a lock must be acquire, hold, write or release, not ${f}`);
     if (holder === undefined) continue;
     const activeAt = f === 'hold' && outcome === 'ok' ? returnedAt : calledAt;
     if (calledAt < holder.releasedAt) Object.assign(holder, { activeAt, activeRow: row });

@@ -25,7 +25,7 @@ export function counterModel(initial: number, nilIsUnknown: boolean): Model {
     initial,
     role: (operation) => {
       if (operation.f === 'read') return roleOfRead(operation, nilIsUnknown);
-      if (operation.f !== 'add') refuse(operation, `a counter has add and read, not ${operation.f}`);
+      if (operation.f !== 'add') refuse(operation, `an operation on a counter must be add or read, not ${operation.f}`);
       amountOf(operation);
       return roleOfChange(operation);
     },
@@ -49,7 +49,7 @@ export function semaphoreModel(name: 'mutex' | 'semaphore', permits: number): Mo
     initial: permits,
     role: (operation) => {
       if (operation.f !== 'acquire' && operation.f !== 'release')
-        refuse(operation, `a ${name} has acquire and release, not ${operation.f}`);
+        refuse(operation, `an operation on a ${name} must be acquire or release, not ${operation.f}`);
       return roleOfChange(operation);
     },
     observes: () => false,
@@ -76,13 +76,13 @@ export function versionedRegisterModel(initial: Versioned): Model {
   const pairOf = (operation: Operation, value: unknown) =>
     Array.isArray(value) && value.length === 2
       ? (value as [unknown, unknown])
-      : refuse(operation, `a value is [version, value], not ${describeValue(value)}`);
+      : refuse(operation, `a value of a versioned register must be [version, value], not ${describeValue(value)}`);
   const isSame = (a: unknown, b: unknown) => keyOf(a ?? null) === keyOf(b ?? null);
   const answeredVersion = (operation: Operation): number | null => {
     const version =
       operation.outcome === 'ok' && (operation.output ?? null) !== null ? pairOf(operation, operation.output)[0] : null;
     if (version === null || Number.isSafeInteger(version)) return version as number | null;
-    return refuse(operation, `a version is a whole number below 2^53, not ${describeValue(version)}`);
+    return refuse(operation, `a version must be a whole number below 2^53, not ${describeValue(version)}`);
   };
   /** Returns the version that the register had just before the operation, or null if unknown. */
   const foundVersion = (operation: Operation) => {
@@ -102,7 +102,7 @@ export function versionedRegisterModel(initial: Versioned): Model {
           return pairOf(operation, operation.output).every((part) => part === null) ? 'ignored' : 'required';
         }
         if (operation.f !== 'write' && operation.f !== 'cas')
-          refuse(operation, `a register has read, write and cas, not ${operation.f}`);
+          refuse(operation, `an operation on a register must be read, write or cas, not ${operation.f}`);
         pairOf(operation, operation.input);
         return roleOfChange(operation);
       },

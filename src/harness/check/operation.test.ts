@@ -55,7 +55,7 @@ describe('pairing', () => {
     [[event(0, 'invoke'), event(1, 'ok', 'write')], 'event 1: process 3 completes write, but read (event 0) is in progress'],
     [
       [event(0, 'invoke', 'read', 'a'), event(1, 'ok', 'read', 'b')],
-      'event 1: process 3 completes on key b what it invoked on key a',
+      'event 1: process 3 completes an operation on key b, but invoked it on key a',
     ],
   ])('refuses events that do not fit together %#', async (events, message) => {
     await expect(pairOperations(events)).rejects.toThrow(message);

@@ -145,7 +145,7 @@ export class Pairing {
       throw new HistoryStructureError(event.index, reason);
     }
     if (event.key !== undefined && operation.key !== undefined && event.key !== operation.key) {
-      const reason = `process ${process} completes on key ${event.key} what it invoked on key ${operation.key}`;
+      const reason = `process ${process} completes an operation on key ${event.key}, but invoked it on key ${operation.key}`;
       throw new HistoryStructureError(event.index, reason);
     }
     if (event.type === 'info' || this.#underWay.size > MAX_IDLE) this.#underWay.delete(process);

@@ -43,11 +43,11 @@ describe('a function', () => {
   });
 
   test.each<[string, Check, string]>([
-    ['false', (history) => history.every(({ f }) => f === 'count'), 'it does not hold'],
+    ['false', (history) => history.every(({ f }) => f === 'count'), 'the check returned false'],
     ['a text', () => 'sold out', 'sold out'],
-    ['an empty text', () => '', "it returned ''"],
-    ['null', (() => null) as unknown as Check, 'it returned null'],
-    ['0', (() => 0) as unknown as Check, 'it returned 0'],
+    ['an empty text', () => '', "the check returned ''"],
+    ['null', (() => null) as unknown as Check, 'the check returned null'],
+    ['0', (() => 0) as unknown as Check, 'the check returned 0'],
     ['operations', (history) => history.filter(({ f }) => f === 'sell'), '2 operations contradict it'],
     ['a reason', (history) => ({ reason: 'too many', operations: history.slice(2) }), 'too many'],
     ['with a failed assertion', (history) => assert.equal(history.length, 2, 'three came'), 'three came'],

@@ -57,7 +57,7 @@ export async function runOwnCheck(
 
 async function inTime(check: CheckFunction, operations: readonly CheckedOperation[], { clock, timeLimitMs }: Limits) {
   return withTimeout(clock, timeLimitMs, check(operations), () => {
-    throw new Error(`it took longer than ${formatDuration(timeLimitMs)}`);
+    throw new Error(`the check took longer than ${formatDuration(timeLimitMs)}`);
   });
 }
 
@@ -65,8 +65,8 @@ type Verdict = CheckerVerdict extends infer Each ? (Each extends unknown ? Omit<
 
 function verdictOf(answer: CheckAnswer): Verdict {
   if (answer === undefined || answer === true) return { verdict: 'valid' };
-  if (answer === false) return violated('it does not hold', []);
-  if (!answer) return violated(`it returned ${inspect(answer)}`, []);
+  if (answer === false) return violated('the check returned false', []);
+  if (!answer) return violated(`the check returned ${inspect(answer)}`, []);
   if (typeof answer === 'string') return violated(answer, []);
   if (isList(answer)) {
     const { length } = answer;
@@ -77,7 +77,7 @@ function verdictOf(answer: CheckAnswer): Verdict {
     );
   }
   if (typeof answer === 'object' && typeof answer.reason === 'string') return violated(answer.reason, answer.operations ?? []);
-  throw new TypeError(`it must return true, false, a text, operations or { reason, operations }, not ${inspect(answer)}`);
+  throw new TypeError(`a check must return true, false, a text, operations or { reason, operations }, not ${inspect(answer)}`);
 }
 
 function isList(value: unknown): value is readonly Operation[] {

@@ -131,7 +131,7 @@ test('a bank with snapshots may show old balances, but not at the end, and no wr
 
 test('a header with an unknown promise, or one of another model, is refused', async () => {
   await expect(check({ model: 'queue', consistency: 'often' as never }, '')).rejects.toThrow('consistency must be one of');
-  await expect(check({ model: 'append', consistency: 'fenced' }, '')).rejects.toThrow('not for fenced');
+  await expect(check({ model: 'append', consistency: 'fenced' }, '')).rejects.toThrow('cannot be checked for fenced');
 });
 
 describe('replicas', () => {

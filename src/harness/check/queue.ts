@@ -84,7 +84,7 @@ function groupByItem(operations: readonly Operation[]): Grouped {
     if (f === 'enqueue') {
       if (outcome !== 'fail') itemOf(input).enqueues.push(operation);
     } else if (f !== 'dequeue' && f !== 'drain') {
-      throw new HistoryStructureError(index, `a queue has enqueue, dequeue and drain, not ${f}`);
+      throw new HistoryStructureError(index, `an operation on a queue must be enqueue, dequeue or drain, not ${f}`);
     } else if (outcome === 'unknown') {
       unanswered.push(operation);
     } else if (outcome === 'ok') {

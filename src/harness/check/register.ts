@@ -40,7 +40,7 @@ function roleOf(operation: Operation, nilReadIsUnknown: boolean): Role {
     pairOf(operation);
     if (outcome === 'fail') return operation.error === MISMATCH ? 'required' : 'ignored';
   } else if (f !== 'write') {
-    throw new HistoryStructureError(operation.index, `a register has read, write and cas, not ${f}`);
+    throw new HistoryStructureError(operation.index, `an operation on a register must be read, write or cas, not ${f}`);
   }
   return outcome === 'ok' ? 'required' : outcome === 'unknown' ? 'optional' : 'ignored';
 }

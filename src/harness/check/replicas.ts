@@ -39,7 +39,8 @@ export class Replicas {
       if (event.final !== true) this.#loadEndedNs = timeNs;
       return;
     }
-    if (node === undefined) throw new HistoryStructureError(index, `the process "${REPLICA}" needs a member's name in node`);
+    if (node === undefined)
+      throw new HistoryStructureError(index, `an event of the process "${REPLICA}" needs a member's name in its field "node"`);
     if (type === 'ok') this.#answers.set(key, (this.#answers.get(key) ?? new Map<string, HistoryEvent>()).set(node, event));
     else if (type !== 'invoke') this.#failures.set(node, event);
   }

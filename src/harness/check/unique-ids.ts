@@ -12,7 +12,10 @@ export function checkUniqueIds(operations: readonly Operation[]): CheckerVerdict
   let duplicates = 0;
   for (const operation of operations) {
     if (operation.f !== 'generate')
-      throw new HistoryStructureError(operation.index, `ids come from generate, not ${operation.f}`);
+      throw new HistoryStructureError(
+        operation.index,
+        `an operation in a history of unique ids must be generate, not ${operation.f}`,
+      );
     if (operation.outcome !== 'ok' || (operation.output ?? null) === null) continue;
     const id = keyOf(operation.output);
     const owner = owners.get(id);

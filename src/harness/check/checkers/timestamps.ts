@@ -38,5 +38,5 @@ function numberOf({ index, output }: Operation): number | bigint {
   if (typeof output === 'number') return output;
   const large = typeof output === 'string' ? largeNumberIn(output) : undefined;
   if (large !== undefined) return large;
-  throw new HistoryStructureError(index, `a timestamp is a number, not ${describeValue(output)}`);
+  throw new HistoryStructureError(index, `a timestamp must be a number, not ${describeValue(output)}`);
 }

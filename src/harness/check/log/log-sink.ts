@@ -65,10 +65,11 @@ export class LogSink implements OperationSink {
         throw new HistoryStructureError(index, `poll needs { after } with an offset or null, not ${describeValue(input)}`);
       return this.store.add({ ...operation, input: f === 'poll' ? after : null });
     }
-    if (f !== 'append') throw new HistoryStructureError(index, `a log has append, poll and read-all, not ${f}`);
+    if (f !== 'append')
+      throw new HistoryStructureError(index, `an operation on a log must be append, poll or read-all, not ${f}`);
     const { appends } = this.logs.get(key) as Log;
     if (appends.has(keyOf(input)))
-      throw new HistoryStructureError(index, `${describeValue(input)} was appended before; values must be unique`);
+      throw new HistoryStructureError(index, `the value ${describeValue(input)} was appended before; values must be unique`);
     const row = this.store.add(operation);
     appends.set(keyOf(input), row);
     return row;

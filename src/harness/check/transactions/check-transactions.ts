@@ -125,7 +125,7 @@ class Check {
     const verdict = answers.get(this.#consistency);
     if (verdict === 'valid') return { ...this.#examined, verdict, satisfies };
     if (verdict === 'unknown') {
-      return { ...this.#unknown('there are too many dependencies to look for a cycle that it forbids'), satisfies };
+      return { ...this.#unknown('there are too many dependencies to search them all for a forbidden cycle'), satisfies };
     }
     const relevant = relevantTo(this.#consistency);
     const cycles = tangles.flatMap((tangle) => tangle.cycles(this.#consistency));

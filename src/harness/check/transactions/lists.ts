@@ -90,7 +90,8 @@ export class ListTransactions implements TransactionData {
     const isKnown = operation.outcome === 'ok';
     for (const [f, key, value] of stepsOf(operation)) {
       if (f === 'append') this.#addAppend(transaction, operation.index, key, value);
-      else if (f !== 'r') throw new HistoryStructureError(operation.index, `a transaction over lists has append and r, not ${f}`);
+      else if (f !== 'r')
+        throw new HistoryStructureError(operation.index, `a step of a transaction over lists must be append or r, not ${f}`);
       else if (isKnown) this.#addRead(transaction, operation.index, key, value);
     }
   }
@@ -110,7 +111,8 @@ export class ListTransactions implements TransactionData {
 
   #addRead(transaction: number, index: number, key: unknown, value: unknown): void {
     const list = value === null || value === undefined ? [] : value;
-    if (!Array.isArray(list)) throw new HistoryStructureError(index, `r needs a list as its result, not ${describeValue(value)}`);
+    if (!Array.isArray(list))
+      throw new HistoryStructureError(index, `a read step (r) must return a list, not ${describeValue(value)}`);
     const number = this.#listOf(key);
     const known = this.#lists[number] as List;
     this.#reads++;
@@ -427,7 +429,7 @@ export class ListTransactions implements TransactionData {
         if (text !== undefined) return { key, text };
       }
     }
-    throw new AssertionError(`no dependency of kind ${kind} between transactions ${before} and ${after}`);
+    throw new AssertionError(`no step explains the dependency of kind ${kind} between transactions ${before} and ${after}`);
   }
 
   /** Explains the dependency between two steps. Returns undefined if these steps did not cause it. */

@@ -83,7 +83,7 @@ export class RegisterTransactions implements TransactionData {
     const isKnown = operation.outcome === 'ok';
     for (const [f, key, value] of stepsOf(operation)) {
       if (f === 'append')
-        throw new HistoryStructureError(operation.index, 'a transaction over registers has w and r, not append');
+        throw new HistoryStructureError(operation.index, 'a step of a transaction over registers must be w or r, not append');
       if (f === 'r' && (!isKnown || (value === null && this.#nilIsUnknown))) continue;
       if (f === 'r') this.#reads++;
       this.#steps.push(transaction, f === 'r' ? READ : WRITE, this.#numberOf(nameOf(key)), this.#values.push(value) - 1);
@@ -273,7 +273,7 @@ export class RegisterTransactions implements TransactionData {
       }
     }
     if (kind === WW) return this.#becauseItReplaced(before, after, first, second);
-    throw new AssertionError(`no dependency of kind ${kind} between transactions ${before} and ${after}`);
+    throw new AssertionError(`no step explains the dependency of kind ${kind} between transactions ${before} and ${after}`);
   }
 
   #becauseItReplaced(before: number, after: number, first: string, second: string): Reason {
@@ -284,6 +284,6 @@ export class RegisterTransactions implements TransactionData {
       const [old, value] = [describeValue(this.#valueAt(earlier)), describeValue(this.#valueAt(later))];
       return { key: name, text: `${second} replaced ${old} in ${showName(name)}, which ${first} wrote, with ${value} (ww)` };
     }
-    throw new AssertionError(`transactions ${before} and ${after} write nothing in common`);
+    throw new AssertionError(`transactions ${before} and ${after} have a write dependency, but write no common key`);
   }
 }

@@ -74,7 +74,7 @@ export class SetTransactions implements TransactionData {
       this.#steps[transaction] = { set, element, read: undefined };
       return;
     }
-    if (f !== 'read-all') throw new HistoryStructureError(index, `a set has add and read-all, not ${f}`);
+    if (f !== 'read-all') throw new HistoryStructureError(index, `an operation on a set must be add or read-all, not ${f}`);
     this.#steps[transaction] = { set, element: -1, read: undefined };
     if (outcome !== 'ok' || ((output ?? null) === null && this.#nilIsUnknown)) return;
     const values = output === null ? [] : elementsOf(output);

@@ -48,7 +48,7 @@ export function stepsOf(operation: Operation): readonly Step[] {
       ];
     }
     default:
-      return refuse(index, `a transaction is called txn, not ${f}`);
+      return refuse(index, `an operation in a history of transactions must be txn, append, read, write or cas, not ${f}`);
   }
   const asked = namedSteps(input, index);
   if (!isKnown) return asked;
@@ -58,7 +58,9 @@ export function stepsOf(operation: Operation): readonly Step[] {
     asked.length === 0
       ? answered.every(([name]) => name === 'r')
       : asked.length === answered.length && asked.every((step, at) => isAnswerTo(step, answered[at] as Step));
-  return isSame ? answered : refuse(index, `${describeValue(output)} does not match the request: ${describeValue(input)}`);
+  return isSame
+    ? answered
+    : refuse(index, `the result ${describeValue(output)} does not match the request: ${describeValue(input)}`);
 }
 
 function isAnswerTo([f, key, value]: Step, [name, itsKey, itsValue]: Step): boolean {
@@ -71,11 +73,14 @@ function isAnswerTo([f, key, value]: Step, [name, itsKey, itsValue]: Step): bool
 }
 
 function namedSteps(value: unknown, index: number): Step[] {
-  if (!Array.isArray(value)) return refuse(index, `a txn is a list of steps, not ${describeValue(value)}`);
+  if (!Array.isArray(value)) return refuse(index, `the value of a txn must be a list of steps, not ${describeValue(value)}`);
   return value.map((step: unknown) => {
     const name = Array.isArray(step) && (step.length === 3 || step.length === 2) ? NAMES[String(step[0])] : undefined;
     if (name === undefined || (name !== 'r' && (step as unknown[]).length < 3)) {
-      refuse(index, `a step is [append, key, element], [w, key, value] or [r, key, result], not ${describeValue(step)}`);
+      refuse(
+        index,
+        `a step of a txn must be [append, key, element], [w, key, value] or [r, key, result], not ${describeValue(step)}`,
+      );
     }
     const [, key, result] = step as unknown[];
     return [name, key, result ?? null];
