@@ -48,7 +48,7 @@ function isCutOff(text: string, reason: string): boolean {
 
 /** Lists the first few problems, such as 'scenarios[0].totals.ok: ...'. */
 export function problems(error: z.ZodError): string {
-  const shown = error.issues.slice(0, 3).map(({ path, message }) => `${z.core.toDotPath(path) || 'the whole'}: ${message}`);
+  const shown = error.issues.slice(0, 3).map(({ path, message }) => `${z.core.toDotPath(path) || 'the top level'}: ${message}`);
   const more = error.issues.length - shown.length;
   return shown.join('; ') + (more > 0 ? `; and ${more} more` : '');
 }

@@ -62,7 +62,8 @@ export class Distribution {
       if (number > 0) distribution.counts[bucket++] = number;
       else bucket -= number;
     }
-    if (!isSound || bucket > BUCKETS) throw new Error(`not the counts of ${BUCKETS} buckets: [${[first, ...rest].join(', ')}]`);
+    if (!isSound || bucket > BUCKETS)
+      throw new Error(`a stored distribution does not encode the counts of ${BUCKETS} buckets: [${[first, ...rest].join(', ')}]`);
     return distribution;
   }
 }

@@ -43,7 +43,7 @@ export class LatencyHistogram {
   /** @param us a latency in microseconds, >= 0 */
   record(us: number): void {
     // This avoids `assert`, which would build the message string for every sample.
-    if (!(us >= 0)) throw new AssertionError(`a latency is not negative: ${us} us`);
+    if (!(us >= 0)) throw new AssertionError(`a latency must be 0 or more, not ${us} us`);
     if (us > HIGHEST_US) this.#clipped++;
     this.#add(Math.min(HIGHEST_US, us + 0.5) >>> 0, 1);
   }
@@ -164,7 +164,9 @@ export class LatencyHistogram {
       }
       return histogram;
     } catch (error) {
-      throw new Error(`not a histogram in HdrHistogram's compressed V2 encoding: '${text.slice(0, 40)}'`, { cause: error });
+      throw new Error(`the text is not a histogram in HdrHistogram's compressed V2 encoding: '${text.slice(0, 40)}'`, {
+        cause: error,
+      });
     }
   }
 }

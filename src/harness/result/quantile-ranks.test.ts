@@ -43,6 +43,6 @@ test('they enclose the quantile as often as they say', () => {
 });
 
 test('what is no quantile is refused', () => {
-  expect(() => quantileRanks95(0, 0.5)).toThrow('not of 0');
-  expect(() => quantileRanks95(5, 1)).toThrow('not at 1');
+  expect(() => quantileRanks95(0, 0.5)).toThrow('at least one sample, not 0');
+  expect(() => quantileRanks95(5, 1)).toThrow('below 1, not 1');
 });

@@ -13,8 +13,8 @@ const TAIL = 0.025;
  * @param p above 0 and below 1
  */
 export function quantileRanks95(n: number, p: number): readonly [low: number, high: number] {
-  assert(Number.isInteger(n) && n >= 1, `a quantile is of at least one sample, not of ${n}`);
-  assert(p > 0 && p < 1, `a quantile lies above 0 and below 1, not at ${p}`);
+  assert(Number.isInteger(n) && n >= 1, `a quantile needs at least one sample, not ${n}`);
+  assert(p > 0 && p < 1, `a quantile must be above 0 and below 1, not ${p}`);
   return [Math.max(1, lowRank(n, p)), n + 1 - Math.max(1, lowRank(n, 1 - p))];
 }
 
