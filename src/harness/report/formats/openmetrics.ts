@@ -22,7 +22,7 @@ export const openMetrics: Reporter = {
       const labels = { scenario: name, run: run.id, ...(commit !== undefined && { commit }) };
       const file = join(folder, metricsFile);
       if (!existsSync(file))
-        throw new ResultError('missing', `${file} is not there: the metrics of this run were not kept with it`);
+        throw new ResultError('missing', `${file} does not exist: the metrics of this run were not kept with it`);
       records.push({ record: await readMetricsRecord(file), labels });
     }
     if (records.length === 0) throw new ResultError('missing', `no metrics were recorded in ${folder}: run its scenarios again`);

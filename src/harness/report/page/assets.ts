@@ -41,7 +41,8 @@ function readAssets(hasFlames: boolean): Assets {
     linkScript(client),
     ...(hasFlames ? flameScripts() : []),
   ].join('\n');
-  if (/<\/(?:script|style)/i.test(style + script)) throw new Error('an asset of the page would end its own element');
+  if (/<\/(?:script|style)/i.test(style + script))
+    throw new Error("the page's style or script contains </script or </style, so it cannot be embedded in HTML");
   return {
     style,
     script,

@@ -131,11 +131,11 @@ export class LiveServer {
   #answer({ method, url, headers }: IncomingMessage, response: ServerResponse): void {
     // Blocks DNS rebinding: a foreign page sends its own host name.
     if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and accepts no other host name`);
-    else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'only GET');
+    else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'the live page accepts only GET requests');
     else if (this.#getView === undefined) refuse(response, 503, 'the run has not begun');
     else if (url === '/') this.#sendPage(this.#getView, response);
     else if (url === '/events') this.#follow(response);
-    else refuse(response, 404, `there is only ${this.address}`);
+    else refuse(response, 404, `not found: the live page is at ${this.address}`);
   }
 
   #isOwnName(host = ''): boolean {
@@ -158,7 +158,7 @@ export class LiveServer {
 
   #follow(response: ServerResponse): void {
     if (this.#viewers.size >= MAX_VIEWERS) {
-      refuse(response, 503, `${MAX_VIEWERS} pages are open already`);
+      refuse(response, 503, `the limit of ${MAX_VIEWERS} open pages is reached: close one`);
       return;
     }
     response.writeHead(200, { ...HEADERS, 'content-type': 'text/event-stream' });
