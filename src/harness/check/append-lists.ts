@@ -24,7 +24,7 @@ interface List {
   operations: number;
 }
 
-/** Operations that contradict one another; `stuck` is one of them. */
+/** Operations that contradict one another (`witness`). `stuck` is the one that is reported as impossible. */
 interface Contradiction {
   readonly witness: readonly Operation[];
   readonly stuck: Operation;
@@ -99,7 +99,8 @@ function listsOf(operations: readonly Operation[]): List[] {
     }
     list.operations++;
     if (f === 'append') addOnce(list, operation);
-    else if (f !== 'read') throw new HistoryStructureError(operation.index, `a list has append and read, not ${f}`);
+    else if (f !== 'read')
+      throw new HistoryStructureError(operation.index, `an operation on a list must be append or read, not ${f}`);
     else if (outcome === 'ok') list.reads.push(readLists.shorten(operation));
   }
   return [...lists.values()];
@@ -223,7 +224,7 @@ function contradictionOf(
   }
   const element = describeValue(first.input);
   if (second.f === 'read') return { witness: pair, stuck: second, note: `the read saw ${element} before its append was called` };
-  // A read shows that two appends are in the wrong order.
+  // Both operations are appends. Include the read that shows them in the wrong order.
   const position = positions.get(second.input);
   const read = shortestBeyond(reads, position ?? (positions.get(first.input) as number));
   const other = describeValue(second.input);

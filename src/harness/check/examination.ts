@@ -9,7 +9,10 @@ class UnsupportedConsistencyError extends ExpectedError {
   override readonly name = 'UnsupportedConsistencyError';
 }
 
-/** @throws UnsupportedConsistencyError; HistoryStructureError for an impossible initial value */
+/**
+ * Chooses the checker for a history model and a consistency model.
+ * @throws UnsupportedConsistencyError; HistoryStructureError for an impossible initial value
+ */
 export function examine(question: Question<Consistency>): Examination {
   const { model, consistency } = question;
   const checker = CHECKERS[model];
@@ -17,7 +20,7 @@ export function examine(question: Question<Consistency>): Examination {
   const weaker = weakerOf(model);
   if (checker.examineWeaker !== undefined && weaker.includes(consistency)) return checker.examineWeaker(question);
   const possible = weaker.length === 0 ? 'linearizability only' : weaker.join(', ');
-  throw new UnsupportedConsistencyError(`a ${model} is checked for ${possible}, not for ${consistency}`);
+  throw new UnsupportedConsistencyError(`the model ${model} cannot be checked for ${consistency}: it supports ${possible}`);
 }
 
 /** Returns what a model can be checked for, besides the default. */
@@ -26,7 +29,7 @@ function weakerOf(model: HistoryModel): readonly Consistency[] {
   return checker.examineWeaker === undefined ? [] : (checker.weaker ?? CONSISTENCY_MODELS);
 }
 
-/** Whether only the linearizability of each key is checked. Threads can then share the keys. */
+/** Whether the keys can be split between threads, which requires that only the linearizability of each key is checked. */
 export function canShareKeys({ model, consistency }: Question<Consistency>): boolean {
   return consistency === 'strict-serializable' && CHECKERS[model].canShareKeys === true;
 }

@@ -39,14 +39,15 @@ export class Replicas {
       if (event.final !== true) this.#loadEndedNs = timeNs;
       return;
     }
-    if (node === undefined) throw new HistoryStructureError(index, `the process "${REPLICA}" needs a member's name in node`);
+    if (node === undefined)
+      throw new HistoryStructureError(index, `an event of the process "${REPLICA}" needs a member's name in its field "node"`);
     if (type === 'ok') this.#answers.set(key, (this.#answers.get(key) ?? new Map<string, HistoryEvent>()).set(node, event));
     else if (type !== 'invoke') this.#failures.set(node, event);
   }
 
   /**
-   * Undefined if there was nothing to compare.
-   * @param operations show which missing elements were acknowledged; may be empty
+   * Compares the members' final reads. Returns undefined if there was nothing to compare.
+   * @param operations used to tell which missing elements were acknowledged; may be empty
    */
   verdict(operations: readonly Operation[]): CheckerVerdict | undefined {
     const objects = [...this.#answers.values()];

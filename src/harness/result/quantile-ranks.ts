@@ -13,8 +13,8 @@ const TAIL = 0.025;
  * @param p above 0 and below 1
  */
 export function quantileRanks95(n: number, p: number): readonly [low: number, high: number] {
-  assert(Number.isInteger(n) && n >= 1, `a quantile is of at least one sample, not of ${n}`);
-  assert(p > 0 && p < 1, `a quantile lies above 0 and below 1, not at ${p}`);
+  assert(Number.isInteger(n) && n >= 1, `a quantile needs at least one sample, not ${n}`);
+  assert(p > 0 && p < 1, `a quantile must be above 0 and below 1, not ${p}`);
   return [Math.max(1, lowRank(n, p)), n + 1 - Math.max(1, lowRank(n, 1 - p))];
 }
 
@@ -22,7 +22,7 @@ export function quantileRanks95(n: number, p: number): readonly [low: number, hi
 function lowRank(n: number, p: number): number {
   let rank = 0;
   let below = 0;
-  // In logarithms, because (1 - p)^n underflows for large n.
+  // Compute the binomial terms as logarithms, because (1 - p)^n underflows for large n.
   let logTerm = n * Math.log1p(-p);
   const logOdds = Math.log(p) - Math.log1p(-p);
   while (rank < n) {

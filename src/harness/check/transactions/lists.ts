@@ -34,7 +34,7 @@ class List {
   }
 }
 
-/** Appends after the last version of a key that was read. */
+/** The appends to a key that come after its last version that any transaction read. */
 interface Tail {
   readonly node: number;
   readonly writers: readonly number[];
@@ -68,8 +68,8 @@ function connectApart(graph: DependencyGraph, writers: readonly number[]): (writ
 export class ListTransactions implements TransactionData {
   readonly name = 'list-append';
   /**
-   * Values are numbers of appended elements, lengths of read lists, or -1 - the number of a
-   * contradicting list. Unsuccessful transactions have only appends.
+   * The steps of all transactions. An append's value is an index into `#elements`. A read's value is the length of its list, or
+   * `-1 - index` into `#odd` if it contradicts the longest list. Unsuccessful transactions have only appends.
    */
   readonly #steps = new StepTable();
   readonly #elements: unknown[] = [];
@@ -90,7 +90,8 @@ export class ListTransactions implements TransactionData {
     const isKnown = operation.outcome === 'ok';
     for (const [f, key, value] of stepsOf(operation)) {
       if (f === 'append') this.#addAppend(transaction, operation.index, key, value);
-      else if (f !== 'r') throw new HistoryStructureError(operation.index, `a transaction over lists has append and r, not ${f}`);
+      else if (f !== 'r')
+        throw new HistoryStructureError(operation.index, `a step of a transaction over lists must be append or r, not ${f}`);
       else if (isKnown) this.#addRead(transaction, operation.index, key, value);
     }
   }
@@ -110,7 +111,8 @@ export class ListTransactions implements TransactionData {
 
   #addRead(transaction: number, index: number, key: unknown, value: unknown): void {
     const list = value === null || value === undefined ? [] : value;
-    if (!Array.isArray(list)) throw new HistoryStructureError(index, `r needs a list as its result, not ${describeValue(value)}`);
+    if (!Array.isArray(list))
+      throw new HistoryStructureError(index, `a read step (r) must return a list, not ${describeValue(value)}`);
     const number = this.#listOf(key);
     const known = this.#lists[number] as List;
     this.#reads++;
@@ -301,7 +303,7 @@ export class ListTransactions implements TransactionData {
 
   /** Finds reads that end between two appends of another transaction. */
   #intermediateReads(): Anomaly[] {
-    // Goes through elements first, because few lists end in the middle of a transaction.
+    // First collect the list lengths that end in the middle of a transaction. There are few, so most reads need no check.
     const middles = new Map<List, Map<number, number>>();
     for (const list of this.#lists) {
       for (const [at, element] of list.longest.entries()) {
@@ -380,7 +382,7 @@ export class ListTransactions implements TransactionData {
       graph.addEdge(reader, node, RW);
       return [];
     }
-    // The reader appended too. Through the shared node, it would come before itself.
+    // The reader is one of the writers too. An edge to the shared node would order it before itself, so connect it separately.
     if (updaters.includes(reader)) return [];
     updaters.push(reader);
     tail.apart ??= connectApart(graph, writers);
@@ -427,10 +429,10 @@ export class ListTransactions implements TransactionData {
         if (text !== undefined) return { key, text };
       }
     }
-    throw new AssertionError(`no dependency of kind ${kind} between transactions ${before} and ${after}`);
+    throw new AssertionError(`no step explains the dependency of kind ${kind} between transactions ${before} and ${after}`);
   }
 
-  /** Returns undefined if the two steps are not the reason. */
+  /** Explains the dependency between two steps. Returns undefined if these steps did not cause it. */
   #reasonOf(kind: number, earlier: number, later: number, first: string, second: string): string | undefined {
     const { longest, name } = this.#lists[this.#steps.key(later)] as List;
     const shown = showName(name);

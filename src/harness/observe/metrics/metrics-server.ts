@@ -10,13 +10,13 @@ export type MetricsSource = (accept: string | undefined) => Promise<Exposition>;
 
 export interface MetricsServer {
   readonly url: string;
-  /** Metrics to serve; undefined before the first scenario. */
+  /** Provides the metrics to serve. Undefined before the first scenario starts. */
   source: MetricsSource | undefined;
   close(): Promise<void>;
 }
 
 export interface ListenAddress {
-  /** A name or address of this machine: loopback, unless others need access. */
+  /** Host name or address to listen on. Use a loopback address unless other machines need access. */
   readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;
@@ -31,7 +31,9 @@ export async function serveMetrics({ host, port }: ListenAddress, listen: Listen
   const state: { source: MetricsSource | undefined } = { source: undefined };
   const server = createServer((request, response) => {
     if (request.url?.split('?', 1)[0] !== '/metrics') {
-      response.writeHead(404, { 'content-type': 'text/plain; charset=utf-8' }).end('there is only /metrics\n');
+      response
+        .writeHead(404, { 'content-type': 'text/plain; charset=utf-8' })
+        .end('not found: this server has only the path /metrics\n');
       return;
     }
     const nothing: Exposition = { contentType: 'text/plain; version=0.0.4; charset=utf-8', text: '' };

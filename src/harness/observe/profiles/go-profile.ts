@@ -1,5 +1,5 @@
-// Profiles a Go member by its net/http/pprof. A request names its length beforehand and is lost in
-// a crash, so the profile is taken in pieces.
+// Takes the CPU profile of a Go member through net/http/pprof. A profile request must state its duration in advance, and is lost
+// if the member crashes. So the profile is taken in several short pieces.
 
 import { writeFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
@@ -13,24 +13,24 @@ import type { Taken } from './taken.ts';
 export interface GoProfileOptions {
   /** Addresses at which the member may serve pprof, such as 'http://127.0.0.1:6060'. The first that does is used. */
   readonly origins: readonly string[];
-  /** Path of the kept files, without their ending. */
+  /** Path of the profile files, without their extension. */
   readonly stem: string;
   readonly clock: Clock;
-  /** Milliseconds that the load is planned to go on. */
+  /** Returns the planned remaining time of the load, in milliseconds. */
   readonly leftMs: () => number;
-  /** After this, no further piece is begun. */
+  /** Once this signal is aborted, no further piece of the profile is requested. */
   readonly ended: AbortSignal;
   /** Aborts the piece that is being recorded. */
   readonly signal: AbortSignal;
 }
 
-/** A piece is a tenth of what has been profiled, within these limits. */
+/** Limits for the duration of one profile request. Within them, a request lasts a tenth of the time profiled so far. */
 const PIECE_SECONDS = { least: 5, most: 30 };
 const ANSWER_WITHIN_MS = 5_000;
 const ASK_AGAIN_MS = 1_000;
 const LARGEST_BYTES = 64 << 20;
 
-/** Never rejects. */
+/** Profiles a Go member until the load ends. Never rejects. */
 export async function profileGo({ origins, stem, clock, leftMs, ended, signal }: GoProfileOptions): Promise<Taken> {
   const [tree, files] = [new CallTree(), [] as string[]];
   const problems = new Map<string, string>();
@@ -57,27 +57,35 @@ export async function profileGo({ origins, stem, clock, leftMs, ended, signal }:
     }
   }
   const why = [...problems].map(([origin, problem]) => `${origin}: ${problem}`).join('; ');
-  const problem = durationMs === 0 ? `it serves no /debug/pprof/profile (${why})` : `a piece is missing (${why})`;
+  const problem =
+    durationMs === 0
+      ? `the member does not serve /debug/pprof/profile (${why})`
+      : `a request for a part of the profile failed (${why})`;
   const isWhole = durationMs > 0 && !problems.has(candidates[0] ?? '');
   return { runtime: 'go', tree, files, durationMs, ...(!isWhole && { problem }) };
 }
 
 async function fetchPiece(origin: string, seconds: number, clock: Clock, signal: AbortSignal): Promise<Buffer> {
   const late = new AbortController();
-  const cancel = clock.schedule(seconds * 1_000 + ANSWER_WITHIN_MS, () => late.abort(new Error('no response in time')));
+  const cancel = clock.schedule(seconds * 1_000 + ANSWER_WITHIN_MS, () =>
+    late.abort(new Error('the pprof endpoint did not respond in time')),
+  );
   try {
     const options = { redirect: 'manual', signal: AbortSignal.any([signal, late.signal]) } as const;
     const response = await fetch(`${origin}/debug/pprof/profile?seconds=${seconds}`, options);
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     for await (const chunk of response.body ?? []) {
-      if ((bytes += chunk.length) > LARGEST_BYTES) throw new Error(`more than ${LARGEST_BYTES >> 20} MiB`);
+      if ((bytes += chunk.length) > LARGEST_BYTES)
+        throw new Error(`the profile is larger than the limit of ${LARGEST_BYTES >> 20} MiB`);
       chunks.push(chunk);
     }
     const body = Buffer.concat(chunks);
     // Go explains why it refuses, for example because another profile is in progress.
     if (!response.ok)
-      throw new Error(`HTTP ${response.status}${response.headers.has('x-go-pprof') ? `, ${body.toString().trim()}` : ''}`);
+      throw new Error(
+        `the server responded with HTTP ${response.status}${response.headers.has('x-go-pprof') ? `, ${body.toString().trim()}` : ''}`,
+      );
     return body;
   } finally {
     cancel();

@@ -23,7 +23,7 @@ export interface ReceiverOptions {
   readonly limits?: Partial<ReceiverLimits>;
   /** Address of this machine to listen at. Default 127.0.0.1. */
   readonly host?: string;
-  /** Default: a free one. */
+  /** Port to listen on. Default: any free port. */
   readonly port?: number;
 }
 
@@ -39,7 +39,7 @@ const PATHS: ReadonlyMap<string | undefined, Signal> = new Map([
   ['/v1/logs', 'logs'],
 ]);
 
-/** Rejects if it cannot listen. */
+/** Starts the OTLP receiver. Rejects if it cannot listen. */
 export async function startTraceReceiver(options: ReceiverOptions): Promise<TraceReceiver> {
   const { host = '127.0.0.1' } = options;
   const limits = { ...RECEIVER_LIMITS, ...options.limits };
@@ -51,7 +51,7 @@ export async function startTraceReceiver(options: ReceiverOptions): Promise<Trac
     connectionsCheckingInterval: 1_000,
   });
   server.maxConnections = limits.connections;
-  // Exporters send on one connection, every few hundred milliseconds or seconds.
+  // Keep idle connections open, because exporters reuse one connection, with pauses of up to several seconds.
   server.keepAliveTimeout = 60_000;
   server.on('request', (request, response) => {
     void answer(request, reader, accept).then((reply) => send(response, reply));
@@ -76,7 +76,7 @@ function acceptor({ onSpans, onSignal }: ReceiverOptions): Accept {
     }
     const spans = spansOf(decodeRequest(signal, body, format));
     const rejected = onSpans(spans);
-    const errorMessage = `no room for ${rejected} of ${spans.length} spans`;
+    const errorMessage = `the receiver is full, and dropped ${rejected} of ${spans.length} spans`;
     return rejected === 0 ? {} : { partialSuccess: { rejectedSpans: String(rejected), errorMessage } };
   };
 }
@@ -119,8 +119,8 @@ async function answer(request: IncomingMessage, reader: BodyReader, accept: Acce
   try {
     const signal = PATHS.get(request.url?.split('?')[0]);
     if (signal === undefined)
-      throw new Refusal(404, `there is nothing at ${request.url}: the paths are ${[...PATHS.keys()].join(', ')}`);
-    if (request.method !== 'POST') throw new Refusal(405, `${signal} are sent with POST, not ${request.method}`);
+      throw new Refusal(404, `the OTLP receiver has no path ${request.url}: its paths are ${[...PATHS.keys()].join(', ')}`);
+    if (request.method !== 'POST') throw new Refusal(405, `${signal} must be sent with POST, not ${request.method}`);
     if (type !== 'application/json' && type !== 'application/x-protobuf')
       throw new Refusal(415, `the content type must be application/x-protobuf or application/json, not '${type}'`);
     const body = await reader.unpacked(await reader.receive(request), request.headers['content-encoding']?.toLowerCase());

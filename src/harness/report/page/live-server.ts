@@ -14,7 +14,7 @@ import { renderContent, renderPage } from './page.ts';
 const HOST = '127.0.0.1';
 const PERIOD_MS = 1_000;
 
-/** Largest share of this thread's time for the page. Faults and thresholds need the thread too. */
+/** Largest share of the main thread's time that building the page may take. Faults and thresholds run on that thread too. */
 const SHARE = 0.1;
 
 /** Maximum number of open pages. More are probably a mistake. */
@@ -64,7 +64,11 @@ export class LiveServer {
     server.on('connection', (socket) => socket.unref());
   }
 
-  /** @param port 0 chooses a free one @throws LivePageError if the server cannot listen there */
+  /**
+   * Starts the server.
+   * @param port 0 chooses a free one
+   * @throws LivePageError if the server cannot listen there
+   */
   static async open(port: number, clock: Clock, listen: Listen = listenHere): Promise<LiveServer> {
     const server = createServer();
     try {
@@ -84,7 +88,7 @@ export class LiveServer {
     return `http://${HOST}:${this.#port}/`;
   }
 
-  /** @param getView called at most once per second, and only while a page is open */
+  /** Starts sending regular updates to open pages. `getView` is called for each update, and only while a page is open. */
   show(getView: GetLiveView): void {
     this.#getView = getView;
     const wait = (delayMs: number) => {
@@ -127,11 +131,11 @@ export class LiveServer {
   #answer({ method, url, headers }: IncomingMessage, response: ServerResponse): void {
     // Blocks DNS rebinding: a foreign page sends its own host name.
     if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and accepts no other host name`);
-    else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'only GET');
+    else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'the live page accepts only GET requests');
     else if (this.#getView === undefined) refuse(response, 503, 'the run has not begun');
     else if (url === '/') this.#sendPage(this.#getView, response);
     else if (url === '/events') this.#follow(response);
-    else refuse(response, 404, `there is only ${this.address}`);
+    else refuse(response, 404, `not found: the live page is at ${this.address}`);
   }
 
   #isOwnName(host = ''): boolean {
@@ -154,7 +158,7 @@ export class LiveServer {
 
   #follow(response: ServerResponse): void {
     if (this.#viewers.size >= MAX_VIEWERS) {
-      refuse(response, 503, `${MAX_VIEWERS} pages are open already`);
+      refuse(response, 503, `the limit of ${MAX_VIEWERS} open pages is reached: close one`);
       return;
     }
     response.writeHead(200, { ...HEADERS, 'content-type': 'text/event-stream' });
