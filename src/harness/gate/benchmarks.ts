@@ -236,7 +236,7 @@ type Work = Extract<DuetAnswer, { is: 'checked-work' }>;
 function requireWork(base: Work, head: Work): void {
   if (head.doubt === undefined) return;
   if (base.doubt !== undefined || areWithin(ALIKE, base.nanoseconds, head.nanoseconds))
-    throw new IdleError('neither side does any work that takes time: optimised away?');
+    throw new IdleError('the benchmark takes no time in either commit: its work may have been optimised away');
   throw new DuetError(`in head: ${head.doubt}`);
 }
 

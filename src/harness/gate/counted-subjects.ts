@@ -42,7 +42,7 @@ export async function countSubjects(benchmarks: readonly BenchmarkContest[], opt
   const { clock, onProgress } = options;
   const startMs = clock.now();
   const over = new AbortController();
-  const cancel = clock.schedule(options.budgetMs, () => over.abort(new Error('the budget is over')));
+  const cancel = clock.schedule(options.budgetMs, () => over.abort(new Error('the time budget is used up')));
   const signal = AbortSignal.any([options.signal, over.signal]);
   try {
     const subjects = await inLanes(benchmarks, Math.ceil(countingLanes() / SIDES.length), async (benchmark) => {

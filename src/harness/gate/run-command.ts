@@ -57,8 +57,12 @@ export async function runCommand(command: string, options: CommandOptions): Prom
     const read = readFigures(text, 'its output');
     if (read !== undefined && read.figures.length > 0) return read;
     if (text.trim() === '')
-      throw new NoFiguresError(command.includes(OUTPUT) ? `it wrote nothing to ${OUTPUT}` : 'it printed nothing');
-    throw new NoFiguresError(`its output has no benchmark (${formatAdvice(text)}). It ends with: ${text.trim().slice(-200)}`);
+      throw new NoFiguresError(
+        command.includes(OUTPUT) ? `the command wrote nothing to ${OUTPUT}` : 'the command printed nothing',
+      );
+    throw new NoFiguresError(
+      `the command's output has no benchmark (${formatAdvice(text)}). It ends with: ${text.trim().slice(-200)}`,
+    );
   } catch (error) {
     if (error instanceof ResultError) throw new ContestError(error.message, { cause: error });
     throw error;
@@ -70,7 +74,7 @@ export async function runCommand(command: string, options: CommandOptions): Prom
 async function written(path: string): Promise<string> {
   const file = await stat(path).catch(() => undefined);
   if (file === undefined) return '';
-  if (file.size > MAX_OUTPUT_BYTES) throw new ContestError(`it wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
+  if (file.size > MAX_OUTPUT_BYTES) throw new ContestError(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
   return readSavedText(path);
 }
 
@@ -124,5 +128,5 @@ async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, cl
   const advice =
     end.code === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
   const how = problem ?? `ended with ${describeEnd(end)}${advice}`;
-  throw new ContestError(`it ${how}${outputTail && `: ${outputTail}`}`);
+  throw new ContestError(`the command ${how}${outputTail && `: ${outputTail}`}`);
 }

@@ -108,7 +108,7 @@ async function recordWholeGate(
   options: ValidationOptions,
 ): Promise<ValidationGate | undefined> {
   const over = new AbortController();
-  const cancel = options.clock.schedule(leftMs, () => over.abort(new Error('the budget is over')));
+  const cancel = options.clock.schedule(leftMs, () => over.abort(new Error('the time budget is used up')));
   const signal = AbortSignal.any([options.signal, over.signal]);
   try {
     const gate = await recordGate(condition, random, projects, { ...options, signal });
