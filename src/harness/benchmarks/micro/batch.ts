@@ -98,7 +98,8 @@ export async function calibrate(
     await batchOf(benchmark, calls)();
     const elapsedMs = clock.now() - startMs;
     // Fail here, or tinybench would sample forever, because it stops only when its samples add up to its budget.
-    if (elapsedMs === 0 && calls === MAX_CALLS) throw new Error(`${calls} calls took no time: optimised away?`);
+    if (elapsedMs === 0 && calls === MAX_CALLS)
+      throw new Error(`${calls} calls took no time: the benchmark's work may have been optimised away`);
     recent.push(callsPerSample(calls, elapsedMs, sampleMs));
     if (recent.length > 5) recent.shift();
     // A batch of microseconds predicts one of milliseconds badly, so grow the batch at most tenfold at a time.

@@ -57,7 +57,7 @@ test.each([
   expect(suites.map(({ name }) => name)).toEqual(['good']);
   expect(errors).toEqual([expect.any(SuiteError)]);
   expect(errors[0]?.message).toBe(
-    `bench/bad.js ${message}${message.endsWith('Suite"') ? ": a name is lower case letters, digits and '-'" : ''}`,
+    `bench/bad.js ${message}${message.endsWith('Suite"') ? ": a name must consist of lower case letters, digits and '-'" : ''}`,
   );
 });
 

@@ -43,5 +43,7 @@ export async function countTwice({ count }: Pick<ReadyBenchmark, 'count'>): Prom
   if (count === undefined) return undefined;
   const [first, second] = [await count(), await count()];
   if (isDeepStrictEqual(first, second)) return first;
-  throw new Error(`counted ${JSON.stringify(first)}, and then ${JSON.stringify(second)}: what is counted must be deterministic`);
+  throw new Error(
+    `the benchmark's count() must be deterministic, but returned ${JSON.stringify(first)} and then ${JSON.stringify(second)}`,
+  );
 }

@@ -40,7 +40,9 @@ export async function measure(id: string, benchmark: Benchmark, options: Measure
   const stop = new AbortController();
   const onAbort = () => stop.abort(signal.reason);
   signal.addEventListener('abort', onAbort, { once: true });
-  const cancel = clock.schedule(timeLimitMs, () => stop.abort(new Error(`not finished after ${timeLimitMs} ms`)));
+  const cancel = clock.schedule(timeLimitMs, () =>
+    stop.abort(new Error(`the benchmark did not finish within ${timeLimitMs} ms`)),
+  );
   try {
     if (signal.aborted) return undefined;
     return await abortable(measureUntil(id, benchmark, options, stop.signal), stop.signal);

@@ -49,7 +49,7 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
   if (benchmark.kind === 'sync' && isPromise) {
     // Handle a rejection here, or it would be unhandled and end the process.
     await Promise.resolve(result).catch(() => undefined);
-    throw new TypeError("declared 'sync', but it returned a promise: only starting the work would be measured");
+    throw new TypeError("the benchmark is declared 'sync', but it returned a promise: only starting the work would be measured");
   }
   await result;
   return { kind: benchmark.kind ?? (isPromise ? 'async' : 'sync'), operation, operationsPerCall, count, isProcess: false };

@@ -161,7 +161,7 @@ describe('counts', () => {
     let messages = 40;
     const count = () => ({ operations: 10, counted: { messages: messages++ } });
     const [result] = await run([suiteOf('s', taking(clock, 0.1, 'work', { count }))], { clock });
-    expect(result).toMatchObject({ status: 'failed', error: expect.stringContaining('what is counted must be deterministic') });
+    expect(result).toMatchObject({ status: 'failed', error: expect.stringContaining('count() must be deterministic') });
     expect(result?.error).toContain('{"messages":40}');
     expect(result?.error).toContain('{"messages":41}');
   });
@@ -221,7 +221,7 @@ describe('failures', () => {
     const [impossible] = await run([suiteOf('s', taking(clock, 0.1, 'work', { operationsPerCall: 1_000_000 }))], { clock });
     expect(impossible).toMatchObject({ status: 'idle', error: expect.stringContaining('0.10 ns per operation') as string });
     const [nothing] = await run([suiteOf('s', { name: 'nothing', kind: 'sync', operation: () => 1 })]);
-    expect(nothing?.error).toContain('took no time: optimised away?');
+    expect(nothing?.error).toContain("took no time: the benchmark's work may have been optimised away");
   });
 
   test('work that was removed leaves a call like one of nothing, and is not believed either; little work is', async () => {
@@ -271,7 +271,7 @@ describe('failures', () => {
     );
     const failures = (await run([suite], { clock })).filter(({ status }) => status === 'failed');
     expect(failures.map(({ id, error }) => [id, error])).toEqual([
-      ['s/Some Thing', "a name is lower case words joined with '-', not 'Some Thing'"],
+      ['s/Some Thing', "a benchmark's name must be lower case words joined with '-', not 'Some Thing'"],
       ['s/twice', 'the suite has two benchmarks of this name'],
       ['s/none', 'RangeError: operationsPerCall must be an integer >= 1, not 0'],
     ]);
@@ -286,7 +286,7 @@ describe('failures', () => {
     while (!progress.isDone) await clock.advanceAsync(500);
     const results = await running;
     expect(results.map(({ id, error }) => [id, error])).toEqual([
-      ['s/hanging', 'not finished after 3000 ms'],
+      ['s/hanging', 'the benchmark did not finish within 3000 ms'],
       ['s/work', undefined],
     ]);
     expect(clock.pendingTimers).toBe(0);

@@ -140,7 +140,7 @@ function selected(
     }
     names.add(benchmark.name);
     if (slugOf(benchmark.name) !== benchmark.name) {
-      results.push(failed(id, new Error(`a name is lower case words joined with '-', not '${benchmark.name}'`)));
+      results.push(failed(id, new Error(`a benchmark's name must be lower case words joined with '-', not '${benchmark.name}'`)));
       return false;
     }
     // Use search(), because test() is stateful on a global regular expression.

@@ -55,7 +55,10 @@ function isSuiteLike(exported: unknown): exported is Partial<Suite> {
 function checked(path: string, suite: Partial<Suite>): Pick<Suite, 'prepare'> {
   const { name, prepare } = suite;
   if (name !== undefined && (typeof name !== 'string' || !/^[a-z][a-z0-9-]*$/.test(name)))
-    throw new SuiteError(path, `calls its suite ${JSON.stringify(name)}: a name is lower case letters, digits and '-'`);
+    throw new SuiteError(
+      path,
+      `calls its suite ${JSON.stringify(name)}: a name must consist of lower case letters, digits and '-'`,
+    );
   if (typeof prepare !== 'function') throw new SuiteError(path, 'has a suite without prepare()');
   return { prepare: () => prepare.call(suite) };
 }

@@ -37,7 +37,8 @@ function instructionsOf(batch: () => unknown): number {
   getPriority();
   dumps += 2;
   if (!existsSync(pathOfDump(dumps))) throw new Error(`callgrind finds no symbols in ${process.execPath}`);
-  if (existsSync(pathOfDump(dumps + 1))) throw new Error('it calls os.getPriority, which marks where counting begins and ends');
+  if (existsSync(pathOfDump(dumps + 1)))
+    throw new Error('the benchmark calls os.getPriority, which --instructions reserves to mark where counting begins and ends');
   const file = openSync(pathOfDump(dumps), 'r');
   const length = readSync(file, head);
   closeSync(file);
@@ -80,7 +81,7 @@ async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
 async function answer(): Promise<CountAnswer> {
   primeLoops();
   const loaded = await loadBenchmark(job.project, job.file, job.name, job.checkout);
-  if (loaded === undefined) throw new Error(`${job.file} has no benchmark '${job.name}' this time`);
+  if (loaded === undefined) throw new Error(`${job.file} did not define the benchmark '${job.name}' when it was loaded again`);
   try {
     return await count(loaded.benchmark);
   } finally {

@@ -95,7 +95,7 @@ async function start(work: Work, values: Arguments): Promise<Started> {
   const stop = async () => void (await generator.next());
   const yielded: Yielded = typeof value === 'function' ? { bench: value } : (value ?? {});
   const operation = yielded.bench ?? yielded.manual;
-  if (operation === undefined) throw new Error('the generator yielded nothing to measure');
+  if (operation === undefined) throw new Error("the benchmark's generator yielded nothing to measure");
   if (Number(yielded.concurrency ?? values['concurrency'] ?? 1) > 1) {
     await stop();
     throw new Error("mitata's concurrency is not supported: calls are measured one by one");
@@ -115,7 +115,7 @@ async function timeLoop(work: Work, get: (key: string) => unknown, calls: number
     return { done: left-- <= 0, value: undefined };
   };
   await work({ get, [Symbol.iterator]: () => ({ next }), [Symbol.asyncIterator]: () => ({ next }) });
-  if (tookMs < 0) throw new Error('a function with a parameter must loop over it to its end');
+  if (tookMs < 0) throw new Error('a mitata benchmark that takes a state parameter must finish its loop: for (const _ of state)');
   return tookMs;
 }
 

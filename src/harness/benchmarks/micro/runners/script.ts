@@ -18,7 +18,7 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
   const { exit } = process as { exit: typeof process.exit };
   process.exit = (code = process.exitCode) => {
     if (Number(code ?? 0) === 0) stopped.resolve({});
-    else stop(new Error(`it called process.exit(${code})`));
+    else stop(new Error(`the file called process.exit(${code})`));
     throw new Exit();
   };
   process.on('uncaughtException', stop);

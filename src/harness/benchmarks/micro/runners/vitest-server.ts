@@ -106,7 +106,8 @@ let running: { readonly client: Socket; worker?: Worker } | undefined;
 const { fork } = childProcess;
 childProcess.fork = ((entry: string, args: string[], options: ForkOptions) => {
   if (!WORKER.test(entry)) return fork(entry, args, options);
-  if (running === undefined || running.worker !== undefined) throw new Error('vitest wants a second worker for one file');
+  if (running === undefined || running.worker !== undefined)
+    throw new Error('vitest requested a second worker for one file, which is not supported');
   send(running.client, { is: 'fork', entry, flags: options.execArgv ?? [], env: { ...options.env } });
   return (running.worker = new Worker(running.client, options));
 }) as typeof fork;
