@@ -13,7 +13,7 @@ export type Duration = number | string;
 export function parseDuration(input: Duration): number {
   if (typeof input === 'number') {
     if (Number.isFinite(input) && input >= 0) return input;
-    throw new DurationError(`a duration is a number of milliseconds >= 0, not ${input}`);
+    throw new DurationError(`a duration must be a number of milliseconds >= 0, not ${input}`);
   }
   const parts = [...input.trim().matchAll(/(\d+(?:\.\d+)?)(us|ms|s|m|h)/gy)];
   const readable = parts.length > 0 && parts.map((part) => part[0]).join('') === input.trim();
