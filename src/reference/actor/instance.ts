@@ -23,10 +23,10 @@ export class Instance<M> {
   /** Throws TypeError or RangeError if plain JavaScript or a cast passes an invalid actor. */
   constructor(actor: Actor<M>, context: ActorContext<M>) {
     if (typeof actor.receive !== 'function' && typeof actor.receiveBatch !== 'function')
-      throw new TypeError('an actor has a method receive or receiveBatch');
+      throw new TypeError('an actor must have a method receive or receiveBatch');
     const { maxBatch } = actor as BatchActor<M>;
     if (maxBatch !== undefined && !(Number.isSafeInteger(maxBatch) && maxBatch >= 1))
-      throw new RangeError(`maxBatch is an integer >= 1, not ${maxBatch}`);
+      throw new RangeError(`maxBatch must be an integer >= 1, not ${maxBatch}`);
     this.#actor = actor;
     this.#context = context;
   }

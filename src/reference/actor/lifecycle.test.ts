@@ -354,11 +354,13 @@ describe('a spawn that fails', () => {
   test('what is no actor, and bad options, are refused by name', () => {
     const { system } = recordedSystem();
     expect(() => system.spawn(() => ({}) as ReturnType<typeof idle>)).toThrow(TypeError);
-    expect(() => system.spawn(() => ({ receiveBatch: () => {}, maxBatch: 0 }))).toThrow('maxBatch is an integer >= 1, not 0');
+    expect(() => system.spawn(() => ({ receiveBatch: () => {}, maxBatch: 0 }))).toThrow(
+      'maxBatch must be an integer >= 1, not 0',
+    );
     expect(() => system.spawn(idle, { mailbox: { capacity: 0, whenFull: 'reject' } })).toThrow('not 0');
     expect(() => system.spawn(idle, { supervision: { windowMs: -1 } })).toThrow('-1');
     expect(system.statistics().actors).toBe(0);
-    expect(() => recordedSystem({ messagesPerTurn: 0 })).toThrow('messagesPerTurn is an integer >= 1, not 0');
+    expect(() => recordedSystem({ messagesPerTurn: 0 })).toThrow('messagesPerTurn must be an integer >= 1, not 0');
     expect(() => recordedSystem({ defaults: { mailbox: { capacity: 1, whenFull: 'wait' as 'reject' } } })).toThrow("'wait'");
   });
 });

@@ -21,8 +21,9 @@ const MAX_CAPACITY = 2 ** 24;
 /** Throws RangeError for options that are out of range. */
 export function checkMailboxOptions({ capacity, whenFull }: MailboxOptions): void {
   if (!Number.isInteger(capacity) || capacity < 1 || capacity > MAX_CAPACITY)
-    throw new RangeError(`mailbox.capacity is an integer from 1 to ${MAX_CAPACITY}, not ${capacity}`);
-  if (!POLICIES.includes(whenFull)) throw new RangeError(`mailbox.whenFull is one of ${POLICIES.join(', ')}, not ${whenFull}`);
+    throw new RangeError(`mailbox.capacity must be an integer from 1 to ${MAX_CAPACITY}, not ${capacity}`);
+  if (!POLICIES.includes(whenFull))
+    throw new RangeError(`mailbox.whenFull must be one of ${POLICIES.join(', ')}, not ${whenFull}`);
 }
 
 export type Admission<T> =

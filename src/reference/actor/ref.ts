@@ -27,7 +27,7 @@ export class Ref<M> implements WaitingActorRef<M> {
 
   readonly ask = <R>(message: (replyTo: ReplyTo<R>) => M, { timeoutMs }: AskOptions): Promise<R> => {
     if (!(timeoutMs > 0 && timeoutMs <= LONGEST_TIMER_MS))
-      return Promise.reject(new RangeError(`timeoutMs is > 0 and <= ${LONGEST_TIMER_MS}, not ${timeoutMs}`));
+      return Promise.reject(new RangeError(`timeoutMs must be > 0 and <= ${LONGEST_TIMER_MS}, not ${timeoutMs}`));
     const ask = new Ask<M, R>(this.id, this.#addressee);
     try {
       const question = message(ask);

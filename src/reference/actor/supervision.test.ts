@@ -78,7 +78,7 @@ test.each<[SupervisionOptions, string]>([
   [{ backoffCapMs: 2 ** 31 }, 'not 2147483648'],
   [{ maxRestarts: 1.5 }, '1.5'],
   [{ maxRestarts: -2 }, '-2'],
-  [{ windowMs: 0 }, 'windowMs is > 0, not 0'],
+  [{ windowMs: 0 }, 'windowMs must be > 0, not 0'],
   [{ onLimit: 'resume' as 'stop' }, 'resume'],
 ])('%o is refused by name', (options, text) => {
   expect(() => resolveSupervision(options)).toThrow(RangeError);

@@ -54,16 +54,20 @@ export function resolveSupervision(options: SupervisionOptions = {}, defaults: S
     if (!valid) throw new RangeError(`supervision.${rule}, not ${String(value)}`);
   };
   const finite = (value: number, low: number) => Number.isFinite(value) && value >= low;
-  demand(typeof onFailure === 'function' || DIRECTIVES.includes(onFailure), 'onFailure is a directive or a function', onFailure);
-  demand(finite(backoffBaseMs, 0), 'backoffBaseMs is >= 0', backoffBaseMs);
+  demand(
+    typeof onFailure === 'function' || DIRECTIVES.includes(onFailure),
+    'onFailure must be a directive or a function',
+    onFailure,
+  );
+  demand(finite(backoffBaseMs, 0), 'backoffBaseMs must be >= 0', backoffBaseMs);
   demand(
     finite(backoffCapMs, backoffBaseMs) && backoffCapMs <= LONGEST_TIMER_MS,
-    `backoffCapMs is from backoffBaseMs (${backoffBaseMs}) to ${LONGEST_TIMER_MS}`,
+    `backoffCapMs must be from backoffBaseMs (${backoffBaseMs}) to ${LONGEST_TIMER_MS}`,
     backoffCapMs,
   );
-  demand(Number.isSafeInteger(maxRestarts) && maxRestarts >= 0, 'maxRestarts is an integer >= 0', maxRestarts);
-  demand(finite(windowMs, Number.MIN_VALUE), 'windowMs is > 0', windowMs);
-  demand(onLimit === 'stop' || onLimit === 'escalate', "onLimit is 'stop' or 'escalate'", onLimit);
+  demand(Number.isSafeInteger(maxRestarts) && maxRestarts >= 0, 'maxRestarts must be an integer >= 0', maxRestarts);
+  demand(finite(windowMs, Number.MIN_VALUE), 'windowMs must be > 0', windowMs);
+  demand(onLimit === 'stop' || onLimit === 'escalate', "onLimit must be 'stop' or 'escalate'", onLimit);
   return supervision;
 }
 

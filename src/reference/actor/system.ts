@@ -90,7 +90,7 @@ export class ActorSystem {
   constructor(options: ActorSystemOptions = {}) {
     const { messagesPerTurn = DEFAULT_MESSAGES_PER_TURN, defaults } = options;
     if (!Number.isSafeInteger(messagesPerTurn) || messagesPerTurn < 1)
-      throw new RangeError(`messagesPerTurn is an integer >= 1, not ${messagesPerTurn}`);
+      throw new RangeError(`messagesPerTurn must be an integer >= 1, not ${messagesPerTurn}`);
     this.name = options.name ?? 'actors';
     this.clock = options.clock ?? systemClock;
     this.#mailbox = defaults?.mailbox ?? DEFAULT_MAILBOX;
@@ -149,7 +149,7 @@ export class ActorSystem {
    */
   shutdown({ timeoutMs }: { readonly timeoutMs: number }): Promise<ShutdownResult> {
     if (!(timeoutMs >= 0 && timeoutMs <= LONGEST_TIMER_MS))
-      return Promise.reject(new RangeError(`timeoutMs is from 0 to ${LONGEST_TIMER_MS}, not ${timeoutMs}`));
+      return Promise.reject(new RangeError(`timeoutMs must be from 0 to ${LONGEST_TIMER_MS}, not ${timeoutMs}`));
     this.#shutdown ??= this.#shutDown(timeoutMs);
     return this.#shutdown;
   }
@@ -168,7 +168,7 @@ export class ActorSystem {
   #spawn<M>(parent: Parent | undefined, factory: ActorFactory<M>, options: SpawnOptions): Ref<M> {
     if (parent?.mayAdopt === false) throw new ActorStoppedError(parent.id);
     const id = options.id ?? this.#freshId();
-    if (id === '') throw new RangeError("an actor's id has at least one character, not ''");
+    if (id === '') throw new RangeError("an actor's id must not be empty");
     if (this.#cells.has(id)) throw new DuplicateActorError(id);
     const mailbox = options.mailbox ?? this.#mailbox;
     if (options.mailbox !== undefined) checkMailboxOptions(mailbox);

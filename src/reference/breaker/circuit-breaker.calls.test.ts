@@ -138,7 +138,7 @@ describe('listener', () => {
       'open -> half-open',
       'timed out after 50',
       'half-open -> open',
-      'failed: no result within 50 ms',
+      'failed: the call did not finish within 50 ms',
       'open -> closed',
     ]);
   });

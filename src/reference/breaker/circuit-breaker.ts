@@ -148,7 +148,7 @@ export class CircuitBreaker {
         return new BreakerOpenError(`the circuit breaker is open; try again in ${retryAfterMs} ms`, retryAfterMs);
       }
       case 'half-open':
-        return new BreakerOpenError('the circuit breaker is half-open and all its probes are taken', undefined);
+        return new BreakerOpenError('the circuit breaker is half-open, and already has its maximum of trial calls', undefined);
       case 'closed':
         // A listener closed the breaker during the refusal.
         return new BreakerOpenError('the circuit breaker was open', 0);

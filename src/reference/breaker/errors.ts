@@ -20,7 +20,7 @@ export class CallTimeoutError extends Error {
   readonly timeoutMs: number;
 
   constructor(timeoutMs: number) {
-    super(`no result within ${timeoutMs} ms`);
+    super(`the call did not finish within ${timeoutMs} ms`);
     this.timeoutMs = timeoutMs;
   }
 }

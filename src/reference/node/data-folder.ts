@@ -75,7 +75,7 @@ export async function openDataFolder({ path, clusterId, nodeId }: DataFolderOpti
     if (foreign.length > 0 && !names.includes(IDENTITY))
       throw new DataFolderError(
         'not-ours',
-        `${folder} is not a data folder of windtunnel: it has no ${IDENTITY}, but ${foreign.slice(0, 3).join(', ')}`,
+        `${folder} is not a data folder of windtunnel: it has no ${IDENTITY}, but contains ${foreign.slice(0, 3).join(', ')}`,
       );
     const staleLocks = firstReleaseLocks(folder, names);
     const unlock = await lock(folder);
@@ -109,7 +109,7 @@ async function checkIdentity(folder: string, clusterId: string, nodeId: string):
   }
   const identity = parseIdentity(text);
   if (identity === undefined)
-    throw new DataFolderError('damaged-identity', `${file} is not what windtunnel writes: ${text.slice(0, 100)}`);
+    throw new DataFolderError('damaged-identity', `${file} is damaged, or was not written by windtunnel: ${text.slice(0, 100)}`);
   if (identity.format !== FORMAT && identity.format !== FORMAT_WITH_FIRST_RULES)
     throw new DataFolderError(
       'damaged-identity',

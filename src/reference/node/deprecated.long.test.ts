@@ -28,7 +28,7 @@ async function runUntil(expected: Partial<NodeEvent>, options: Partial<NodeOptio
 
 test('a node with a log refuses lostDisk, and without the log throws a LostLogError', { timeout: PATIENCE_MS }, async () => {
   await runUntil({ event: 'role', term: 1 });
-  await expect(startLoneNode({ dataFolder, lostDisk: true })).rejects.toThrow('is started without --recovering');
+  await expect(startLoneNode({ dataFolder, lostDisk: true })).rejects.toThrow('start it without --recovering');
   rmSync(join(dataFolder, 'log'), { recursive: true });
   const error = await startLoneNode({ dataFolder }).catch((thrown: unknown) => thrown);
   expect(error).toBeInstanceOf(DamagedDataError);

@@ -23,7 +23,7 @@ export async function declareLostDisk({ log, record, recordFiles }: NodeData, cl
   if (log.hardState.term > 0)
     throw new DataFolderError(
       'not-lost',
-      `${recordFiles.path} has a log: a node that did not lose its disk is started without --recovering`,
+      `${recordFiles.path} has a log, so the node did not lose its disk: start it without --recovering`,
     );
   await record.beginRecovery(Math.floor(clock.wallTime()));
   return openMembershipRecord(recordFiles, false);

@@ -30,7 +30,7 @@ export class BodyReader {
     for await (const chunk of request as AsyncIterable<Buffer>) {
       check(bytes + chunk.length);
       if (this.#heldBytes + chunk.length > MAX_BODY_BYTES)
-        throw new RpcError('overloaded', `requests under way hold ${MAX_BODY_BYTES} bytes already`);
+        throw new RpcError('overloaded', `the bodies of requests in progress have reached the limit of ${MAX_BODY_BYTES} bytes`);
       bytes += chunk.length;
       this.#heldBytes += chunk.length;
       chunks.push(chunk);

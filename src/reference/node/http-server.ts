@@ -198,7 +198,7 @@ function parseObject(text: string, example: string): Readonly<Record<string, unk
     throw new RpcError('invalid-request', `the body is not JSON: ${errorMessage(error)}`);
   }
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
-    throw new RpcError('invalid-request', `the body is a JSON object like ${example}`);
+    throw new RpcError('invalid-request', `the body must be a JSON object like ${example}`);
   }
   return body as Readonly<Record<string, unknown>>;
 }
@@ -208,7 +208,7 @@ function parseBody(text: string): QueryBody {
   for (const [field, value] of Object.entries(body)) {
     const type = FIELDS[field as keyof typeof FIELDS];
     if (type === undefined)
-      throw new RpcError('invalid-request', `unknown field '${field}'; there are ${Object.keys(FIELDS).join(', ')}`);
+      throw new RpcError('invalid-request', `unknown field '${field}'; the fields are ${Object.keys(FIELDS).join(', ')}`);
     if (typeof value !== type || (type === 'number' && (!Number.isInteger(value) || (value as number) < 0))) {
       throw new RpcError(
         'invalid-request',

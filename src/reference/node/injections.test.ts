@@ -142,8 +142,8 @@ describe('the control channel', () => {
   });
 
   test.each([
-    ['nonsense', 0, 'a line of the control channel is a JSON object'],
-    ['null', 0, 'a line of the control channel is a JSON object'],
+    ['nonsense', 0, 'a line of the control channel must be a JSON object'],
+    ['null', 0, 'a line of the control channel must be a JSON object'],
     [line({ inject: 'full-disk' }), 0, 'no request number'],
     [line({ request: 1, inject: 'earthquake' }), 1, "clock-skew, slow-disk, full-disk, not 'earthquake'"],
     [line({ request: 2, inject: 'none', of: 'everything' }), 2, "not 'everything'"],

@@ -113,7 +113,8 @@ export function obey(line: string, injections: Injections | undefined): Answer {
   let request = 0;
   try {
     const { request: number, ...injection } = parse(line);
-    if (!Number.isSafeInteger(number)) throw new InjectionError(`no request number in '${line.slice(0, 200)}'`);
+    if (!Number.isSafeInteger(number))
+      throw new InjectionError(`a line of the control channel has no request number: '${line.slice(0, 200)}'`);
     request = number as number;
     if (injections === undefined) throw new InjectionError('the node was started without --fault-control');
     const kind = injection['inject'] === 'none' ? injection['of'] : injection['inject'];
@@ -130,7 +131,7 @@ export function obey(line: string, injections: Injections | undefined): Answer {
 function parse(line: string): Record<string, unknown> {
   const value = jsonObjectIn(line);
   if (value !== undefined) return value;
-  throw new InjectionError(`a line of the control channel is a JSON object, not '${line.slice(0, 200)}'`);
+  throw new InjectionError(`a line of the control channel must be a JSON object, not '${line.slice(0, 200)}'`);
 }
 
 function within(name: string, value: number, least: number, most: number): void {

@@ -193,14 +193,14 @@ describe('damage', () => {
     await expectRefusal(
       (copy) => copy.setContent(second, whole.subarray(0, frameStarts(whole).at(-1))),
       third,
-      'does not follow',
+      'does not continue',
     );
     await expectRefusal((copy) => copy.setContent(second, whole.subarray(0, -1)), second, 'cut short');
     await expectRefusal((copy) => copy.setContent(second, Buffer.alloc(0)), second, 'cut short');
     await expectRefusal((copy) => copy.setContent(second, target.contentOf(first)), second, 'number 1');
     const other = new SimulatedLogFolder();
     await fill(other, 6, 40);
-    await expectRefusal((copy) => copy.setContent(second, other.contentOf(second)), second, 'does not follow');
+    await expectRefusal((copy) => copy.setContent(second, other.contentOf(second)), second, 'does not continue');
   });
 
   test('a segment of another log that fits by its numbers is noticed', async () => {
@@ -216,7 +216,7 @@ describe('damage', () => {
     };
     const [target, other] = await Promise.all([write(1), write(2)]);
     target.setContent(segmentName(3), other.contentOf(segmentName(3)));
-    expect((await openDamaged(target)).refused?.message).toContain('does not follow');
+    expect((await openDamaged(target)).refused?.message).toContain('does not continue');
   });
 
   test('a frame twice, or two frames exchanged, are noticed although each is whole', async () => {

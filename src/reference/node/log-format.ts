@@ -236,6 +236,6 @@ function readRecord(reader: ByteReader): LogRecord {
 
 function kindOf(byte: number): EntryKind {
   const kind = KINDS[byte];
-  if (kind === undefined) throw new BytesError(`an entry of the unknown kind ${byte}`);
+  if (kind === undefined) throw new BytesError(`a log entry has the unknown kind ${byte}`);
   return kind;
 }

@@ -52,7 +52,7 @@ export class LogMark implements Marked {
       // A log of an earlier version has no mark, and a crash may have torn the first that was
       // written.
       if (first === undefined && second === undefined && slots.every((slot) => slot.some((byte) => byte !== 0)))
-        throw new LogDamagedError(MARK_FILE, 0, 'no slot of the mark is whole');
+        throw new LogDamagedError(MARK_FILE, 0, 'the file that marks the durable end of the log has no intact slot');
       const isSecond = isNewer(second, first);
       const newest = (isSecond ? second : first) ?? { frame: 0, firstSegment: 0 };
       return new LogMark(file, newest, isSecond ? SLOT_DISTANCE : 0, clock);

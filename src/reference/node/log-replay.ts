@@ -182,7 +182,11 @@ class Replay {
     const segments = files.filter(({ segment }) => segment >= first);
     for (const [at, { name, segment }] of segments.entries())
       if (segment !== first + at)
-        throw new LogDamagedError(segmentName(first + at), 0, `the segment is missing, but there is ${name}`);
+        throw new LogDamagedError(
+          segmentName(first + at),
+          0,
+          `the segment is missing, although the later segment ${name} exists`,
+        );
     return { segments, leftovers: files.filter(({ segment }) => segment < first) };
   }
 
@@ -203,13 +207,18 @@ class Replay {
     const header = decodeSegmentHeader(beginning);
     if (typeof header === 'string') throw new LogDamagedError(name, 0, header);
     chunks.skip(headerBytesOf(beginning));
-    if (header.segment !== segment) throw new LogDamagedError(name, 0, `the segment says that it is number ${header.segment}`);
+    if (header.segment !== segment)
+      throw new LogDamagedError(
+        name,
+        0,
+        `the segment's header has the number ${header.segment}, which does not match its file name`,
+      );
     if (this.#replayed.length === 0) this.#beginAt(header, name);
     if (header.firstFrame !== this.#nextFrame || header.previousChecksum !== this.#lastChecksum)
       throw new LogDamagedError(
         name,
         0,
-        `the segment does not follow on the one before: frame ${this.#nextFrame} is missing or not the one that was there`,
+        `the segment does not continue the previous one: frame ${this.#nextFrame} is missing or was replaced`,
       );
     if (header.start !== undefined) this.#beginSegment(header.start);
     // A segment of version 1 does not know its base, so the log cannot begin with it.
@@ -307,14 +316,14 @@ class Replay {
   #applyRecord({ hardState, entries }: LogRecord): void {
     if (hardState !== undefined) {
       if (hardState.term < this.#hardState.term)
-        throw new BytesError(`term ${hardState.term} after term ${this.#hardState.term}`);
+        throw new BytesError(`the term decreases from ${this.#hardState.term} to ${hardState.term}`);
       this.#hardState = hardState;
     }
     const [first] = entries;
     const last = entries.at(-1);
     if (first === undefined || last === undefined) return;
     if (first.index < 1 || first.index > this.#lastIndex + 1)
-      throw new BytesError(`entry ${first.index} after entry ${this.#lastIndex}`);
+      throw new BytesError(`the log's indexes are not consecutive: entry ${first.index} follows entry ${this.#lastIndex}`);
     if (this.#base !== undefined && first.index <= this.#base.index)
       this.#moveBase(this.#base, entries, Math.min(last.index, this.#base.index));
     this.#configurations?.append(entries);
@@ -323,7 +332,8 @@ class Replay {
     let term = Math.max(1, this.#lastTerm);
     for (const entry of entries) {
       if (entry.index <= baseIndex) continue;
-      if (entry.term < term) throw new BytesError(`entry ${entry.index} has term ${entry.term}, the one before it ${term}`);
+      if (entry.term < term)
+        throw new BytesError(`entry ${entry.index} has term ${entry.term}, which is lower than the previous term ${term}`);
       term = entry.term;
       this.#entries.push(entry);
     }

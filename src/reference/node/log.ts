@@ -291,7 +291,9 @@ class SegmentedLog implements RaftLog {
     for (const entry of entries) {
       // Not assert(), which would build its message for every entry.
       if (entry.index !== index || entry.term < term)
-        throw new AssertionError(`entry ${entry.index} of term ${entry.term} where ${index} of term ${term} or later belongs`);
+        throw new AssertionError(
+          `the log expected entry ${index} of term ${term} or later, but got entry ${entry.index} of term ${entry.term}`,
+        );
       term = entry.term;
       bytes += 16 + entry.data.byteLength;
       index++;

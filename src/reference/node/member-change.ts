@@ -16,7 +16,8 @@ export function membersAfter({ verb, node }: MemberChange, { voters, learners = 
         throw new RpcError('invalid-request', `${node} does not belong to the cluster: add it first`);
       return { voters: [...without(voters), node], learners: without(learners) };
     case 'remove':
-      if (isVoter && voters.length === 1) throw new RpcError('invalid-request', `${node} is the only voter, so it has to stay`);
+      if (isVoter && voters.length === 1)
+        throw new RpcError('invalid-request', `${node} is the only voter, so it cannot be removed`);
       return { voters: without(voters), learners: without(learners) };
   }
 }

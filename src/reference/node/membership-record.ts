@@ -80,6 +80,6 @@ function parseRecovery(file: string, text: string | undefined): Recovery | undef
   const { incarnation, over } = jsonObjectIn(text) ?? {};
   // Guessing could let a node vote that must not.
   if (!Number.isSafeInteger(incarnation) || typeof over !== 'boolean')
-    throw new DataFolderError('damaged-identity', `${file} is not what windtunnel writes: ${text.slice(0, 100)}`);
+    throw new DataFolderError('damaged-identity', `${file} is damaged, or was not written by windtunnel: ${text.slice(0, 100)}`);
   return { incarnation: incarnation as number, over };
 }

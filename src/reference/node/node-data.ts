@@ -111,7 +111,7 @@ async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise
   if (members.some((member) => !nodes.includes(member)))
     throw new DataFolderError(
       'other-members',
-      `${folder} belongs to a cluster of ${members.join(', ')}, and the node was told of ${nodes.join(', ')}: start it with the same peers as before`,
+      `${folder} belongs to a cluster of ${members.join(', ')}, but the node was started with the members ${nodes.join(', ')}: start it with the same peers as before`,
     );
   // The log is made before the store. Without it, the node does not know how it has voted.
   if (log.isNew && existsSync(join(folder, STORE)))

@@ -108,7 +108,8 @@ export class NodeService implements HttpBackend, ClusterBackend {
     try {
       method = kindOf(query.sql);
       if (this.#stopped) throw new RpcError('shutting-down', `node ${id} is shutting down`);
-      if (others >= MAX_REQUESTS) throw new RpcError('overloaded', `node ${id} has ${MAX_REQUESTS} requests under way`);
+      if (others >= MAX_REQUESTS)
+        throw new RpcError('overloaded', `node ${id} has reached its limit of ${MAX_REQUESTS} requests in progress`);
       if (canaries.has('slow-requests')) await sleep(clock, SLOW_REQUEST_MS);
       const deadlineMs = startMs + query.timeoutMs;
       const outcome = await (method === 'write'
@@ -149,7 +150,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
   async changeMembers(change: MemberChange, called: string | undefined): Promise<Members> {
     const { addresses } = this.#options;
     if (!addresses.members.includes(change.node))
-      throw new RpcError('invalid-request', `there is no node ${change.node}; there are ${addresses.members.join(', ')}`);
+      throw new RpcError('invalid-request', `there is no node ${change.node}; the nodes are ${addresses.members.join(', ')}`);
     const { voters, learners = [] } = await this.#ofLeader<Configuration>(called, (resolve, reject) => ({
       type: 'change',
       next: (now) => membersAfter(change, now),
@@ -223,7 +224,10 @@ export class NodeService implements HttpBackend, ClusterBackend {
       );
     if (this.#admission.mayEnter(query.sql)) return propose();
     if (this.#heldBytes >= MAX_HELD_BYTES)
-      throw new RpcError('overloaded', `node ${this.#options.id} holds back writes of ${this.#heldBytes} bytes`);
+      throw new RpcError(
+        'overloaded',
+        `node ${this.#options.id} has reached its limit for waiting writes (${this.#heldBytes} bytes)`,
+      );
     const inTime = (event: Promise<void>) =>
       this.#inTime<void>(deadlineMs, signal, (resolve) => void event.then(resolve)).catch((error: unknown) => {
         throw definite(toRpcError(error));
@@ -284,7 +288,8 @@ export class NodeService implements HttpBackend, ClusterBackend {
     begin: (resolve: (value: T) => void, reject: (error: unknown) => void) => void,
   ): Promise<T> {
     const { clock } = this.#options;
-    if (signal.aborted) return Promise.reject(new RpcError('cancelled', 'cancelled before it began', { maybeApplied: false }));
+    if (signal.aborted)
+      return Promise.reject(new RpcError('cancelled', 'the request was cancelled before it began', { maybeApplied: false }));
     return new Promise((resolve, reject) => {
       const fail = (error: unknown) => {
         cancelTimer();
@@ -294,7 +299,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
       const cancelTimer = clock.schedule(deadlineMs - clock.now(), () =>
         fail(new RpcError('deadline-exceeded', 'the deadline passed before the request was answered')),
       );
-      const unlisten = onAbort(signal, () => fail(new RpcError('cancelled', 'the caller does not wait for the answer any more')));
+      const unlisten = onAbort(signal, () => fail(new RpcError('cancelled', 'the caller cancelled the request')));
       begin((value) => {
         cancelTimer();
         unlisten();

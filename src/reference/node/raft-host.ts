@@ -172,7 +172,11 @@ export class RaftHost {
       } else if (message.deadlineMs <= nowMs) {
         message.reject(new RpcError('expired', 'the deadline passed while the request waited in the mailbox'));
       } else if (message.type === 'write' && message.place !== undefined && !this.#isNext(message.place, proposals.length)) {
-        message.reject(new PlaceTakenError(`entry ${message.place.after} is not the last one any more`));
+        message.reject(
+          new PlaceTakenError(
+            `the write cannot be appended directly after log entry ${message.place.after}: the log or the term has changed`,
+          ),
+        );
       } else if (message.type === 'write') {
         const id = this.#nextId++;
         this.#proposed.set(id, message);
@@ -358,7 +362,7 @@ export class RaftHost {
     if (leader === undefined)
       return new RpcError(
         'no-leader',
-        'no leader is known: an election is under way, there is no majority, or this node is not a member',
+        'no leader is known: an election is in progress, there is no majority, or this node is not a member',
       );
     const named: Leader = { id: leader, endpoint: this.#ports.endpointOf(leader) };
     return new RpcError('not-leader', `this node is not the leader; the leader is ${leader}`, {

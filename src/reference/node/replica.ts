@@ -251,7 +251,9 @@ export class Replica {
         say({ event: 'replicas-differ', index, peer });
       },
       onDamage: (index) =>
-        this.#fail(new DamagedStoreError(`it differed from that of a majority at entry ${index}`, { contradictedAt: index })),
+        this.#fail(
+          new DamagedStoreError(`the database differed from that of a majority at entry ${index}`, { contradictedAt: index }),
+        ),
     });
   }
 

@@ -104,7 +104,9 @@ export class SnapshotFetch {
       const isTooOld = head !== undefined && head.base.index < index;
       const isSilent = source !== from && nowMs - newsMs > 2 * REPEAT_MS;
       if (!isTooOld && !isSilent) return;
-      this.#break(isTooOld ? `a snapshot of ${index} or later is needed now` : `it does not answer, and ${from} may`);
+      this.#break(
+        isTooOld ? `a snapshot of ${index} or later is needed now` : `the sender does not respond; trying ${from} instead`,
+      );
     } else if (nowMs < this.#pausedUntilMs) return;
     const token = random.integer(1, 2 ** 48);
     const transfer: Transfer = {
@@ -130,7 +132,7 @@ export class SnapshotFetch {
     // A late answer must not break a transfer that is complete.
     if (transfer?.token !== message.token || transfer.from !== from || transfer.missing.size === 0) return;
     transfer.newsMs = this.#options.clock.now();
-    if (message.type === 'refused') this.#break('it has no such snapshot');
+    if (message.type === 'refused') this.#break('the sender has no such snapshot');
     else if (message.type === 'chunk')
       await this.#take(transfer, message).catch((error: unknown) => {
         if (this.#transfer === transfer) this.#break(errorMessage(error));
@@ -161,7 +163,7 @@ export class SnapshotFetch {
     const { folder } = this.#options.files;
     const isOther =
       transfer.head !== undefined && (transfer.head.base.index !== head.base.index || transfer.head.checksum !== head.checksum);
-    if (isOther || head.base.index < transfer.index) throw new Error('it has another snapshot now');
+    if (isOther || head.base.index < transfer.index) throw new Error('the sender has another snapshot now');
     if (!transfer.missing.has(offset) || transfer.writing.has(offset)) return;
     transfer.head = head;
     transfer.writing.add(offset);
@@ -189,7 +191,7 @@ export class SnapshotFetch {
     this.#stopRepeating();
     await file.sync();
     await files.folder.sync();
-    if ((await checksumOf(file, bytes)) !== checksum) throw new Error('what arrived is not what was sent');
+    if ((await checksumOf(file, bytes)) !== checksum) throw new Error('the received snapshot has the wrong checksum');
     await file.close();
     const kept = { base, term, name: transfer.name };
     await record.write(RECORD, `${JSON.stringify(kept)}\n`);
@@ -228,7 +230,7 @@ export class SnapshotFetch {
   /** Requests and answers may get lost. */
   #repeat(transfer: Transfer): void {
     const silentMs = this.#options.clock.now() - transfer.newsMs;
-    if (silentMs > GIVE_UP_MS) this.#break('it does not answer');
+    if (silentMs > GIVE_UP_MS) this.#break('the sender does not respond');
     else if (silentMs >= REPEAT_MS) for (const offset of transfer.missing) this.#ask(transfer, offset);
   }
 }

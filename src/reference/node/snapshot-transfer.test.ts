@@ -158,7 +158,7 @@ describe('a snapshot', () => {
     };
     taker.fetch.need('a', 60);
     await clock.advanceAsync(600);
-    expect(taker.progress).toEqual([{ type: 'broken', peer: 'a', problem: 'what arrived is not what was sent' }]);
+    expect(taker.progress).toEqual([{ type: 'broken', peer: 'a', problem: 'the received snapshot has the wrong checksum' }]);
     expect(await taker.folder.list()).toEqual([]);
     taker.fetch.need('a', 60);
     await clock.advanceAsync(600);
@@ -186,7 +186,7 @@ describe('a snapshot', () => {
     const { taker } = pair();
     taker.fetch.need('a', 71);
     await clock.advanceAsync(100);
-    expect(taker.progress).toEqual([{ type: 'broken', peer: 'a', problem: 'it has no such snapshot' }]);
+    expect(taker.progress).toEqual([{ type: 'broken', peer: 'a', problem: 'the sender has no such snapshot' }]);
     expect(taker.fetch.isBusy).toBe(false);
   });
 
@@ -201,7 +201,7 @@ describe('a snapshot', () => {
     taker.fetch.need('c', 60);
     expect(taker.progress).toMatchObject([{ type: 'broken', peer: 'a' }]);
     await clock.advanceAsync(11_000);
-    expect(taker.progress).toMatchObject([{ peer: 'a' }, { type: 'broken', peer: 'c', problem: 'it does not answer' }]);
+    expect(taker.progress).toMatchObject([{ peer: 'a' }, { type: 'broken', peer: 'c', problem: 'the sender does not respond' }]);
     expect(taker.fetch.isBusy).toBe(false);
   });
 

@@ -99,7 +99,10 @@ export class WriteAdmission {
     await this.#settle(write);
     const { term, lastIndex, appliedIndex, role } = host.status;
     // Writes from the mailbox have entered since.
-    if (role !== 'leader' || appliedIndex < lastIndex) throw new PlaceTakenError(`entry ${lastIndex} is not applied yet`);
+    if (role !== 'leader' || appliedIndex < lastIndex)
+      throw new PlaceTakenError(
+        `the write cannot be appended yet: log entry ${lastIndex} is not applied, or this node is not the leader`,
+      );
     if (store.scales.weigh(write.sql) === 'heavy') await this.#rehearse(write);
     try {
       return await propose({ term, after: lastIndex });
@@ -114,12 +117,11 @@ export class WriteAdmission {
   async #rehearse({ sql, params, deadlineMs, signal }: PendingWrite): Promise<void> {
     // The other half is for applying it.
     const timeoutMs = Math.min(LONGEST_WRITE_MS, (deadlineMs - this.#options.clock.now()) / 2);
-    if (timeoutMs <= 0) throw new RpcError('expired', 'the deadline passed before the write was tried out');
+    if (timeoutMs <= 0) throw new RpcError('expired', 'the deadline passed before the trial run of the write');
     try {
       await this.#options.store.rehearse(sql, params, { timeoutMs, signal });
     } catch (error) {
-      if (signal.aborted)
-        throw new RpcError('cancelled', 'the caller does not wait for the answer any more', { maybeApplied: false });
+      if (signal.aborted) throw new RpcError('cancelled', 'the caller cancelled the request', { maybeApplied: false });
       if (!(error instanceof ReadTimeoutError)) throw error;
       throw new RpcError(
         'too-much-work',

@@ -7,7 +7,7 @@ export class NodeTimeoutError extends Error {
   readonly timeoutMs: number;
 
   constructor(node: string, timeoutMs: number) {
-    super(`no answer from ${node} within ${timeoutMs} ms`);
+    super(`no response from ${node} within ${timeoutMs} ms`);
     this.node = node;
     this.timeoutMs = timeoutMs;
   }
@@ -26,7 +26,7 @@ export class NodeCancelledError extends Error {
   readonly maybeApplied: boolean;
 
   constructor(node: string, reason: CancelReason, called: boolean, cause?: unknown) {
-    super(`${node} was ${called ? 'no longer waited for' : 'not called'}: ${reason}`, { cause });
+    super(`the call to ${node} was ${called ? 'abandoned' : 'not made'}: ${reason}`, { cause });
     this.node = node;
     this.reason = reason;
     this.maybeApplied = called;

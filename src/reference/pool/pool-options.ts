@@ -71,18 +71,18 @@ export function checkPoolOptions(options: PoolOptions): CheckedPoolOptions {
     onEvent: options.onEvent,
   };
   const { min, max, maxWaiters, order, warmRetryBaseMs } = checked;
-  if (!Number.isSafeInteger(max) || max < 1) throw new PoolOptionError(`max is an integer >= 1, not ${max}`);
+  if (!Number.isSafeInteger(max) || max < 1) throw new PoolOptionError(`max must be an integer >= 1, not ${max}`);
   if (!Number.isSafeInteger(min) || min < 0 || min > max)
-    throw new PoolOptionError(`min is an integer from 0 to max (${max}), not ${min}`);
+    throw new PoolOptionError(`min must be an integer from 0 to max (${max}), not ${min}`);
   if (maxWaiters !== Number.POSITIVE_INFINITY && (!Number.isSafeInteger(maxWaiters) || maxWaiters < 0))
-    throw new PoolOptionError(`maxWaiters is an integer >= 0 or Infinity, not ${maxWaiters}`);
-  if (order !== 'lifo' && order !== 'fifo') throw new PoolOptionError(`order is 'lifo' or 'fifo', not '${String(order)}'`);
+    throw new PoolOptionError(`maxWaiters must be an integer >= 0 or Infinity, not ${maxWaiters}`);
+  if (order !== 'lifo' && order !== 'fifo') throw new PoolOptionError(`order must be 'lifo' or 'fifo', not '${String(order)}'`);
   // A pause of 0 would try a server that is down in a busy loop.
   if (warmRetryBaseMs < 1 || !Number.isFinite(warmRetryBaseMs))
-    throw new PoolOptionError(`warmRetryBaseMs is a number of milliseconds >= 1, not ${warmRetryBaseMs}`);
+    throw new PoolOptionError(`warmRetryBaseMs must be a number of milliseconds >= 1, not ${warmRetryBaseMs}`);
   if (checked.warmRetryCapMs < warmRetryBaseMs || !Number.isFinite(checked.warmRetryCapMs))
     throw new PoolOptionError(
-      `warmRetryCapMs is a number of milliseconds >= warmRetryBaseMs (${warmRetryBaseMs}), not ${checked.warmRetryCapMs}`,
+      `warmRetryCapMs must be a number of milliseconds >= warmRetryBaseMs (${warmRetryBaseMs}), not ${checked.warmRetryCapMs}`,
     );
   return checked;
 }
@@ -90,5 +90,7 @@ export function checkPoolOptions(options: PoolOptions): CheckedPoolOptions {
 /** Returns the duration. Throws PoolOptionError if it is out of range. */
 export function checkDurationMs(option: string, valueMs: number): number {
   if (valueMs === Number.POSITIVE_INFINITY || (valueMs >= 0 && valueMs <= LONGEST_TIMER_MS)) return valueMs;
-  throw new PoolOptionError(`${option} is a number of milliseconds from 0 to ${LONGEST_TIMER_MS}, or Infinity, not ${valueMs}`);
+  throw new PoolOptionError(
+    `${option} must be a number of milliseconds from 0 to ${LONGEST_TIMER_MS}, or Infinity, not ${valueMs}`,
+  );
 }

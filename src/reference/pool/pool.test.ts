@@ -320,15 +320,15 @@ test('a lease that was thrown away is counted, and its place freed', async () =>
 });
 
 test.each([
-  [{ max: 0 }, 'max is an integer >= 1, not 0'],
+  [{ max: 0 }, 'max must be an integer >= 1, not 0'],
   [{ max: 1.5 }, '1.5'],
-  [{ min: 3, max: 2 }, 'min is an integer from 0 to max (2), not 3'],
-  [{ maxWaiters: -1 }, 'maxWaiters is an integer >= 0 or Infinity, not -1'],
+  [{ min: 3, max: 2 }, 'min must be an integer from 0 to max (2), not 3'],
+  [{ maxWaiters: -1 }, 'maxWaiters must be an integer >= 0 or Infinity, not -1'],
   [{ acquireTimeoutMs: -5 }, 'acquireTimeoutMs'],
   [{ idleTimeoutMs: Number.NaN }, 'NaN'],
   [{ createTimeoutMs: 2 ** 31 }, '2147483648'],
-  [{ order: 'random' as 'lifo' }, "order is 'lifo' or 'fifo', not 'random'"],
-  [{ warmRetryBaseMs: 0 }, 'warmRetryBaseMs is a number of milliseconds >= 1, not 0'],
+  [{ order: 'random' as 'lifo' }, "order must be 'lifo' or 'fifo', not 'random'"],
+  [{ warmRetryBaseMs: 0 }, 'warmRetryBaseMs must be a number of milliseconds >= 1, not 0'],
   [{ warmRetryCapMs: 10 }, 'warmRetryCapMs'],
 ] satisfies [PoolOptions, string][])('refuses %o', (options, message) => {
   expect(() => new Pool(new HandManager(), options)).toThrow(PoolOptionError);

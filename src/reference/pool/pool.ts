@@ -51,7 +51,7 @@ export class Pool<T> {
       line: this.#line,
       deliver: (entry, now) => this.#deliver(entry, now),
       createFailed: (waiter, cause) =>
-        this.#dismiss(waiter, new PoolCreateError(`${this.#options.name}: no resource could be made`, { cause })),
+        this.#dismiss(waiter, new PoolCreateError(`${this.#options.name}: the pool could not create a resource`, { cause })),
       emptied: () => this.#closers.forEach((finish) => finish()),
     });
     this.#owner = {
@@ -152,7 +152,11 @@ export class Pool<T> {
   ): Waiter<T> {
     const unlisten = signal && onAbort(signal, () => this.#giveUp(waiter, 'aborted', signal.reason));
     const cancelTimer = this.#after(timeoutMs, () => {
-      this.#giveUp(waiter, 'timed-out', new PoolTimeoutError(`${this.#describe()}: no resource within ${timeoutMs} ms`));
+      this.#giveUp(
+        waiter,
+        'timed-out',
+        new PoolTimeoutError(`${this.#describe()}: no resource became available within ${timeoutMs} ms`),
+      );
     });
     const waiter: Waiter<T> = {
       joinedAtMs: this.#options.clock.now(),

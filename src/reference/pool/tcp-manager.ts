@@ -45,7 +45,7 @@ const KEEP_ALIVE_AFTER_MS = 30_000;
  * ```
  */
 export function tcpManager({ endpoints, connectTimeoutMs = 3_000, clock = systemClock }: TcpManagerOptions): Manager<Socket> {
-  if (endpoints.length === 0) throw new PoolOptionError('endpoints is a list of at least one host:port, not an empty one');
+  if (endpoints.length === 0) throw new PoolOptionError('endpoints is empty, but must list at least one host:port');
   const parsed = endpoints.map(parseEndpoint);
   checkDurationMs('connectTimeoutMs', connectTimeoutMs);
   let turn = 0;
@@ -127,7 +127,7 @@ function defectOf(socket: Socket): string | undefined {
   if (socket.destroyed) return 'is closed';
   if (socket.readableEnded) return 'was ended by the other side';
   if (socket.writableEnded) return 'was ended by this side';
-  if (socket.readableLength > 0) return `holds ${socket.readableLength} bytes that nobody read`;
+  if (socket.readableLength > 0) return `holds ${socket.readableLength} bytes that were never read`;
   return undefined;
 }
 
@@ -136,6 +136,6 @@ function parseEndpoint(text: string): Endpoint {
   const host = match?.[1] ?? match?.[2];
   const port = Number(match?.[3]);
   if (host === undefined || !(port >= 1 && port <= 65_535))
-    throw new PoolOptionError(`an endpoint is host:port or [address]:port with a port from 1 to 65535, not '${text}'`);
+    throw new PoolOptionError(`an endpoint must be host:port or [address]:port with a port from 1 to 65535, not '${text}'`);
   return { text, host, port };
 }

@@ -182,7 +182,7 @@ describe('messages', () => {
     expect(core.status.lastIndex).toBe(2);
     const other = new RaftCore(options());
     expect(() => receive(other, append(1, [entry(1, 1), entry(3, 1)], { index: 0, term: 0 }))).toThrow(
-      'appended index 3 where 2 was due',
+      'an appended entry has index 3, but the next index is 2',
     );
   });
 

@@ -24,8 +24,8 @@ describe('log', () => {
 
   test('appends only what continues it', () => {
     const log = logOf(1, 3);
-    expect(() => log.append([entry(4, 3)])).toThrow('appended index 4 where 3 was due');
-    expect(() => log.append([entry(3, 2)])).toThrow('appended term 2 after 3');
+    expect(() => log.append([entry(4, 3)])).toThrow('an appended entry has index 4, but the next index is 3');
+    expect(() => log.append([entry(3, 2)])).toThrow('an appended entry has term 2, which is lower than the last term 3');
     expect(() => log.truncateFrom(3)).toThrow(AssertionError);
   });
 

@@ -89,8 +89,10 @@ export class Log {
     let { lastIndex, lastTerm } = this;
     for (const entry of entries) {
       // Not assert(), which would build its message for every entry.
-      if (entry.index !== ++lastIndex) throw new AssertionError(`appended index ${entry.index} where ${lastIndex} was due`);
-      if (entry.term < lastTerm) throw new AssertionError(`appended term ${entry.term} after ${lastTerm}`);
+      if (entry.index !== ++lastIndex)
+        throw new AssertionError(`an appended entry has index ${entry.index}, but the next index is ${lastIndex}`);
+      if (entry.term < lastTerm)
+        throw new AssertionError(`an appended entry has term ${entry.term}, which is lower than the last term ${lastTerm}`);
       lastTerm = entry.term;
       this.#totals.push(this.#total + sizeOf(entry));
       this.#entries.push(entry);

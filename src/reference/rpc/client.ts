@@ -312,7 +312,7 @@ class SessionClient implements ConnectedClient {
     if (error.reason === 'aborted') return new RpcError('cancelled', 'the caller cancelled', details);
     if (error.reason === 'deadline') {
       const last = cause ? `; the last attempt: ${cause.message}` : '';
-      return new RpcError('deadline-exceeded', `no answer within ${timeoutMs} ms (${error.attempts} attempts)${last}`, details);
+      return new RpcError('deadline-exceeded', `no response within ${timeoutMs} ms (${error.attempts} attempts)${last}`, details);
     }
     if (error.reason === 'budget') this.#metrics?.budgetExhausted(kind);
     const budget = error.reason === 'budget' ? ' (not tried again: the retry budget is used up)' : '';

@@ -27,7 +27,7 @@ export function checkRequest(bytes: Buffer): void {
 function check(bytes: Buffer, path: readonly number[]): void {
   // Each field takes at least a byte.
   if (bytes.length > MAX_FIELDS && countFields(bytes, 0, bytes.length, path) > MAX_FIELDS)
-    throw new FrameLimitError(`a message of more than ${MAX_FIELDS} fields: send fewer requests or parameters in one message`);
+    throw new FrameLimitError(`a message has more than ${MAX_FIELDS} fields: send fewer requests or parameters in one message`);
 }
 
 /**

@@ -42,7 +42,7 @@ export function writeIntroduction({ token, stage }: Introduction): WireIntroduct
 
 /** @throws PeerFrameError */
 export function readIntroduction({ token, stage = 0 }: WireIntroduction): Introduction {
-  if (!(stage in STAGES)) throw new PeerFrameError(`an introduction of stage ${stage}`);
+  if (!(stage in STAGES)) throw new PeerFrameError(`a peer introduced itself with the unknown stage ${stage}`);
   return { token: natural(token, 'token'), stage: STAGES[stage] };
 }
 
@@ -152,7 +152,7 @@ const HIGHEST_TERM = 2 ** 48;
 /** @throws PeerFrameError */
 export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Message {
   const term = natural(wire.term, 'term');
-  if (term === 0 || term > HIGHEST_TERM) throw new PeerFrameError(`term ${term} from ${from}`);
+  if (term === 0 || term > HIGHEST_TERM) throw new PeerFrameError(`${from} sent a Raft message with the invalid term ${term}`);
   if (wire.preVoteRequest) return { from, to, term, type: 'pre-vote-request', ...readVote(wire.preVoteRequest) };
   if (wire.voteRequest) {
     const isTransfer = wire.voteRequest.isTransfer === true;
@@ -205,7 +205,7 @@ export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Me
       readIndex: known ? natural(readIndex, 'read_index') : undefined,
     };
   }
-  throw new PeerFrameError(`a message without a body from ${from}`);
+  throw new PeerFrameError(`${from} sent a Raft message without a body`);
 }
 
 function readAppend(
@@ -242,7 +242,8 @@ function readRecovery({ recovery }: { readonly recovery?: WireRecovery }): { rea
 /** Incarnation 0 is the first disk, which needs no recovery. */
 function incarnationOf({ incarnation }: { readonly incarnation?: number }): number {
   const number = natural(incarnation, 'incarnation');
-  if (number === 0) throw new PeerFrameError('a recovery of incarnation 0');
+  if (number === 0)
+    throw new PeerFrameError('a peer reported a recovery with incarnation 0, but a node that lost its disk has a higher one');
   return number;
 }
 
@@ -264,7 +265,8 @@ function readEntries(wire: readonly WireEntry[], previousIndex: number, previous
 /** @throws PeerFrameError */
 export function readConfiguration(bytes: Uint8Array = new Uint8Array()): Configuration {
   const configuration = decodeConfiguration(bytes);
-  if (configuration === undefined) throw new PeerFrameError('a configuration that names no voters');
+  if (configuration === undefined)
+    throw new PeerFrameError('a peer sent a cluster configuration that is malformed or names no voters');
   return configuration;
 }
 

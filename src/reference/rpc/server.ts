@@ -257,7 +257,7 @@ async function executeUnary(
   // Respects gRPC's own deadline if that is sooner.
   const deadline = call.getDeadline();
   const remainingMs = (typeof deadline === 'number' ? deadline : deadline.getTime()) - machineTime();
-  if (remainingMs <= 0) throw new RpcError('expired', 'the deadline had passed on arrival');
+  if (remainingMs <= 0) throw new RpcError('expired', 'the deadline had passed when the request arrived');
   const timeoutMs = Math.min(query.timeoutMs, remainingMs);
   return writeAnswer(await backend.execute({ ...query, timeoutMs }, { signal, context: call.metadata, called: call.getHost() }));
 }

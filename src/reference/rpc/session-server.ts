@@ -71,9 +71,9 @@ class Session {
 
   #refusalOf(id: WireInteger): RpcError | undefined {
     if (this.#inFlight.size >= MAX_IN_FLIGHT)
-      return new RpcError('overloaded', `${MAX_IN_FLIGHT} requests are under way on this session`);
+      return new RpcError('overloaded', `this session has reached its limit of ${MAX_IN_FLIGHT} requests in progress`);
     if (this.#inFlight.has(id))
-      return new RpcError('invalid-request', `request id ${id} is already under way`, { maybeApplied: true });
+      return new RpcError('invalid-request', `request id ${id} is already in use`, { maybeApplied: true });
     return undefined;
   }
 
@@ -115,7 +115,7 @@ class Session {
     this.#unreadBytes += frame.length;
     const accepted = this.#call.write(frame, () => this.#taken(frame.length));
     if (this.#unreadBytes > MAX_UNREAD_BYTES) {
-      const details = `${MAX_UNREAD_BYTES} bytes of answers were not taken`;
+      const details = `the client has left ${MAX_UNREAD_BYTES} bytes of responses unread`;
       this.#call.emit('error', Object.assign(new Error(details), { code: status.RESOURCE_EXHAUSTED, details }));
     } else if (!accepted) this.#pause();
   }

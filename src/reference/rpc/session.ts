@@ -84,12 +84,12 @@ export class Session {
   submit(request: WireQueryRequest, timeoutMs: number, signal?: AbortSignal, trace?: AttemptTrace): Promise<QueryAnswer> {
     if (this.#ended) return Promise.reject(new RpcError('connect-failed', this.#ended.message, { cause: this.#ended }));
     if (signal?.aborted)
-      return Promise.reject(new RpcError('cancelled', 'cancelled before it was sent', { maybeApplied: false }));
+      return Promise.reject(new RpcError('cancelled', 'the request was cancelled before it was sent', { maybeApplied: false }));
     const id = this.#nextId++;
     return new Promise((resolve, reject) => {
       const unlisten = signal && onAbort(signal, () => this.#abandon(id, 'cancelled', 'the caller cancelled'));
       const cancelTimer = this.#clock.schedule(timeoutMs, () =>
-        this.#abandon(id, 'attempt-timeout', `${this.endpoint} did not answer within ${Math.round(timeoutMs)} ms`),
+        this.#abandon(id, 'attempt-timeout', `${this.endpoint} did not respond within ${Math.round(timeoutMs)} ms`),
       );
       const stopWaiting = () => {
         unlisten?.();

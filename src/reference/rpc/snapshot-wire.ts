@@ -55,12 +55,14 @@ export function readSnapshotMessage(wire: WireSnapshotMessage): SnapshotMessage 
     const [index, entryTerm] = [natural(head.index, 'index of a snapshot'), natural(head.entryTerm, 'entry_term')];
     const [term, bytes] = [natural(head.term, 'term of a snapshot'), natural(head.bytes, 'bytes')];
     if (index === 0 || entryTerm === 0 || term < entryTerm || bytes === 0)
-      throw new PeerFrameError(`a snapshot of ${bytes} bytes, made in term ${term} after entry ${index}:${entryTerm}`);
+      throw new PeerFrameError(
+        `a peer sent an impossible snapshot header: ${bytes} bytes, made in term ${term} after entry ${index}:${entryTerm}`,
+      );
     const base = { index, term: entryTerm, configuration: readConfiguration(head.configuration) };
     const checksum = natural(head.checksum, 'checksum');
     return { type: 'chunk', token, head: { base, term, bytes, checksum }, offset: natural(offset, 'offset'), data };
   }
   if (wire.preparing) return { type: 'preparing', token };
   if (wire.refused) return { type: 'refused', token };
-  throw new PeerFrameError('a message about a snapshot without a body');
+  throw new PeerFrameError('a peer sent a snapshot message without a body');
 }

@@ -47,7 +47,7 @@ export function readQuery(wire: WireQueryRequest): Query {
     throw new RpcError('invalid-request', `the query has ${sql.length} characters; at most ${LONGEST_SQL} are allowed`);
   const params = wire.params ?? [];
   if (params.length > MAX_PARAMS)
-    throw new RpcError('invalid-request', `${params.length} parameters; at most ${MAX_PARAMS} are allowed`);
+    throw new RpcError('invalid-request', `the query has ${params.length} parameters; at most ${MAX_PARAMS} are allowed`);
   const timeoutMs = wire.timeoutMs || DEFAULT_TIMEOUT_MS;
   if (timeoutMs > LONGEST_TIMEOUT_MS)
     throw new RpcError('invalid-request', `timeout_ms is ${timeoutMs}; at most ${LONGEST_TIMEOUT_MS} is allowed`);

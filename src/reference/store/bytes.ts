@@ -90,7 +90,7 @@ export class ByteWriter {
   varint(value: number): void {
     // Not assert(), which would build its message for every number.
     if (!Number.isSafeInteger(value) || value < 0)
-      throw new AssertionError(`a varint is an integer from 0 to 2^53 - 1, not ${value}`);
+      throw new AssertionError(`a varint must be an integer from 0 to 2^53 - 1, not ${value}`);
     this.#reserve(8);
     let rest = value;
     while (rest >= 0x80) {
@@ -187,7 +187,8 @@ export class ByteReader {
 
   /** Throws unless everything was read. */
   end(): void {
-    if (!this.atEnd) throw new BytesError(`${this.#buffer.length - this.#offset} bytes too many at offset ${this.#offset}`);
+    if (!this.atEnd)
+      throw new BytesError(`the data has ${this.#buffer.length - this.#offset} bytes too many at offset ${this.#offset}`);
   }
 
   byte(): number {
@@ -205,12 +206,13 @@ export class ByteReader {
       const byte = this.byte();
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) {
-        if (byte === 0 && scale > 1) throw new BytesError(`a number written longer than needed before offset ${this.#offset}`);
-        if (value > Number.MAX_SAFE_INTEGER) throw new BytesError(`a number beyond 2^53 before offset ${this.#offset}`);
+        if (byte === 0 && scale > 1)
+          throw new BytesError(`the number before offset ${this.#offset} is encoded with more bytes than needed`);
+        if (value > Number.MAX_SAFE_INTEGER) throw new BytesError(`the number before offset ${this.#offset} is beyond 2^53`);
         return value;
       }
       scale *= 0x80;
-      if (scale > 2 ** 49) throw new BytesError(`a number beyond 2^53 before offset ${this.#offset}`);
+      if (scale > 2 ** 49) throw new BytesError(`the number before offset ${this.#offset} is beyond 2^53`);
     }
   }
 
@@ -218,7 +220,7 @@ export class ByteReader {
   count(): number {
     const count = this.varint();
     if (count > this.#buffer.length - this.#offset)
-      throw new BytesError(`a count of ${count} at offset ${this.#offset}, but fewer bytes`);
+      throw new BytesError(`the list at offset ${this.#offset} has a count of ${count} items, but fewer bytes remain`);
     return count;
   }
 
@@ -236,7 +238,7 @@ export class ByteReader {
     const text = this.#buffer.toString('utf8', start, end);
     // Invalid UTF-8 becomes U+FFFD, which may also be what was written.
     if (text.includes('\uFFFD') && !isUtf8(this.#buffer.subarray(start, end)))
-      throw new BytesError(`text that is not UTF-8 at offset ${start}`);
+      throw new BytesError(`the text at offset ${start} is not UTF-8`);
     return text;
   }
 
@@ -255,18 +257,20 @@ export class ByteReader {
         return this.varint();
       case TAG.negativeNumber: {
         const value = -1 - this.varint();
-        if (!Number.isSafeInteger(value)) throw new BytesError(`a number beyond -2^53 before offset ${this.#offset}`);
+        if (!Number.isSafeInteger(value)) throw new BytesError(`the number before offset ${this.#offset} is beyond -2^53`);
         return value;
       }
       case TAG.int64: {
         const value = this.#buffer.readBigInt64LE(this.#take(8));
-        if (Number.isSafeInteger(Number(value))) throw new BytesError(`a small integer written as a large one: ${value}`);
+        if (Number.isSafeInteger(Number(value)))
+          throw new BytesError(`the integer ${value} is encoded as an int64, but must be a varint because it is below 2^53`);
         return value;
       }
       case TAG.float64: {
         const value = this.#buffer.readDoubleLE(this.#take(8));
         const plainInteger = Number.isSafeInteger(value) && !Object.is(value, -0);
-        if (plainInteger || Number.isNaN(value)) throw new BytesError(`${value} written as a fraction`);
+        if (plainInteger || Number.isNaN(value))
+          throw new BytesError(`${value} is encoded as a float64, which is not allowed for NaN and for integers below 2^53`);
         return value;
       }
       case TAG.text:
@@ -274,14 +278,14 @@ export class ByteReader {
       case TAG.blob:
         return this.blob();
       default:
-        throw new BytesError(`no value begins with the byte ${tag}, at offset ${this.#offset - 1}`);
+        throw new BytesError(`the value at offset ${this.#offset - 1} has the unknown type tag ${tag}`);
     }
   }
 
   #take(bytes: number): number {
     const start = this.#offset;
     if (start + bytes > this.#buffer.length)
-      throw new BytesError(`ends at offset ${this.#buffer.length}, in the middle of a value`);
+      throw new BytesError(`the data ends at offset ${this.#buffer.length}, in the middle of a value`);
     this.#offset = start + bytes;
     return start;
   }

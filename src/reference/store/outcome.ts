@@ -64,14 +64,15 @@ export function readOutcome(reader: ByteReader): StatementOutcome {
   const kind = reader.byte();
   if (kind !== 0) {
     const code = OUTCOME_CODES[kind - 1];
-    if (code === undefined) throw new BytesError(`no outcome begins with the byte ${kind}`);
+    if (code === undefined) throw new BytesError(`an encoded outcome has the unknown kind ${kind}`);
     return { ok: false, code, message: reader.text() };
   }
   const results = reader.list(() => {
     const rowsAffected = reader.varint();
     const columns = reader.list(() => reader.text());
     const rows = reader.list(() => columns.map(() => reader.value()));
-    if (rows.length > 0 && columns.length === 0) throw new BytesError(`${rows.length} rows without columns`);
+    if (rows.length > 0 && columns.length === 0)
+      throw new BytesError(`an encoded result has ${rows.length} rows without columns`);
     return { columns, rows, rowsAffected };
   });
   return { ok: true, results };

@@ -58,6 +58,6 @@ export function rulesOf(version: number | undefined): Rules {
   const rules = ALL_RULES[version ?? -1];
   if (rules !== undefined) return rules;
   throw new BytesError(
-    `a command of version ${version}; this program reads versions up to ${CURRENT_RULES.version}: start the newer windtunnel that wrote it`,
+    `a command has version ${version}; this program reads versions up to ${CURRENT_RULES.version}: start the newer windtunnel that wrote it`,
   );
 }

@@ -176,7 +176,7 @@ export class StateMachine {
   #applyBatch(entries: readonly AppliedEntry[]): StatementOutcome[] {
     let expected = this.#applied.index;
     for (const { index } of entries)
-      if (index !== ++expected) throw new AssertionError(`entry ${index} was to be applied where ${expected} is next`);
+      if (index !== ++expected) throw new AssertionError(`the store was asked to apply entry ${index}, but ${expected} is next`);
     const outcomes = this.#runOptimistically(entries);
     const applied = appliedWith(this.#applied, entries.slice(0, outcomes.length));
     guard('cannot commit a batch', () => {
