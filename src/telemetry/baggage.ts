@@ -28,9 +28,10 @@ const OCTETS = /^[\x21\x23-\x2b\x2d-\x3a\x3c-\x5b\x5d-\x7e]*$/;
 const TO_ESCAPE = /[^\x21\x23\x24\x26-\x2b\x2d-\x3a\x3c-\x5b\x5d-\x7e]/gu;
 
 export function checkBaggage(key: string, properties: string): void {
-  if (!TOKEN.test(key)) throw new BaggageError(`a baggage key is one or more of A-Z a-z 0-9 !#$%&'*+-.^_\`|~, not ${quote(key)}`);
+  if (!TOKEN.test(key))
+    throw new BaggageError(`a baggage key must be one or more of A-Z a-z 0-9 !#$%&'*+-.^_\`|~, not ${quote(key)}`);
   if (properties !== '' && !properties.split(';').map(splitPair).every(isProperty))
-    throw new BaggageError(`baggage properties are key or key=value, escaped and joined by ';', not ${quote(properties)}`);
+    throw new BaggageError(`baggage properties must be key or key=value, escaped and joined by ';', not ${quote(properties)}`);
 }
 
 /** Collects baggage up to the limits and remembers the first problem. */

@@ -83,7 +83,7 @@ export class Histogram {
 
   /** @throws TypeError if the value is not finite */
   observe(labels: GivenLabels, value: number): void {
-    if (!Number.isFinite(value)) throw new TypeError(`${this.name} is a finite number, not ${value}`);
+    if (!Number.isFinite(value)) throw new TypeError(`${this.name} must be a finite number, not ${value}`);
     const series = this.series(labels);
     const bucket = series.observe(value);
     // Only sampled traces can be looked up by id.

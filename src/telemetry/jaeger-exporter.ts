@@ -70,7 +70,7 @@ async function checkCollector(endpoint: string, timeoutMs: number): Promise<void
   if (user && password) headers.set('authorization', `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`);
   const response = await fetch(endpoint, { method: 'POST', headers, body: EMPTY_BATCH, signal: AbortSignal.timeout(timeoutMs) });
   const wrongServer = webPageError(await response.text());
-  if (!response.ok) throw new Error(`${shownUrl(endpoint)} answered HTTP ${response.status}`);
+  if (!response.ok) throw new Error(`${shownUrl(endpoint)} responded with HTTP ${response.status}`);
   if (wrongServer !== undefined) throw wrongServer;
 }
 
@@ -88,7 +88,7 @@ class Senders {
   async send(spans: readonly ReadableSpan[]): Promise<void> {
     const sent = [...Map.groupBy(spans, ({ resource }) => resource)].map(([resource, own]) => this.#sendOf(resource, own));
     await withTimeout(systemClock, this.#timeoutMs, Promise.all(sent), () => {
-      throw new Error(`no answer within ${this.#timeoutMs} ms`);
+      throw new Error(`Jaeger did not respond within ${this.#timeoutMs} ms`);
     });
   }
 

@@ -196,7 +196,7 @@ describe('metrics', () => {
 
   test('samples that are no numbers, falling counters and unknown names throw', () => {
     const metrics = new DistributedMetrics();
-    expect(() => metrics.observe('distributed_raft_fsync_seconds', {}, Number.NaN)).toThrow('is a finite number, not NaN');
+    expect(() => metrics.observe('distributed_raft_fsync_seconds', {}, Number.NaN)).toThrow('must be a finite number, not NaN');
     expect(() => metrics.inc('distributed_errors_total', { code: 'x' }, -1)).toThrow('not by -1');
     expect(() => metrics.inc('distributed_requests' as 'distributed_requests_total', { method: 'x', outcome: 'ok' })).toThrow(
       AssertionError,

@@ -94,7 +94,7 @@ export class DistributedMetrics {
 
   /** Adds `by` (>= 0, default 1) to a counter. */
   inc<Name extends CounterName>(name: Name, labels: LabelsOf<Name>, by = 1): void {
-    if (!Number.isFinite(by) || by < 0) throw new TypeError(`${name} rises by a finite number >= 0, not by ${by}`);
+    if (!Number.isFinite(by) || by < 0) throw new TypeError(`${name} must rise by a finite number >= 0, not by ${by}`);
     const { guard, rises } = this.#counter(name);
     const key = guard.keyOf(labels);
     const rise = rises.get(key);
@@ -142,7 +142,7 @@ export class DistributedMetrics {
     let last = 0;
     const reader: Reader = () => {
       const value = read();
-      if (!Number.isFinite(value)) throw new TypeError(`${name} is a finite number, not ${value}`);
+      if (!Number.isFinite(value)) throw new TypeError(`${name} must be a finite number, not ${value}`);
       if (metric instanceof Gauge) metric.set(folded, value);
       else metric.inc(folded, value >= last ? value - last : value);
       last = value;

@@ -32,11 +32,11 @@ export function parseTraceparent(text: string): Parsed<TraceParent> {
   if (USUAL_TRACEPARENT.test(text)) return { ok: true, value: fieldsOf(text, text.charCodeAt(54)) };
   const refuse = (why: string): Parsed<TraceParent> => ({ ok: false, problem: `traceparent ${quote(text)}: ${why}` });
   const header = trimOptionalSpace(text);
-  if (!TRACEPARENT.test(header)) return refuse('not version-traceid-spanid-flags in lower-case hexadecimal');
+  if (!TRACEPARENT.test(header)) return refuse('the header is not version-traceid-spanid-flags in lower-case hexadecimal');
   const version = header.slice(0, 2);
   const value = fieldsOf(header, Number.parseInt(header.slice(53, 55), 16));
   if (version === 'ff') return refuse('version ff is invalid');
-  if (version === '00' && header.length > 55) return refuse('version 00 has nothing after the flags');
+  if (version === '00' && header.length > 55) return refuse('version 00 must have nothing after the flags');
   if (value.traceId === NO_TRACE) return refuse('the trace id is all zeros');
   if (value.spanId === NO_SPAN) return refuse('the span id is all zeros');
   return { ok: true, value };
@@ -84,7 +84,7 @@ export function parseTracestate(headers: readonly string[]): Parsed<string> {
     .map(trimOptionalSpace)
     .filter((member) => member !== '');
   const refuse = (why: string): Parsed<string> => ({ ok: false, problem: `tracestate ${quote(headers.join(','))}: ${why}` });
-  if (members.length > MAX_MEMBERS) return refuse(`${members.length} members, the limit is ${MAX_MEMBERS}`);
+  if (members.length > MAX_MEMBERS) return refuse(`the header has ${members.length} members, but the limit is ${MAX_MEMBERS}`);
   const keys = new Set<string>();
   for (const member of members) {
     const key = MEMBER.exec(member)?.[1];

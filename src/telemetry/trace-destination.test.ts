@@ -44,7 +44,7 @@ test.each([
   ['jaeger=ftp://host', "'ftp://host' is not an http:// or https:// address"],
   ['file', 'a file needs a path'],
   // Jaeger would silently discard everything on that port.
-  ['jaeger=udp://agent:6831', 'this is the binary one, for port 6832'],
+  ['jaeger=udp://agent:6831', 'sends the binary one: use port 6832'],
 ])('%s is refused', (text, message) => {
   expect(() => parseTraceDestination(text, {})).toThrow(message);
 });

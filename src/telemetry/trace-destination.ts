@@ -134,7 +134,7 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
 async function appendAtOnce(path: string, bytes: Uint8Array): Promise<void> {
   await using file = await open(path, 'a');
   const { bytesWritten } = await file.write(bytes);
-  if (bytesWritten < bytes.length) throw new Error(`${path} took only ${bytesWritten} of ${bytes.length} bytes`);
+  if (bytesWritten < bytes.length) throw new Error(`only ${bytesWritten} of ${bytes.length} bytes could be written to ${path}`);
 }
 
 function loadJaeger() {
@@ -160,11 +160,11 @@ function jaeger(text: string, where: string | undefined, variables: OtelVariable
   if (where?.startsWith('udp://')) {
     const { hostname: host, port } = urlOf(text, where);
     if (host === '')
-      throw new TraceDestinationError(`'${text}': no host; for example jaeger=udp://127.0.0.1:${JAEGER_AGENT_PORT}`);
+      throw new TraceDestinationError(`'${text}' names no host; write for example jaeger=udp://127.0.0.1:${JAEGER_AGENT_PORT}`);
     // Jaeger would silently discard everything.
     if (port === COMPACT_PORT)
       throw new TraceDestinationError(
-        `'${text}': on port ${COMPACT_PORT} Jaeger takes Thrift's compact protocol; this is the binary one, for port ${JAEGER_AGENT_PORT}`,
+        `'${text}': on port ${COMPACT_PORT} Jaeger expects Thrift's compact protocol, but Windtunnel sends the binary one: use port ${JAEGER_AGENT_PORT}`,
       );
     return { kind: 'jaeger-udp', host, port: port === '' ? JAEGER_AGENT_PORT : Number(port) };
   }
