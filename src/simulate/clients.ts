@@ -203,7 +203,7 @@ export class Clients {
     return new Promise((resolve, reject) => {
       const cancel = clock.schedule(timeoutMs, () => {
         if (random.chance(0.5)) gone.abort();
-        reject(new RpcError('attempt-timeout', `no answer within ${timeoutMs} ms`));
+        reject(new RpcError('attempt-timeout', `no response within ${timeoutMs} ms`));
       });
       send(node, query, gone.signal).then(
         (answer) => {

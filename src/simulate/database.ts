@@ -37,7 +37,7 @@ export class Rehearsals {
     if (data.byteLength === 0) return;
     const { sql } = decodeCommand(data);
     if (sql.includes(HEAVY) && !this.#states.get(sql)?.has(index - 1))
-      fail('tried out before', `entry ${index} may take long, and nobody tried it out after entry ${index - 1}: ${sql}`);
+      fail('tried out before', `entry ${index} may take long, but had no trial run after entry ${index - 1}: ${sql}`);
   }
 }
 
@@ -112,7 +112,7 @@ export class SimulatedDatabase {
   async replaceBy(name: string): Promise<void> {
     const { folder, syncTime } = this.#options;
     if (!folder.durableContentOf(name).equals(folder.contentOf(name)))
-      fail('forgets nothing', 'a snapshot that is not on disk yet takes the place of the database');
+      fail('forgets nothing', 'a snapshot that is not on disk yet replaces the database');
     this.#isSynced();
     await syncTime();
     const former = this.#machine;

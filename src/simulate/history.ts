@@ -61,7 +61,7 @@ export class History {
 
   /** Compares the two sizes that one read shows. */
   sizes(key: string, elements: number, size: number): void {
-    if (elements !== size) fail('answers are right', `list ${key} has ${elements} elements and says that it has ${size}`);
+    if (elements !== size) fail('answers are right', `list ${key} has ${elements} elements, but reports the size ${size}`);
   }
 
   /** Call this after a final read of all lists. */
@@ -78,7 +78,7 @@ export class History {
         if (list[size - 1] !== element)
           fail(
             'answers are right',
-            `the append of ${element} to ${key} was told that it is number ${size}; that is ${String(list[size - 1])}`,
+            `the append of ${element} to ${key} was acknowledged as element number ${size}, but that element is ${String(list[size - 1])}`,
           );
       }
     }

@@ -70,7 +70,7 @@ const NO_METRICS = {
   observe: () => {},
   recordRequest: () => {},
   recordError: () => {},
-  expose: () => Promise.reject(new AssertionError('nobody asks a simulated node for metrics')),
+  expose: () => Promise.reject(new AssertionError('a simulated node cannot expose metrics')),
 };
 
 /** After a message was sent, between a write and its sync, or before a step with a snapshot. */
@@ -206,7 +206,7 @@ export class SimulatedMachine {
       if (process === undefined) reject(new RpcError('connect-failed', `${this.id} is down`));
       else
         process.clock.receive(() => {
-          if (process.service === undefined) reject(new RpcError('connect-failed', `${this.id} starts`));
+          if (process.service === undefined) reject(new RpcError('connect-failed', `${this.id} is still starting`));
           else process.service.execute(query, { signal, context: {}, called: undefined }).then(resolve, reject);
         });
     });
@@ -231,7 +231,7 @@ export class SimulatedMachine {
   }
 
   digest(): string {
-    return this.#process?.database?.digest() ?? fail('available again', `${this.id} does not run`);
+    return this.#process?.database?.digest() ?? fail('available again', `${this.id} is not running`);
   }
 
   async #boot(process: Process, random: Random): Promise<void> {

@@ -156,10 +156,10 @@ export class RaftConduct {
     if (input.type === 'tick' && view.role === 'leader' && this.#checkQuorum) {
       const heard = this.#who(view, memory, ({ tick }) => memory.tick - tick <= this.#electionMaxTicks);
       if (!this.#properties.canDecide(view, heard))
-        fail('leads with a majority', `${view.id} still leads and reaches only ${[...heard].join(' ')}`);
+        fail('leads with a majority', `${view.id} is still the leader, although it reaches only ${[...heard].join(' ')}`);
       const owedTicks = memory.tick - (memory.owed[0]?.tick ?? memory.tick);
       if (owedTicks > LONGEST_STALL_TIMEOUTS * this.#electionMaxTicks && view.commitIndex > view.disk.entries.length)
-        fail('leads with its disk', `${view.id} still leads, and its disk has not answered for ${owedTicks} ticks`);
+        fail('leads with its disk', `${view.id} is still the leader, although its disk has not responded for ${owedTicks} ticks`);
     }
   }
 
@@ -194,7 +194,7 @@ export class RaftConduct {
     if (!this.#properties.canDecide(view, loyal))
       fail(
         'reads are confirmed',
-        `the lease of ${view.id} lasts ${remainingMs} ms more, and only ${[...loyal].join(' ')} stay loyal so long`,
+        `the lease of ${view.id} lasts ${remainingMs} ms more, but only ${[...loyal].join(' ')} will refuse to elect another leader for that long`,
       );
   }
 
@@ -202,11 +202,14 @@ export class RaftConduct {
     const bytesUpTo = (index: number) => sum(log.slice(appliedIndex, index), sizeOf);
     const last = effects.findLast((effect) => effect.type === 'proposed');
     if (last !== undefined && bytesUpTo(last.index - 1) >= this.#maxUnappliedBytes)
-      fail('bounded backlog', `${id} takes a proposal, and has not applied ${bytesUpTo(last.index - 1)} bytes`);
+      fail(
+        'bounded backlog',
+        `${id} accepts a proposal, although its backlog is full (${bytesUpTo(last.index - 1)} unapplied bytes)`,
+      );
     if (!effects.some(({ type }) => type === 'proposal-overloaded')) return;
     this.counts.overloaded++;
     if (bytesUpTo(log.length) < this.#maxUnappliedBytes)
-      fail('bounded backlog', `${id} refuses a proposal, and has applied all but ${bytesUpTo(log.length)} bytes`);
+      fail('bounded backlog', `${id} refuses a proposal, although its backlog has only ${bytesUpTo(log.length)} unapplied bytes`);
   }
 
   #isAsked(view: View, memory: Memory, { from, term, requestId }: Extract<Message, { type: 'read-index-request' }>): void {
@@ -263,7 +266,7 @@ export class RaftConduct {
       );
     else if (this.#checkQuorum && hearsLeader && isBound && !message.isTransfer)
       memory.refusals.set(key, () =>
-        fail('loyal to its leader', `${view.id} hears a leader and grants ${message.type} of ${message.from}`),
+        fail('loyal to its leader', `${view.id} grants ${message.type} of ${message.from}, although it has a live leader`),
       );
   }
 
@@ -277,7 +280,7 @@ export class RaftConduct {
     if (role !== 'leader') return;
     const { hardState } = view.disk;
     if (hardState.term !== term || hardState.votedFor !== view.id)
-      fail('said when durable', `${view.id} leads term ${term}, and its vote for itself is not on disk`);
+      fail('said when durable', `${view.id} leads term ${term}, but its vote for itself is not on disk`);
     memory.round = 0;
     memory.broadcastsMs.length = 0;
     memory.hasAskedHeir = false;
@@ -291,7 +294,7 @@ export class RaftConduct {
       memory.refusals.get(keyOf(message, message.to))?.();
     else if (message.type === 'vote-request') {
       if (message.isTransfer && !memory.toldInTerms.has(message.term - 1))
-        fail('hands over', `${view.id} stands in term ${message.term} as an heir, and no leader asked it to`);
+        fail('hands over', `${view.id} campaigns in term ${message.term} for a leadership transfer that no leader requested`);
     } else if (message.type === 'timeout-now') this.#handsOver(view, message.to);
     else if (message.type === 'read-index-request') this.#asks(view, message.requestId);
     else if (message.type === 'append-request') {
@@ -313,7 +316,10 @@ export class RaftConduct {
     // A leader that is no longer a voter hands over without being asked. See #checkOusted.
     if (!this.#properties.configurationOf(view).voters.includes(id)) return;
     if (tick - transferTick > this.#electionMaxTicks)
-      fail('hands over', `${id} leads and takes no proposals, ${tick - transferTick} ticks after it was asked to hand over`);
+      fail(
+        'hands over',
+        `${id} still leads and refuses proposals, ${tick - transferTick} ticks after it was asked to transfer leadership`,
+      );
   }
 
   #handsOver(view: View, to: NodeId): void {
@@ -323,14 +329,15 @@ export class RaftConduct {
     const { disk, lost } = this.#properties.view(to);
     // The leader may not know yet that the target of the transfer has lost its disk.
     if (!disk.holds(last.index, last.term) && !lost.some((entries) => entries[last.index - 1]?.term === last.term))
-      fail('hands over', `${view.id} has ${to} stand for election, which lacks ${last.index}:${last.term}`);
+      fail('hands over', `${view.id} transfers leadership to ${to}, which lacks entry ${last.index}:${last.term}`);
   }
 
   /** Checks that request numbers are unique. Otherwise a late response could be mistaken for another. */
   #asks({ id, recovers }: View, requestId: number): void {
-    if (recovers) fail('recovers from a lost disk', `${id} vouches for its leader by asking for a read index while it recovers`);
+    if (recovers)
+      fail('recovers from a lost disk', `${id} asks for a read index while it recovers, which wrongly confirms its leader`);
     const key = `${id}/${requestId}`;
-    if (this.#requests.has(key)) fail('reads are confirmed', `${id} asks for a read index with the number ${requestId} again`);
+    if (this.#requests.has(key)) fail('reads are confirmed', `${id} reuses the request id ${requestId} to ask for a read index`);
     this.#requests.set(key, this.#visibleIndex);
   }
 
@@ -342,7 +349,7 @@ export class RaftConduct {
 
   #answersRead(view: View, memory: Memory, id: number, appliedIndex: number): void {
     const read = memory.reads.get(id);
-    if (read === undefined) fail('reads are confirmed', `${view.id} answers read ${id}, which nobody waits for`);
+    if (read === undefined) fail('reads are confirmed', `${view.id} answers read ${id}, which is not pending`);
     memory.reads.delete(id);
     this.#checkConfirmed(view, memory, read);
     if (appliedIndex < read.mustSee)
@@ -361,7 +368,7 @@ export class RaftConduct {
     if (!this.#isConfirmed(view, memory, read, read.expiredRound))
       fail(
         'reads are confirmed',
-        `${view.id} answers a read, and no majority answered a broadcast after number ${read.expiredRound}`,
+        `${view.id} answers a read, although no majority has acknowledged a broadcast after round ${read.expiredRound}`,
       );
     this.counts['lease-reads']++;
   }
@@ -408,7 +415,10 @@ export class RaftConduct {
     const isOusted = view.role === 'leader' && outgoing === undefined && !voters.includes(view.id) && view.commitIndex >= index;
     memory.oustedTicks = isOusted ? memory.oustedTicks + 1 : 0;
     if (memory.oustedTicks > this.#electionMaxTicks + 1)
-      fail('knows its cluster', `${view.id} still leads, and has not belonged to the cluster for ${memory.oustedTicks} ticks`);
+      fail(
+        'knows its cluster',
+        `${view.id} is still the leader ${memory.oustedTicks} ticks after it was removed from the cluster`,
+      );
   }
 
   /** Returns this node and the followers that satisfy the condition, except recovering ones. */

@@ -113,7 +113,7 @@ export class RaftProperties {
     for (let index = 1; index <= view.commitIndex; index++) this.#checkCommitted(view, index);
     this.#checkBase(view, base);
     if (appliedIndex < base.index && !this.#databaseOf(id).mayLackState)
-      fail('forgets nothing', `${id} has applied ${appliedIndex}, and its log begins after ${base.index}`);
+      fail('forgets nothing', `${id} has applied entries only up to ${appliedIndex}, but its log begins after ${base.index}`);
   }
 
   /**
@@ -138,14 +138,18 @@ export class RaftProperties {
   applied(id: NodeId, { index, checksum }: { readonly index: number; readonly checksum: number }): void {
     const other = this.#checksums.get(index);
     if (other === undefined) this.#checksums.set(index, checksum);
-    else if (other !== checksum) fail('state machine safety', `${id} has applied other entries up to ${index} than another node`);
+    else if (other !== checksum)
+      fail('state machine safety', `${id} and another node have applied different entries up to ${index}`);
   }
 
   /** Checks the start or the end (`isOver`) of a recovery after the loss of a disk. */
   recovery(view: View, isOver: boolean, recorded: Recovery | undefined): void {
-    if (view.lost.length === 0) fail('recovers from a lost disk', `${view.id} never lost its disk and recovers`);
+    if (view.lost.length === 0) fail('recovers from a lost disk', `${view.id} is recovering, although it never lost its disk`);
     if (recorded?.over !== isOver)
-      fail('said when durable', `${view.id} ${isOver ? 'ends' : 'begins'} its recovery; on disk is ${JSON.stringify(recorded)}`);
+      fail(
+        'said when durable',
+        `${view.id} ${isOver ? 'ends' : 'begins'} its recovery, but the record on its disk is ${JSON.stringify(recorded)}`,
+      );
     view.recovers = !isOver;
     if (isOver) view.hasForgotten = false;
   }
@@ -153,7 +157,7 @@ export class RaftProperties {
   check(view: View, input: Input, effects: readonly Effect[]): void {
     if (input.type === 'persisted') view.disk.persisted(input.sequence);
     if (input.type === 'compact' && input.index > this.#databaseOf(view.id).syncedIndex)
-      fail('forgets nothing', `${view.id} may forget the log up to ${input.index}, which its database can still lose`);
+      fail('forgets nothing', `${view.id} is allowed to compact its log up to ${input.index}, which its database can still lose`);
     // The persist effect appears where it was first needed, but its entries belong to the role in
     // which the step ended.
     for (const effect of effects) if (effect.type === 'event' && effect.event.type === 'role') view.role = effect.event.role;
@@ -181,7 +185,10 @@ export class RaftProperties {
     if (hardState !== undefined) {
       const { term, votedFor } = view.hardState;
       if (hardState.term < term || (hardState.term === term && votedFor !== undefined && votedFor !== hardState.votedFor))
-        fail('hard state never regresses', `${view.id}: ${term}/${votedFor} becomes ${hardState.term}/${hardState.votedFor}`);
+        fail(
+          'hard state never regresses',
+          `the term and vote of ${view.id} regress from ${term}/${votedFor} to ${hardState.term}/${hardState.votedFor}`,
+        );
       view.hardState = hardState;
     }
     if (effect.base !== undefined) {
@@ -192,7 +199,10 @@ export class RaftProperties {
     const first = entries[0];
     if (first === undefined) return;
     if (view.role === 'leader' && first.index !== view.log.length + 1)
-      fail('leader append-only', `${view.id} leads and rewrites index ${first.index} of ${view.log.length}`);
+      fail(
+        'leader append-only',
+        `${view.id} is the leader, but overwrites entry ${first.index} of its ${view.log.length} entries`,
+      );
     for (let index = first.index; index <= view.log.length; index++) {
       if (this.committedTerm(index) === view.log[index - 1]?.term)
         fail('state machine safety', `${view.id} removes the committed entry at ${index}`);
@@ -213,18 +223,21 @@ export class RaftProperties {
     const other = this.#entries.get(key);
     if (other === undefined) this.#entries.set(key, { previousTerm, entry });
     else if (other.previousTerm !== previousTerm || !isSame(other.entry, entry))
-      fail('log matching', `${view.id} has another entry, or another one before it, at ${entry.index}:${entry.term}`);
+      fail(
+        'log matching',
+        `${view.id} and another node both have entry ${entry.index}:${entry.term}, but their logs differ there or before it`,
+      );
   }
 
   #becomes(view: View, role: Role, term: number): void {
     if (role !== 'follower' && view.handedIndex < view.baseIndex)
       fail(
         'forgets nothing',
-        `${view.id} becomes ${role}, and its database lacks what its log has forgotten up to ${view.baseIndex}`,
+        `${view.id} becomes ${role}, but its database lacks entries up to ${view.baseIndex}, which its log has dropped`,
       );
     if (role !== 'leader') return;
     const other = this.#leaders.get(term);
-    if (other !== undefined && other !== view.id) fail('election safety', `${other} and ${view.id} lead in term ${term}`);
+    if (other !== undefined && other !== view.id) fail('election safety', `${other} and ${view.id} both lead in term ${term}`);
     this.#leaders.set(term, view.id);
     this.#committed.forEach(({ term: committedTerm, seenInTerm }, at) => {
       // A leader elected late, in a term before the commit's, can do no harm without it.
@@ -238,11 +251,14 @@ export class RaftProperties {
 
   #commits(view: View, upTo: number, term: number): void {
     if (view.role === 'leader' && term !== view.hardState.term)
-      fail('commits its own term', `${view.id} leads term ${view.hardState.term} and commits ${upTo}:${term} by counting`);
+      fail(
+        'commits its own term',
+        `${view.id} leads term ${view.hardState.term} and commits ${upTo}:${term}, an entry of another term, by counting replicas`,
+      );
     if (view.role !== 'leader' && upTo > this.#committed.length)
       fail(
         'state machine safety',
-        `${view.id} follows and commits ${upTo}; no leader has committed more than ${this.#committed.length}`,
+        `${view.id} commits entry ${upTo} as a follower, but no leader has committed more than ${this.#committed.length}`,
       );
     for (let index = view.commitIndex + 1; index <= upTo; index++) this.#checkCommitted(view, index);
     view.commitIndex = upTo;
@@ -271,7 +287,8 @@ export class RaftProperties {
   /** Checks that a node uses the latest configuration in its log. */
   checkConfiguration(view: View, configuration: Configuration): void {
     const [actual, expected] = [configuration, this.configurationOf(view)].map(formatConfiguration);
-    if (actual !== expected) fail('knows its cluster', `${view.id} goes by ${actual}, and its log says ${expected}`);
+    if (actual !== expected)
+      fail('knows its cluster', `${view.id} uses the configuration ${actual}, but its log says ${expected}`);
   }
 
   /** Checks the configuration that is stored with the start of a log. */
@@ -287,15 +304,18 @@ export class RaftProperties {
   /** Checks that a snapshot takes the state machine forward, never back. */
   #installs(view: View, index: number): void {
     if (index <= view.handedIndex)
-      fail('applies in order', `${view.id} installs a snapshot of ${index}, and has applied ${view.handedIndex}`);
+      fail(
+        'applies in order',
+        `${view.id} installs a snapshot of index ${index}, although it has already applied ${view.handedIndex}`,
+      );
     if (!view.disk.holds(index, this.committedTerm(index) ?? -1))
-      fail('committed is durable', `${view.id} installs a snapshot of ${index}, and its log on disk does not begin there`);
+      fail('committed is durable', `${view.id} installs a snapshot of index ${index}, but its log on disk does not begin there`);
     view.handedIndex = index;
   }
 
   #compacts(view: View, input: Input, upTo: number): void {
     if (input.type !== 'compact' || upTo > input.index)
-      fail('forgets nothing', `${view.id} forgets the log up to ${upTo}, which it was not allowed to`);
+      fail('forgets nothing', `${view.id} compacts its log up to ${upTo}, which is further than allowed`);
     view.baseIndex = upTo;
     this.compactions++;
   }
@@ -311,7 +331,8 @@ export class RaftProperties {
 
   #applies(view: View, entries: readonly Entry[]): void {
     for (const { index, term } of entries) {
-      if (index !== view.handedIndex + 1) fail('applies in order', `${view.id} applies ${index} after ${view.handedIndex}`);
+      if (index !== view.handedIndex + 1)
+        fail('applies in order', `${view.id} applies entries out of order: ${index} after ${view.handedIndex}`);
       if (this.committedTerm(index) !== term)
         fail('state machine safety', `${view.id} applies ${index}:${term}, which is not committed`);
       if (!view.disk.holds(index, term))
@@ -325,7 +346,10 @@ export class RaftProperties {
     if (hypothetical) return;
     const { disk, id } = view;
     if (disk.hardState.term !== message.term)
-      fail('said when durable', `${id} says ${message.type} in term ${message.term}; on disk is ${disk.hardState.term}`);
+      fail(
+        'said when durable',
+        `${id} sends ${message.type} in term ${message.term}, but the term on its disk is ${disk.hardState.term}`,
+      );
     if (message.type === 'vote-request') this.#votes(view, message.term, id);
     else if (message.type === 'vote-response' && message.granted) this.#votes(view, message.term, message.to);
     else if (message.type === 'append-response' && message.accepted) this.#acknowledges(view, message);
@@ -352,7 +376,10 @@ export class RaftProperties {
       fail('one vote per term', `${view.id} votes for ${before} and for ${candidate} in term ${term}`);
     view.votes.set(term, candidate);
     if (view.disk.hardState.votedFor !== candidate)
-      fail('said when durable', `${view.id} votes for ${candidate} in term ${term}; on disk is ${view.disk.hardState.votedFor}`);
+      fail(
+        'said when durable',
+        `${view.id} votes for ${candidate} in term ${term}, but the vote on its disk is ${view.disk.hardState.votedFor}`,
+      );
   }
 
   #newDisk(): DiskModel {
@@ -383,7 +410,10 @@ export class RaftProperties {
 function checkChange({ id, log, commitIndex }: View, { index }: Entry): void {
   const previous = log.findLastIndex(({ kind }) => kind === 'configuration') + 1;
   if (previous > commitIndex)
-    fail('knows its cluster', `${id} changes its members at ${index}, and the change at ${previous} is not committed`);
+    fail(
+      'knows its cluster',
+      `${id} changes the membership at index ${index}, although the change at ${previous} is not committed`,
+    );
 }
 
 const keyOf = (index: number, term: number) => index * 2 ** 20 + term;

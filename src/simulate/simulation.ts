@@ -272,7 +272,10 @@ class Simulation {
     await this.#unite();
     const { leader, term } = stray.status ?? before;
     if (preVote && checkQuorum && (leader !== before.id || term !== before.term))
-      fail('undisturbed', `${stray.id} came back, and ${leader} leads term ${term} instead of ${before.id} term ${before.term}`);
+      fail(
+        'undisturbed',
+        `${stray.id} rejoined and disrupted the leader: ${leader} leads term ${term} instead of ${before.id} term ${before.term}`,
+      );
   }
 
   /** Stalls the leader's disk. Another node must lead and serve before the disk works again. */
@@ -285,7 +288,10 @@ class Simulation {
     leader.stalledUntilMs = this.#clock.now() + stalledMs;
     await this.#finish(this.#clients.append(CHECKER), 'a write while the disk of the leader stalls');
     if (this.#clock.now() >= leader.stalledUntilMs)
-      fail('leads with its disk', `nobody took over from ${leader.id}, whose disk did not answer for ${stalledMs} ms`);
+      fail(
+        'leads with its disk',
+        `no node took over from the leader ${leader.id}, whose disk did not respond for ${stalledMs} ms`,
+      );
     await this.#unite();
   }
 
@@ -358,7 +364,8 @@ class Simulation {
   async #until(condition: () => boolean, mostMs: number, describe: () => string): Promise<void> {
     const deadlineMs = this.#clock.now() + mostMs;
     while (!condition()) {
-      if (this.#clock.now() >= deadlineMs) fail('available again', `not within ${mostMs} ms: ${describe()}`);
+      if (this.#clock.now() >= deadlineMs)
+        fail('available again', `the cluster did not reach the expected state within ${mostMs} ms: ${describe()}`);
       await this.#pass(20);
     }
   }
@@ -392,7 +399,10 @@ class Simulation {
     if (event.event !== 'applied') this.#transcript.add(() => `${node} says ${JSON.stringify(event)}`);
     if (event.event === 'applied') this.#watch.properties.applied(node, event);
     if (event.event === 'replicas-differ' && ![node, event.peer].includes(this.#altered?.id ?? ''))
-      this.#failure ??= new InvariantViolation('equal databases', `${node} and ${event.peer} differ at index ${event.index}`);
+      this.#failure ??= new InvariantViolation(
+        'equal databases',
+        `the databases of ${node} and ${event.peer} differ at index ${event.index}`,
+      );
     if (event.event === 'refused')
       // All nodes are correct here, so a refused message means a broken invariant.
       this.#failure ??= new InvariantViolation('no node fails', `${node} refuses a message of ${event.peer}: ${event.problem}`);
@@ -427,7 +437,8 @@ class Simulation {
   #compareDatabases(): void {
     const [first, ...others] = this.#machines.map((machine) => ({ id: machine.id, digest: machine.digest() }));
     for (const other of others) {
-      if (other.digest !== first?.digest) fail('equal databases', `${first?.id} and ${other.id} differ in the end`);
+      if (other.digest !== first?.digest)
+        fail('equal databases', `the databases of ${first?.id} and ${other.id} differ at the end`);
     }
   }
 
