@@ -61,7 +61,7 @@ export class NodeProcess implements TestedNode {
   static async start(options: NodeProcessOptions): Promise<NodeProcess> {
     const [name = ''] = options.command;
     const program = findProgram(name, process.env['PATH'] ?? '', process.cwd());
-    if (program === undefined) throw new MaelstromError(`there is no program ${name}`);
+    if (program === undefined) throw new MaelstromError(`cannot find the program ${name}`);
     const mark = `maelstrom-${process.pid}-${options.id}`;
     const node = new NodeProcess(options, program, mark);
     const { pid } = node.#body;

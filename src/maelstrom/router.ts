@@ -42,7 +42,7 @@ export class Router {
       });
     } else if (/^c\d+$/.test(dest)) this.#asked.get(`${dest}/${body.in_reply_to}`)?.(body);
     else if (body.msg_id !== undefined) {
-      const text = `there is no ${dest}: only nodes and their clients are here`;
+      const text = `the destination ${dest} does not exist: this test has only nodes and their clients`;
       deliver(node, { src: dest, dest: node, body: errorBody('node-not-found', text, body.msg_id) });
     }
   }

@@ -95,7 +95,7 @@ async function begin(router: Router, node: string, nodes: readonly string[]): Pr
   const answer = await router.ask('c0', node, { type: 'init', node_id: node, node_ids: nodes }, INIT_TIMEOUT_MS);
   if (answer?.type === 'init_ok') return;
   const instead = answer === undefined ? 'nothing in 10 s' : JSON.stringify(answer);
-  throw new MaelstromError(`${node} must answer init with init_ok; it answered ${instead}`);
+  throw new MaelstromError(`${node} must reply to init with init_ok, but sent ${instead}`);
 }
 
 /** Starts partitions regularly. @param onPartition receives the description of each */
