@@ -80,7 +80,9 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }
 
-/** ln of the slowdown: above 0 if HEAD is worse, whether lower or higher is better. */
+/**
+ * Returns the natural logarithm of the slowdown. It is above 0 if HEAD is worse, whichever direction is better for the metric.
+ */
 function slowdownOf(ratio: number, better: GateSubject['better']): number {
   return better === 'lower' ? Math.log(ratio) : -Math.log(ratio);
 }

@@ -1,4 +1,4 @@
-// Lists the benchmarks that both trees have, and prepares each before its first round.
+// Lists the benchmarks that both commits (BASE and HEAD) have, and prepares each before its first round.
 
 import { readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
@@ -21,7 +21,7 @@ export interface CommonBenchmark extends GatedIds {
   readonly files: Readonly<Record<Side, string>>;
   /** Name by which each side's file knows the benchmark. The id may be a short form of it. */
   readonly names?: Readonly<Record<Side, string>>;
-  /** Whether the two files differ, so that they may measure different operations. */
+  /** Whether the benchmark's file differs between BASE and HEAD, so that the two may measure different operations. */
   readonly edited: boolean;
 }
 
@@ -80,7 +80,7 @@ export async function listBenchmarks(
         edited,
       });
   }
-  // Benchmarks of a file that the other side cannot load are neither added nor removed.
+  // If one commit cannot load a file, its benchmarks in the other commit are not reported as added or removed.
   const paired = new Set([...pairs].flat());
   const missing = (one: SideList, other: SideList) =>
     one.found.flatMap((each) =>
@@ -167,24 +167,25 @@ function problemOf({ message }: DuetError, file: string, project: string): strin
 export interface PreparedBenchmark {
   readonly duet: Duet;
   readonly counts: Readonly<Record<Side, Counts | undefined>>;
-  /** Whether a side returns promises. */
+  /** Whether the benchmark returns promises in BASE or in HEAD. */
   readonly isAsync: boolean;
 }
 
 /**
- * Sides get the same number of calls per sample unless a call takes this many times as long on one
- * of them. The first calls of a sample cost more than the others: with a third of the calls, the
- * same code of one benchmark differed by 5 %.
+ * BASE and HEAD get the same number of calls per sample, unless a call takes this many times as long in one of them. Equal
+ * numbers matter because the first calls of a sample cost more than the others: with a third of the calls, the same code of one
+ * benchmark differed by 5 %.
  */
 const MUCH_LONGER = 50;
 
-/** Times per call within this factor count as alike. */
+/** BASE and HEAD count as equally fast if their times per call are within this factor. */
 const ALIKE = 1.5;
 
 /**
- * Finds the size of a sample for each side, reads their counts and calibrates HEAD's injection.
- * @throws IdleError when neither side does any work; DuetError when a side cannot be measured, or
- * only HEAD does nothing, because that is no improvement
+ * Prepares a benchmark in BASE and HEAD: finds the calls per sample, reads its exact counts, and calibrates the slowdown that is
+ * injected into HEAD, if any.
+ * @throws IdleError when neither side does any work; DuetError when a side cannot be measured, or only HEAD does nothing, because
+ * that is no improvement
  */
 export async function prepareBenchmark(
   { id, files, names }: Pick<CommonBenchmark, 'id' | 'files' | 'names'>,
@@ -240,7 +241,7 @@ function requireWork(base: Work, head: Work): void {
   throw new DuetError(`in head: ${head.doubt}`);
 }
 
-/** With `atOnce`, waits for both even if one fails, and prefers the error of `first`. */
+/** Runs two tasks, in parallel if `atOnce` is set. It then waits for both even if one fails, and prefers the error of `first`. */
 async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
   if (!atOnce) return [await first, await second()];
   const [a, b] = await Promise.allSettled([first, second()]);

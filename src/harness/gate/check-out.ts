@@ -55,7 +55,9 @@ async function removeTree(repository: string, tree: string): Promise<void> {
   });
 }
 
-/** Removes worktrees of killed gates. Other missing worktrees may be on a disk that comes back. */
+/**
+ * Removes the git worktrees that killed gates left behind. Other missing worktrees are kept: their disk may only be unmounted.
+ */
 async function removeAbandoned(repository: string, signal: AbortSignal): Promise<void> {
   const listed = await ask(['worktree', 'list', '--porcelain'], { cwd: repository, signal });
   for (const [, tree = ''] of listed.matchAll(/^worktree (.*)$/gm))

@@ -1,4 +1,4 @@
-// Copies a folder of installed packages for another tree.
+// Copies a folder of installed packages (node_modules) into the temporary checkout of another commit.
 
 import { constants, copyFileSync, linkSync, mkdirSync, readdirSync, readlinkSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
@@ -8,7 +8,7 @@ export interface FolderCopy {
   /** Source folder, inside `root`. */
   readonly from: string;
   readonly to: string;
-  /** Links into this folder become links into `toRoot`. */
+  /** Symlinks that point into this folder are rewritten to point into `toRoot`. */
   readonly root: string;
   readonly toRoot: string;
   /** Whether to hard-link files, which is ten times as fast. Safe only if the copy is never modified. */
@@ -22,8 +22,8 @@ const REWRITTEN = /^\.(package-lock\.json|modules\.yaml|yarn-integrity|yarn-stat
 const CACHE = /^\.(cache|vite|vitest|vite-temp|turbo)$/;
 
 /**
- * Uses synchronous calls, and yields before each folder. With tens of thousands of asynchronous
- * calls, libuv's thread pool once missed a wake-up on glibc 2.36, and the copy never ended.
+ * Copies a folder. Uses synchronous calls, and yields to the event loop before each subfolder. With tens of thousands of
+ * asynchronous calls, libuv's thread pool once missed a wake-up on glibc 2.36, and the copy never ended.
  * @throws the signal's reason if it is aborted
  */
 export async function copyFolder(copy: FolderCopy, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,4 @@
-// Pins processes to cores. Both sides of a duet share one, so neither has the better core.
+// Pins processes to CPU cores. The processes of BASE and HEAD share one core, so that neither has a faster one.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';

@@ -1,4 +1,4 @@
-// Judges benchmarks by their instructions instead of their times.
+// Judges benchmarks by their CPU instruction counts instead of their times.
 
 import { known } from '../../runtime/assert.ts';
 import { inLanes } from '../../runtime/lanes.ts';
@@ -18,7 +18,8 @@ export interface CountedSides extends Readonly<Record<Side, readonly number[]>> 
 }
 
 /**
- * Counts both sides with one seed, and with the other seeds only if the counts differ or were not steady.
+ * Counts the instructions of BASE and HEAD with the first seed. Uses the other seeds only if the counts differ or were not
+ * steady.
  * @throws the error of `count`, after both sides have ended
  */
 export async function countSides(

@@ -1,5 +1,5 @@
-// Gives a tree the dependencies of its own commit. Copies those of the checkout if they are proven
-// to be the same; otherwise the project's package manager installs them.
+// Provides node_modules for the temporary checkout (tree) of a commit. Copies the user's installed packages if they are proven to
+// be the same; otherwise the project's package manager installs them.
 
 import { existsSync } from 'node:fs';
 import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
@@ -43,7 +43,7 @@ const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepublish', '
 export interface DependencyOptions {
   readonly tree: string;
   readonly checkout: string;
-  /** Folder of the project, relative to either root; '' for the root itself. */
+  /** Folder of the project, relative to the root of the checkout or of the tree; '' for the root itself. */
   readonly project: string;
   /** Whether something, such as a build, will write into the tree later. */
   readonly isWritten: boolean;
@@ -90,7 +90,7 @@ async function unlinkPackages(folder: string, manifests: readonly string[]): Pro
     if ((await lstat(path).catch(() => undefined))?.isSymbolicLink() === true) await rm(path);
 }
 
-/** Nearest folder upwards with a lock file, else with a package.json. Relative to the tree. */
+/** Returns the nearest folder upwards that has a lock file, or else a package.json. The path is relative to the tree. */
 async function packageRoot(tree: string, project: string): Promise<string | undefined> {
   const places = [project];
   for (let place = project; place !== '' && place !== '.';) {
@@ -126,7 +126,7 @@ function hasInstallScript({ manifest }: Declared): boolean {
   );
 }
 
-/** Prefers a manager with a lock file, then the one that package.json names, then npm. */
+/** Chooses the package manager: the one whose lock file exists, else the one that package.json names, else npm. */
 async function managerOf(folder: string): Promise<{ readonly manager: Manager; readonly isLocked: boolean }> {
   const { packageManager } = await manifestOf(folder);
   const named = MANAGERS.find(({ name }) => String(packageManager).startsWith(`${name}@`));
@@ -152,7 +152,7 @@ async function copyInstalled(what: {
 
 async function install({ name, install: args }: Manager, folder: string, installed: string, signal: AbortSignal): Promise<void> {
   const environment = {
-    // As in a package script: the project may bring its own Node.
+    // Put node_modules/.bin first, as a package script does, because the project may bring its own Node.
     PATH: [join(installed, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
     // Benchmarks need development dependencies.
     NODE_ENV: 'development',

@@ -17,7 +17,7 @@ export class DuetError extends ContestError {
 export interface DuetProcessOptions {
   readonly side: string;
   readonly folder: string;
-  /** Root of the checkout. The process refuses modules from there: they belong to no commit. */
+  /** Root of the user's checkout. The process refuses to load modules from there, because they may not match the commit. */
   readonly checkout?: string | undefined;
   readonly core: number | undefined;
   readonly clock: Clock;

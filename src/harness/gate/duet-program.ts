@@ -30,7 +30,7 @@ const CALIBRATION_MS = 60;
 const WARM_UP_MS = 100;
 const LONGEST_WARM_UP_MS = 8 * WARM_UP_MS;
 
-/** Code is warm when its last batches take at least this share of the time of those before. */
+/** Code counts as warmed up when its latest batches take at least this share of the time of the batches before them. */
 const STEADY = 0.97;
 
 const clock = systemClock;
@@ -72,7 +72,10 @@ async function warm(calls: number, injected?: Injected, memoryAfter = 0): Promis
 
 const SIZE_ATTEMPTS = 10;
 
-/** Finds the calls per sample. Checks the result of `calibrate`, which may have seen only a few batches on a busy machine. */
+/**
+ * Finds the number of calls per sample. Verifies the result of `calibrate`, which may have timed only a few batches on a busy
+ * machine.
+ */
 async function sizeOfSample(): Promise<{ readonly calls: number; readonly sampleMs: number }> {
   const each = theBenchmark();
   await warm(await calibrate(each, ownTime, CALIBRATION_MS / 4, never, SAMPLE_MS));
@@ -86,7 +89,7 @@ async function sizeOfSample(): Promise<{ readonly calls: number; readonly sample
   return { calls, sampleMs };
 }
 
-/** True after the minimum warm-up, if its last third was no faster than the third before. */
+/** Whether the warm-up can end: its minimum time has passed, and its last third was no faster than the third before. */
 function isWarm(batches: readonly { readonly endMs: number; readonly tookMs: number }[]): boolean {
   const workedMs = batches.at(-1)?.endMs ?? 0;
   if (workedMs < WARM_UP_MS) return false;
@@ -138,13 +141,13 @@ function measureMemory(): number {
   return heapUsed + external;
 }
 
-/** Noise floor of the allocation measurement: compiling and measuring allocate some tens of KiB themselves. */
+/** Allocations below this size cannot be measured, because compiling and measuring allocate some tens of KiB themselves. */
 const ALLOCATION_NOISE_BYTES = 128 * 1_024;
 
 /** Measures heap growth plus collected bytes. V8's own total moves in steps of 256 KiB. */
 async function measureAllocation(calls: number): Promise<number> {
   const each = theBenchmark();
-  // The allocations of hooks cannot be separated from those of the calls.
+  // A benchmark that times itself may run hooks, whose allocations cannot be separated from those of the calls.
   if (each.timeCalls !== undefined) return ALLOCATION_NOISE_BYTES / calls;
   const batch = batchOf(each, calls);
   const collections = new GCProfiler();

@@ -6,7 +6,7 @@ import type { Listing } from '../benchmarks/micro/load.ts';
 import type { Injection } from './injection.ts';
 
 export type DuetCommand =
-  /** Lists the file's benchmarks, unless no 'suite/name' can contain `filter`. */
+  /** Lists the file's benchmarks. A file is skipped if none of its ids ('suite/name') can contain `filter`. */
   | { readonly do: 'list'; readonly file: string; readonly filter: string }
   /** Loads a benchmark. The reply is `missing` if the suite does not have it. */
   | { readonly do: 'prepare'; readonly file: string; readonly name: string }
@@ -17,7 +17,7 @@ export type DuetCommand =
   /** Checks whether the benchmark does anything at all. */
   | { readonly do: 'check-work'; readonly calls: number }
   | { readonly do: 'count' }
-  /** Finds how much extra work takes as long as a batch. */
+  /** Finds how much artificial work takes as long as one batch of calls, to size an injected slowdown. */
   | { readonly do: 'calibrate-injection'; readonly calls: number; readonly injection: Injection }
   | { readonly do: 'sample'; readonly calls: number; readonly injected?: Injected }
   /** Collects garbage, then measures the memory in use. */
@@ -41,7 +41,7 @@ export type DuetAnswer =
   /** `doubt` says why the benchmark seems to do no work. */
   | { readonly is: 'checked-work'; readonly nanoseconds: number; readonly isAsync: boolean; readonly doubt?: string }
   | { readonly is: 'counted'; readonly counts?: Counts }
-  /** `units` of extra work take as long as a batch. */
+  /** `units` of artificial work take as long as one batch of calls. */
   | { readonly is: 'calibrated-injection'; readonly units: number }
   | { readonly is: 'sampled'; readonly sample: Sample }
   | { readonly is: 'memory'; readonly usedBytes: number }
@@ -54,6 +54,6 @@ export type DuetAnswer =
 export interface Sample {
   /** Time per operation. */
   readonly nanoseconds: number;
-  /** Whether another process took the core during the sample, so that its time is included. */
+  /** Whether another process ran on the core during the sample. If so, `nanoseconds` includes that process's time. */
   readonly preempted: boolean;
 }

@@ -1,5 +1,5 @@
-// A duet is one round of a benchmark: a fresh process for each side, on the same core, with alternating samples. Other load on
-// the machine then affects both sides equally.
+// A duet is one round of a benchmark: a fresh process for each side (BASE and HEAD), on the same core, with alternating samples.
+// Other load on the machine then affects both sides equally.
 
 import { known } from '../../runtime/assert.ts';
 import { sum } from '../../runtime/sum.ts';
@@ -16,16 +16,16 @@ const SAMPLES = 24;
 const MAX_SAMPLING_MS = 250;
 const MIN_SAMPLES = 3;
 
-/** Limit on the number of samples when some are preempted, as a multiple of the wanted number. */
+/** Samples that another process disturbed are repeated, until the total is this multiple of the wanted number of samples. */
 const MAX_TIMES_AS_MANY = 3;
 
-/** If less than this share of the wanted samples is undisturbed, all samples count. */
+/** Disturbed samples are dropped, unless the remaining ones would be less than this share of the wanted number. */
 const MIN_UNDISTURBED = 1 / 3;
 
-/** Allocation is measured over a batch that is as large as this many samples. */
+/** Allocation is measured over one batch that has as many calls as this many samples. */
 const ALLOCATION_SAMPLES = 8;
 
-/** Retained memory is measured after the calls that the slower side makes in this time. */
+/** Retained memory is measured after a fixed number of calls: as many as the slower of BASE and HEAD makes in this time. */
 const RETAINING_MS = 90;
 
 export interface Projects extends Readonly<Record<Side, string>> {
@@ -106,7 +106,7 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   const samples: Record<Side, Sample[]> = { base: [], head: [] };
   const wanted = Math.min(samplesFor(duet.base), samplesFor(duet.head));
   const isEnough = (side: Side) => undisturbed(samples[side]).length >= wanted;
-  // Always sample in pairs: after a sample of the same side, caches and core are still warm.
+  // Always take one sample of each side. Repeating only one side would favour it, because its CPU caches are still warm.
   while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
   // Use the same number of calls on both sides, because the noise floor depends on it.

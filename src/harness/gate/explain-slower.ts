@@ -1,11 +1,12 @@
-// Finds out which parts of a request grew in the scenarios that the gate found slower.
+// For scenarios that the gate found slower, finds the parts of a request that take more time in HEAD.
 
 import type { GateSubject } from '../result/gate.ts';
 import { ContestError, type Surroundings } from './contest.ts';
 import type { ScenarioContest } from './scenario-contest.ts';
 
 /**
- * Traces each slower scenario, and adds the parts that grew to its first slower subject. A tracing failure changes no verdict.
+ * Runs each slower scenario with tracing, and adds the parts that take more time to its first slower metric (subject). A tracing
+ * failure changes no verdict.
  */
 export async function explainSlower(
   judged: readonly GateSubject[],

@@ -49,7 +49,10 @@ import { sidesOf } from './scenario-sides.ts';
 import { leastChangeFor, readThresholds } from './thresholds.ts';
 import { prepareTrees, type Tree } from './trees.ts';
 
-/** Assumed time of a benchmark's round. The mean was 830 ms on two cores; some suites are slow. */
+/**
+ * Assumed time of one round of a benchmark, for the default budget. The measured mean was 830 ms on two cores, but some suites
+ * are slower.
+ */
 const ROUND_MS = 1_400;
 
 /** Time that one run of a scenario takes besides its load: start, warm-up, stop and checks. */
@@ -74,7 +77,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly scenarios: readonly ValidScenario[];
   /** Shell commands of other benchmark runners. */
   readonly commands?: readonly string[];
-  /** Environment of HEAD's nodes in scenarios, to start known-bad variants. */
+  /** Environment variables for HEAD's nodes in scenarios. Used to start nodes with known defects. */
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** Slowdown injected into every benchmark of HEAD. */
   readonly injection: Injection | undefined;
@@ -85,7 +88,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** The commit to judge. Undefined means the working tree. */
   readonly head: string | undefined;
   readonly seed: number;
-  /** Whether undecided subjects fail the gate even if a large slowdown is ruled out. */
+  /** Whether an undecided metric (subject) fails the gate even if a large slowdown is ruled out. */
   readonly strict: boolean;
   /** Paths of accepted.json and thresholds.json; the files may be missing. */
   readonly acceptedPath: string;
@@ -213,7 +216,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   return { gate: { ...result, exit: gateExit(result, options.strict) }, profiles };
 }
 
-/** Profiles slower subjects to find the functions that grew. Profiles are keyed by file name. */
+/** Profiles the benchmarks that got slower, to find the functions that take more time. Profiles are keyed by file name. */
 async function profileSlower(
   judged: readonly GateSubject[],
   benchmarks: readonly BenchmarkContest[],
@@ -291,8 +294,8 @@ export function subjectsOf(all: readonly Series[], benchmarks: readonly Benchmar
 }
 
 /**
- * Whether another subject already reports this change. A median covers its mean. A suite's prepared
- * memory covers the prepared and retained memory of all its benchmarks.
+ * Whether another entry of the result already reports this change. A change of a benchmark's median implies that of its mean. A
+ * change of a suite's prepared memory implies that of the prepared and retained memory of all its benchmarks.
  */
 function isRepetition({ id, measure, verdict }: GateSubject, all: readonly GateSubject[]): boolean {
   const suiteOf = (name: string) => name.split('/', 1)[0];
@@ -302,7 +305,7 @@ function isRepetition({ id, measure, verdict }: GateSubject, all: readonly GateS
   return (measure === 'prepared' || measure === 'retained') && prepared !== undefined && prepared.id !== id;
 }
 
-/** If an undecided contest was abandoned as disturbed, the disturbance becomes its reason. */
+/** Returns a metric's verdict and reason. If it is undecided because the machine was too busy to measure, that is the reason. */
 function verdictOf(
   { error, idle, disturbed }: Pick<Series, 'error' | 'idle' | 'disturbed'>,
   concluded: ReturnType<typeof conclude>,

@@ -20,7 +20,7 @@ export interface Injection {
 /** How many times as long a slow operation takes. */
 const TAIL_FACTOR = 10;
 
-/** Size of the first run, which compiles the work and shows about how long it takes. */
+/** Units of artificial work in the first calibration run, which compiles that work and shows about how long it takes. */
 const FIRST_UNITS = 20_000;
 
 const TIMED_TIMES = 24;

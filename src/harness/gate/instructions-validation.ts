@@ -26,7 +26,7 @@ export interface InstructionsValidationOptions {
   readonly turns: number;
   readonly seed: number;
   readonly clock: Clock;
-  /** When aborted, the tries so far are the result. */
+  /** Aborting ends the validation, which then returns the tries so far. */
   readonly signal: AbortSignal;
   /** Called after every try, one call at a time, so that the results so far can be saved. */
   readonly onTry: (soFar: InstructionsValidation, planned: number) => Promise<void>;

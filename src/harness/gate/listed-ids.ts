@@ -5,7 +5,7 @@ import type { Acceptance } from '../result/gate.ts';
 import { matchesThreshold, type Threshold } from './thresholds.ts';
 
 export interface GatedIds extends BenchmarkIds {
-  /** Whether the former id may also mean another benchmark. */
+  /** Whether the benchmark's id in version 0.1 could also refer to another benchmark. */
   readonly isAmbiguous?: boolean | undefined;
 }
 

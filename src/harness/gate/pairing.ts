@@ -42,7 +42,7 @@ function resolveName(name: string, all: readonly FoundBenchmark[]): string {
   return only !== undefined && other === undefined ? only : name;
 }
 
-/** Whether another benchmark, in HEAD or in BASE, has this benchmark's former id as its current or former id. */
+/** Whether this benchmark's id in version 0.1 is also the current or former id of another benchmark, in HEAD or in BASE. */
 export function hasAmbiguousFormerId(
   after: FoundBenchmark,
   before: FoundBenchmark,
@@ -66,7 +66,7 @@ export function pairBenchmarks(
     (before, after) => before.key === after.key && before.suite === after.suite,
     (before, after) => isRenamed(before.id, after.id),
     (before, after) => before.key === after.key && isRenamed(before.suite, after.suite),
-    // Names that differ only in spelling, such as 'Parse JSON' and 'parse json', or a file that moved to another runner.
+    // Pairs names that differ only in spelling, such as 'Parse JSON' and 'parse json', and files that moved to another runner.
     (before, after) => before.id === after.id && symbolsOf(before) === symbolsOf(after),
   ];
   const left = new Set(base);

@@ -37,11 +37,11 @@ export interface GateProgress {
 
 export interface PlayOptions {
   readonly budgetMs: number;
-  /** Cores that rounds use in turn. If empty, nothing is pinned. */
+  /** The CPU cores to which rounds are pinned, in rotation. If empty, nothing is pinned. */
   readonly cores: readonly number[];
   readonly random: Random;
   readonly clock: Clock;
-  /** When aborted, the rounds so far are the result. */
+  /** Aborting ends the measuring. The rounds so far are returned. */
   readonly signal: AbortSignal;
   readonly onProgress: (progress: GateProgress) => void;
 }
@@ -51,19 +51,19 @@ export interface Series {
   readonly metric: Metric;
   /** ln(HEAD / BASE) of each round. */
   readonly first: readonly number[];
-  /** ln(HEAD / BASE) of the rounds that confirm a slowdown; empty if there was none. */
+  /** ln(HEAD / BASE) of the extra rounds that were run to confirm a slowdown. Empty if there was no slowdown. */
   readonly rerun: readonly number[];
   /** Values of every round, reruns included, in the metric's unit. */
   readonly base: readonly number[];
   readonly head: readonly number[];
   readonly seconds: number;
-  /** The error that made the gate drop this contest. */
+  /** The error that made the gate stop measuring this benchmark or scenario. */
   readonly error: string | undefined;
-  /** Whether the contest was dropped because the system gave a wrong response. */
+  /** Whether measuring stopped because the system under test gave a wrong response. */
   readonly violated: boolean;
-  /** Whether the contest was dropped because neither side does any work. */
+  /** Whether measuring stopped because the benchmark does no work in either commit. */
   readonly idle: boolean;
-  /** Why the contest has fewer rounds than planned. */
+  /** Describes the disturbance that left this benchmark or scenario with fewer rounds than planned, if there was one. */
   readonly disturbed: string | undefined;
 }
 
@@ -78,7 +78,7 @@ interface Entry {
   error: ContestError | undefined;
 }
 
-/** Contests are judged after these numbers of rounds. */
+/** Benchmarks and scenarios are judged after these numbers of rounds. */
 const STAGES: readonly number[] = [HUGE.rounds, ...LOOKS.map(({ rounds }) => rounds)];
 
 const FIRST_LOOK = known(LOOKS[0], 'there is a first look').rounds;
@@ -89,7 +89,7 @@ const MAX_LANES = 4;
 /** Share of the budget that is kept for reruns. */
 export const RERUN_SHARE = 0.15;
 
-/** A contest is abandoned after this many disturbed rounds in a row: the machine is too busy. */
+/** The gate gives up on a benchmark or scenario after this many disturbed rounds in a row: the machine is too busy. */
 const MAX_DISTURBANCES = 5;
 
 /** Returns one series per metric, in the order of the contests. Series are shorter if the budget ends or the gate is aborted. */
@@ -123,7 +123,7 @@ class RoundKeeper {
     }));
   }
 
-  /** Plays one round per undecided contest, in turn, until each has `rounds` or the budget ends. */
+  /** Measures one round of each undecided benchmark or scenario in turn, until each has `rounds` or the budget ends. */
   measureUntil(rounds: number): Promise<void> {
     const open = () => {
       const judged = this.#judged();
@@ -132,7 +132,7 @@ class RoundKeeper {
     return this.#play(rounds, open, 'first');
   }
 
-  /** Reruns contests that got slower until the slowdown is confirmed or refuted. */
+  /** Reruns the benchmarks and scenarios that got slower, until each slowdown is confirmed or refuted. */
   async confirm(): Promise<void> {
     const judged = this.#judged();
     for (const entry of this.#entries) {
@@ -178,7 +178,7 @@ class RoundKeeper {
       const due = random.shuffle(entries.filter((each) => this.#isDue(each, which, rounds)));
       if (isOver || due.length === 0) return;
       const narrow = which === 'first' ? due.filter(({ contest }) => contest.needsOneCore === true) : [];
-      // Give each parallel lane at least two contests, or lanes would often wait for each other.
+      // A lane runs rounds on one core. Give each at least two benchmarks, or lanes would often wait for each other.
       const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MAX_LANES, narrow.length >>> 1));
       const play = async (entry: Entry, lane: number | undefined) => {
         const isLate = this.#elapsedMs() > (1 - RERUN_SHARE) * budgetMs;
@@ -226,7 +226,7 @@ class RoundKeeper {
     }
   }
 
-  /** Gives a round its own random generator and a core: that of its lane, or else the next one in rotation. */
+  /** Gives a round its own random generator and a core: that of its parallel lane, or else the next core in rotation. */
   #surroundings(lane: number | undefined): Surroundings {
     const round = this.#begun++;
     const { clock, signal, random, cores } = this.#options;
@@ -240,7 +240,9 @@ class RoundKeeper {
     };
   }
 
-  /** Estimates the remaining time. A contest without rounds so far is assumed to take the mean time of all rounds. */
+  /**
+   * Estimates the remaining time. A benchmark or scenario without rounds so far is assumed to take the mean time of all rounds.
+   */
   #remainingMs(rounds: number, entries: readonly Entry[], which: RoundKind): number | undefined {
     if (this.#rounds === 0) return undefined;
     const mean = sum(this.#entries, ({ milliseconds }) => milliseconds) / this.#rounds;
@@ -264,7 +266,7 @@ class RoundKeeper {
   }
 }
 
-/** Whether a contest needs more rounds: a time is undecided, or another metric is undecided and seems worse. */
+/** Whether a benchmark or scenario needs more rounds: a time is undecided, or another metric is undecided and seems worse. */
 function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
   const { metrics } = entry.contest;
   const verdictOf = ({ id }: Metric) => judged.get(id)?.verdict;
@@ -304,14 +306,14 @@ function logRatio({ base, head }: Pair): number {
 }
 
 /**
- * Orients the rounds for the gate's rule, so that above 0 means that HEAD is worse.
+ * Flips the sign of the rounds where higher is better, so that a value above 0 always means that HEAD is worse.
  * @param rounds ln(HEAD / BASE) of each round
  */
 export function worseningsOf(better: Metric['better'], rounds: readonly number[]): number[] {
   return rounds.map((round) => (better === 'lower' ? round : -round));
 }
 
-/** One-sided significance level at which a metric gets more rounds. Verdicts do not use it. */
+/** One-sided significance level at which a metric seems worse, and so gets more rounds. Verdicts do not use it. */
 const SUSPICION_LEVEL = 0.07;
 
 /** Whether the rounds suggest that HEAD is worse. Always false for fewer than four rounds. */
@@ -324,7 +326,10 @@ export interface MeasuredMetric {
   readonly worsenings: readonly number[];
 }
 
-/** Judges each kind of measure as a separate family of tests, so that memory metrics do not weaken the tests of times. */
+/**
+ * Judges all metrics. The correction for multiple tests is applied to each kind of measure separately, so that many memory
+ * metrics do not make a change in time harder to detect.
+ */
 export function judgeMetrics(all: readonly MeasuredMetric[]): Map<string, Judgement> {
   const least = new Map(all.map(({ metric }) => [metric.id, metric.leastChange ?? MIN_CHANGE]));
   const groups = Map.groupBy(all, ({ metric }) => metric.measure);

@@ -105,7 +105,7 @@ async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, cl
   const stop = (why: string) => {
     problem ??= why;
     kill();
-    // A process that left the group may hold the pipes.
+    // Close the pipes, because a process that left the process group survives the kill and may keep them open.
     for (const stream of child.stdio) stream?.destroy();
   };
   child.stdout?.on('data', (chunk: Buffer) => {

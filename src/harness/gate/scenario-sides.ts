@@ -21,10 +21,10 @@ export interface ScenarioSide {
 }
 
 /**
- * Both sides use the checkout's load, faults and thresholds; only the system comes from each
- * commit. If BASE lacks the scenario, it starts the system of the checkout.
- * @throws DuetError when the system does not come from the commits, so that both sides would be the
- * same; ScenarioError when a commit's scenario is invalid
+ * Returns the system to start for BASE and for HEAD. Both use the checkout's load, faults and thresholds; only the system comes
+ * from each commit. If BASE lacks the scenario, it starts the system of the checkout.
+ * @throws DuetError when the system does not come from the commits, so that both sides would be the same; ScenarioError when a
+ * commit's scenario is invalid
  */
 export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Readonly<Record<Side, ScenarioSide>>> {
   const { comesFrom, name } = factsOf(scenario.system);

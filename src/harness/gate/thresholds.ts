@@ -1,4 +1,4 @@
-// results/thresholds.json: benchmarks that must change by more than usual before it counts.
+// Reads results/thresholds.json, which lists benchmarks that must change by more than the default before the gate reports it.
 
 import { matchesGlob } from 'node:path';
 import { z } from 'zod';
@@ -26,7 +26,10 @@ export function matchesThreshold(id: string, { benchmark }: Threshold): boolean 
   return benchmark === id || matchesGlob(id, benchmark);
 }
 
-/** Smallest change that counts, as ln of a ratio, from the first matching threshold, if any. */
+/**
+ * Returns the smallest change that the gate reports for `id`, as ln of a ratio. Undefined if no threshold matches; the first
+ * match wins.
+ */
 export function leastChangeFor(id: string, thresholds: readonly Threshold[]): number | undefined {
   const found = thresholds.find((each) => matchesThreshold(id, each));
   return found && Math.log(1 + Number.parseFloat(found.change) / 100);

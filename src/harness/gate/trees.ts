@@ -19,7 +19,7 @@ export interface Tree {
 export interface TreeOptions {
   readonly checkout: string;
   readonly base: string;
-  /** Undefined means the working tree, with uncommitted changes. */
+  /** The commit to judge. Undefined means the working tree, with uncommitted changes. */
   readonly head: string | undefined;
   /** Shell command that runs in both projects, such as a build. */
   readonly prepare: string | undefined;

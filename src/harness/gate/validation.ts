@@ -82,7 +82,7 @@ export async function validateGate(options: ValidationOptions): Promise<Validati
     seed,
     gates: [],
   };
-  // Save the rule before anything is measured, so that it cannot be fitted to the results.
+  // Save the gate's decision rule before anything is measured, so that it cannot be fitted to the results.
   await options.onGate(validation);
   const random = new Random(seed);
   for (let turn = 0; turn < options.gates; turn++) {
@@ -99,7 +99,10 @@ export async function validateGate(options: ValidationOptions): Promise<Validati
   return validation;
 }
 
-/** Returns undefined if time ran out or the signal was aborted, because a partial gate would count as undecided. */
+/**
+ * Runs and records one gate. Returns undefined if time ran out or the signal was aborted, because a partial gate would count as
+ * undecided.
+ */
 async function recordWholeGate(
   condition: Condition,
   random: Random,

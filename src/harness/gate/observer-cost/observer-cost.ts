@@ -1,6 +1,6 @@
-// Measures the cost of tracing. The same load runs without traces, with those that every run keeps,
-// and with 1 % and 100 % of all traces exported. Each round has new processes, because two
-// processes of the same program differ in speed.
+// Measures the cost of tracing. The same load runs in four variants: without traces, with the traces that every run keeps, and
+// with 1 % and 100 % of all traces exported. Each round has new processes, because two processes of the same program differ in
+// speed.
 
 import { createServer } from 'node:http';
 import { closeNow, listen } from '../../../runtime/listen.ts';
@@ -20,7 +20,7 @@ export interface ObserverCostOptions {
   readonly rounds: number;
   readonly seed: number;
   readonly clock: Clock;
-  /** When aborted, the current round does not count. */
+  /** Aborting ends the measurement, and discards the current round. */
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
   /** Tests replace this function. Default: `runRound`. */

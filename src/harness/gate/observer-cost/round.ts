@@ -16,7 +16,7 @@ import type { VariantMessage, VariantOrder } from './variant-process.ts';
 
 export interface RoundOptions {
   readonly seed: number;
-  /** Both durations count only the variant's own turns. */
+  /** This duration and `measuredMs` count only the time in which a variant runs, not the time in which it is frozen. */
   readonly warmUpMs: number;
   readonly measuredMs: number;
   readonly clock: Clock;

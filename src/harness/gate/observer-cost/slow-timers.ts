@@ -1,5 +1,6 @@
-// Preloaded by every process and thread of a variant. A variant is frozen most of the time, so its periodic work, such as exports
-// and scrapes, is slowed down by the same factor. Timers shorter than a turn already fire only while the variant runs.
+// Preloaded by every process and thread of a variant (one tracing set-up under measurement). Variants take turns, so each is
+// frozen most of the time. This file slows its periodic work, such as exports and scrapes, by the same factor. Timers shorter
+// than a turn already fire only while the variant runs.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { TURN_MS } from './turns.ts';

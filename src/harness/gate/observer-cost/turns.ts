@@ -10,7 +10,7 @@ import { startResumeGuard } from '../../systems/members/process-pause.ts';
 
 export const TURN_MS = 50;
 
-/** A period whose ends are in milliseconds since the Unix epoch. */
+/** A period of time. Start and end are in milliseconds since the Unix epoch. */
 export interface Period {
   readonly startMs: number;
   readonly endMs: number;
@@ -49,7 +49,7 @@ export async function takeTurns(roots: readonly number[], { clock, random, isOve
   return programs.map(({ turns }) => turns);
 }
 
-/** Milliseconds of these turns that lie within a period. */
+/** Returns how many milliseconds of a program's turns lie within a period. */
 export function timeWithin(turns: readonly Period[], { startMs, endMs }: Period): number {
   return sum(turns, (turn) => Math.max(0, Math.min(turn.endMs, endMs) - Math.max(turn.startMs, startMs)));
 }

@@ -14,7 +14,7 @@ import { validateScenario } from '../../scenario/validate.ts';
 export interface VariantOrder {
   readonly seed: number;
   readonly traces: TraceOptions | undefined;
-  /** Both durations include the time in which the variant is frozen. */
+  /** This duration and `measuredMs` include the time in which the process is frozen while other variants run. */
   readonly warmUpMs: number;
   readonly measuredMs: number;
 }
