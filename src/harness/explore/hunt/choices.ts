@@ -23,7 +23,10 @@ export interface HuntTarget {
 }
 
 export interface Wishes {
-  /** Kinds of faults, and perhaps `USUAL`. Default: those of the nemesis, or else the usual ones. */
+  /**
+   * The kinds of faults that the hunt may draw; may include the keyword `USUAL`. Default: the kinds of the scenario's nemesis, or
+   * else the usual ones.
+   */
   readonly kinds?: readonly string[] | undefined;
   /** Whether a majority of a service, or all members, may be killed at once. */
   readonly majorities: boolean;
@@ -52,7 +55,7 @@ export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): C
   const wanted = new Set([...(kinds === undefined || kinds.includes(USUAL) ? usual.filter(possible) : []), ...named]);
   return [...wanted].flatMap((descriptor) => {
     const { kind, hunted } = descriptor;
-    // The system is expected to survive any fault that its scenario names, even a fault on all members.
+    // Also draw the faults that the scenario itself names. The system is expected to survive them, even a fault on all members.
     const ofScenario = [
       ...faults.flatMap((fault, at) => (fault.kind === kind ? [ownTemplate(target, 'faults', at)] : [])),
       ...ofNemesis.flatMap((choice) => (choice.kind === kind ? choice.templates : [])),
@@ -83,7 +86,8 @@ export function ownTemplate({ written }: HuntTarget, list: 'faults' | 'nemesis.m
   const path = `${list}[${at}]`;
   const own = faultsIn(written).get(path) ?? {};
   const { weight: _, ...fault } = faultTemplate.parse(own);
-  // The options of users' own kinds may be functions or secrets, which must stay in their file.
+  // A custom fault's options may be functions or secrets. So refer to the fault in the user's file (`like`) instead of copying
+  // it.
   const isPlain = isBuiltIn(fault.kind) || Object.keys(faultKind(fault.kind).options).length === 0;
   return { fault, written: isPlain ? own : { like: path } };
 }
@@ -103,7 +107,7 @@ function templatesOf(descriptor: FaultKind, members: readonly Member[], majoriti
   );
 }
 
-/** Returns a fault's possible targets. None is 'random', so that a plan hits the same members while it is shrunk. */
+/** Returns a fault's possible targets. 'random' is never one of them, so that a plan hits the same members while it is shrunk. */
 function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], majorities: boolean): string[] {
   const single = [...roleSelectors('leader', members), ...roleSelectors('follower', members), ...members.map(({ id }) => id)];
   if (hunted?.isHarsh === true) return single;
@@ -116,7 +120,7 @@ function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], maj
   return [...single, ...inServicesOf(5, 'minority'), ...many];
 }
 
-/** A kind of fault, or one of its targets, is dropped when this many such faults began and none was proven. */
+/** The hunt stops drawing a kind of fault (or one target of it) after this many such faults had no proven effect. */
 const KIND_PATIENCE = 4;
 const TARGET_PATIENCE = 2;
 

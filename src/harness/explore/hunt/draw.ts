@@ -60,7 +60,7 @@ function someOf(choices: readonly Choice[], count: number, random: Random): Choi
 
 /**
  * Draws one fault.
- * @param hasHarm whether an earlier fault destroys synced data; no system survives that repeatedly
+ * @param hasHarm whether an earlier fault of the plan destroys synced data; no system survives that repeatedly
  */
 function drawTemplate(mix: readonly Choice[], hasHarm: boolean, random: Random): Template | undefined {
   const allowed = mix.filter(({ kind }) => !(hasHarm && harmsSyncedData({ kind })));
@@ -95,7 +95,7 @@ function placed(
   if (rhythm === 'apart' || isSolitary(last) || isSolitary(next))
     return { ...next, atMs: endOf(last) + space.recoveryMs + between(0, 1_500, random) };
   if (rhythm === 'overlapping') {
-    // Each of the two faults is the only active one for a while, so that its effect can be proven.
+    // The two faults overlap only partly. Each must be the only active fault for a while, so that its effect can be proven.
     const atMs = last.atMs + Math.max(space.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
     const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + space.shortestFaultMs) };
     if (atMs < endOf(last) && mayOverlap(last, overlapping, space)) return overlapping;

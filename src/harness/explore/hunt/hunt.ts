@@ -10,7 +10,7 @@ import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
 import { describeFault, describeLoadSizes } from './describe-plan.ts';
 
-/** A try before it has run. */
+/** The facts about a try (one run of the hunt) that are known before it runs. */
 export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs' | 'loads' | 'planned'>;
 
 export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'> {
@@ -19,13 +19,13 @@ export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'
   readonly budgetMs: number;
   /** Time after which shrinking begins no further try, counted from the start of shrinking. */
   readonly shrinkMs: number;
-  /** Number of valid runs of the smallest case, which give its failure rate. */
+  /** How many valid runs of the smallest failing case are made to measure its failure rate. */
   readonly repeats: number;
   readonly clock: Clock;
   /** When aborted, no further try begins. */
   readonly signal: AbortSignal;
   play(plan: Plan, announced: Announced): Promise<Outcome>;
-  /** Awaited after each try. `smallest` is the plan of `hunt.failure`. */
+  /** Called and awaited after each try. `smallest` is the smallest failing plan so far, the one that `hunt.failure` describes. */
   onTry(hunt: Hunt, smallest: Plan | undefined): Promise<void> | void;
 }
 
@@ -38,7 +38,7 @@ export interface Hunted {
 const MAX_BROKEN = 3;
 const MAX_DRAWS = 50;
 
-/** @throws ConfigurationError if no valid scenario can be drawn */
+/** Searches for a failing plan, shrinks it, and repeats it. @throws ConfigurationError if no valid scenario can be drawn */
 export async function hunt(options: HuntOptions): Promise<Hunted> {
   const hunter = new Hunter(options);
   return hunter.run();

@@ -1,4 +1,4 @@
-// Stretches a scenario's loads to the duration of a try, and scales them to its sizes.
+// Adapts a scenario's loads to one try of a hunt: sets their duration, and scales their rate or number of users.
 
 import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
@@ -38,7 +38,7 @@ export function spanOf({ valid: { loads, faults, recoveryMs, totalDurationMs } }
   return Math.min(totalDurationMs, Math.max(0, ...timed, ...faults.map((fault) => endOf(fault) + recoveryMs)));
 }
 
-/** The options that differ from the scenario's, for each load of the plan. */
+/** Returns, for each load of the plan, the options that must differ from the scenario's. */
 export function loadChanges(target: HuntTarget, { sizes, durationMs }: Plan): Record<string, Options> {
   const { loads, operationTimeoutMs } = target.valid;
   const stretch = isStretchable(target) ? durationMs / (spanOf(target) || durationMs) : 1;
@@ -65,7 +65,7 @@ function isCounted(load: ValidLoad): boolean {
 function timesOf(load: ValidLoad, stretch: number, totalMs: number): Options {
   const startMs = Math.round(load.startTimeMs * stretch);
   const start = startMs === load.startTimeMs ? {} : { startTime: durationText(startMs) };
-  // A fixed number of iterations might be over before the first fault.
+  // Give such a load a duration instead: its fixed number of iterations might be over before the first fault.
   if (isCounted(load))
     return {
       ...start,
@@ -95,7 +95,10 @@ function stagesOf(load: ValidLoad, stretch: number, share: number): Options {
   return { stages };
 }
 
-/** Raises `maxVUs` for outages, in which each arrival holds a user until its timeout. Dropped arrivals make a try invalid. */
+/**
+ * Raises `maxVUs`, because during an outage each operation occupies a virtual user until its timeout. Without a free user,
+ * operations are dropped, which makes the try invalid.
+ */
 function enoughUsers(load: ValidLoad, share: number, operationTimeoutMs: number): Options {
   const { ratePerSecond } = executorOf(load).demand(load);
   const own = load['maxVUs'];
@@ -114,7 +117,7 @@ function rateAt(rate: number, share: number): number {
   return Number((rate * share).toPrecision(4));
 }
 
-/** Formats a duration without rounding it like `formatDuration`: '4s', '4.5s', '250ms'. */
+/** Formats a duration exactly, such as '4s', '4.5s' or '250ms'. `formatDuration` would round it. */
 export function durationText(ms: number): string {
   return ms % 100 === 0 && (ms >= 1_000 || ms === 0) ? `${ms / 1_000}s` : `${Number(ms.toFixed(3))}ms`;
 }

@@ -21,7 +21,7 @@ export const CUT_SHORT = 'the hunt was interrupted during this try';
 
 const FAILED_CHECK = 'a check of a flow fails';
 
-/** Returns a run's outcome. Violations come first among the findings, and count even if the run is otherwise invalid. */
+/** Returns a run's outcome. Correctness violations are listed first, and count even if the run is otherwise invalid. */
 export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonly Member[]): Outcome {
   const [scenario] = run.scenarios;
   if (scenario === undefined) return brokenOutcome(run.exit.reasons.join('; '));

@@ -23,7 +23,7 @@ export interface TimedFault extends Template {
 export interface Plan {
   readonly seed: number;
   readonly durationMs: number;
-  /** The loads that run, with their sizes. */
+  /** The loads that run, by name. The value is the load's size: its number of users, or its operations per second. */
   readonly sizes: Readonly<Record<string, number>>;
   readonly faults: readonly TimedFault[];
 }
@@ -55,7 +55,7 @@ export interface SearchSpace {
   /** Time in which the system may recover, between faults and after the last one. */
   readonly recoveryMs: number;
   readonly shortestFaultMs: number;
-  /** How long faults last, if the scenario's nemesis says so. */
+  /** Range of a fault's duration. Set only if the scenario's nemesis (its generator of random faults) gives one. */
   readonly lasts?: { readonly shortestMs: number; readonly longestMs: number } | undefined;
   /** Whether a member may be killed while another one is dead. */
   readonly majorities: boolean;

@@ -62,7 +62,7 @@ function warmupOf({ valid }: HuntTarget): number {
   return Math.min(valid.warmupMs, LONGEST_WARMUP_MS);
 }
 
-/** The scenario's faults, and those that its nemesis draws from the seed. */
+/** Returns the scenario's scheduled faults, plus the random faults that its nemesis draws from the seed. */
 function ownFaults(target: HuntTarget, totalDurationMs: number, seed: number): TimedFault[] {
   const { faults, nemesis } = target.valid;
   // Mark each template with its index. Drawn faults copy all fields, so the index identifies their template.

@@ -10,12 +10,18 @@ export type Sighting =
   | { readonly outcome: 'same'; readonly atMs: number | undefined }
   | { readonly outcome: 'absent' | 'invalid' };
 
-/** Failures needed to accept a gradual step. With one, a step that only makes the failure rarer could pass by luck. */
+/**
+ * A gradual step (see `Step.isGradual`) is accepted only after its plan has failed this many times. After a single failure, a
+ * step that makes the failure rarer could be accepted by luck.
+ */
 const FAILURES_OF_GRADUAL_STEP = 2;
-/** Acceptable probability of wrongly dropping a step that fails as often as the plans before it. */
+/** Accepted risk of dropping a shrinking step by bad luck, although its plan fails as often as the larger plans did. */
 const OVERLOOKED = 0.15;
 const PATIENCE = { least: 2, most: 8 };
-/** An invalid run counts as this share of a pass. It proves nothing, but shrinking must end. */
+/**
+ * Weight of an invalid run in `#wear`, where a run that passed has weight 1. An invalid run proves nothing, but must count so
+ * that shrinking ends.
+ */
 const WEAR_OF_INVALID = 0.5;
 
 /** Chooses the next plan to run. The caller runs it, and reports the outcome to `saw`. */
@@ -29,7 +35,7 @@ export class Shrinker {
    * passed will probably pass on the smaller plan too.
    */
   readonly #wear = new Map<string, number>();
-  /** Runs of the steps from the current plan, by the step's label. */
+  /** Numbers of failed and passed runs for each step that was tried on the current smallest plan, by the step's label. */
   readonly #runs = new Map<string, { failed: number; passed: number }>();
   /** Run counts of all accepted plans. They start with one assumed pass, which keeps the estimated failure rate below 100 %. */
   readonly #taken = { failed: 1, passed: 1 };
@@ -71,7 +77,7 @@ export class Shrinker {
     return true;
   }
 
-  /** Number of passes after which a step is dropped. The rarer the failure, the higher the number. */
+  /** Number of runs without the failure after which a shrinking step is dropped. The rarer the failure, the higher the number. */
   get #patience(): number {
     // Include steps that have failed at least once, even if not accepted: they also show how rare the failure is.
     const all = [this.#taken, ...[...this.#runs.values()].filter((runs) => runs.failed > 0)];

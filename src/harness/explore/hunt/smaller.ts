@@ -1,4 +1,4 @@
-// The plans that are one step smaller than a given one, the most promising first.
+// Lists the candidates for shrinking: plans that are one step smaller than a given plan, the most promising first.
 
 import { endOf, type SearchSpace, type Plan, tenths, type TimedFault } from './plan.ts';
 
@@ -12,7 +12,7 @@ export interface Step {
   readonly worth?: number;
 }
 
-/** A step must save at least this much time to be worth its runs. */
+/** A step that shortens the plan must save at least this much time, or it is not tried. */
 const MIN_SAVING_MS = 1_000;
 /** Steps that remove faults get more retries, because an irrelevant fault misleads the reader of a bug report most. */
 const WORTH_OF_FEWER_FAULTS = 2;
