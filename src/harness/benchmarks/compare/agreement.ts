@@ -7,17 +7,25 @@
 import { medianOf } from '../../../runtime/median.ts';
 
 export const AGREEMENT = {
-  /** Factor by which both stakes must have grown. That takes seven rounds or more. With 20, the
-   * rule missed one more in a hundred slowdowns of 5 % among rounds that scatter by 5 %. */
+  /**
+   * Factor by which the stakes of both bets (see above) must have grown before the sides count as the same. That takes seven
+   * rounds or more. With a factor of 20, the rule missed one more in a hundred slowdowns of 5 % among rounds that scatter by 5 %.
+   */
   gain: 60,
-  /** The median must also lie within this share of `closely`. The median of a slowdown near the limit seldom does. */
+  /**
+   * The median of the rounds must also lie within this share of the limit `closely`. That of a slowdown near the limit seldom
+   * does.
+   */
   centre: 0.25,
 } as const;
 
-/** Largest share of a stake that one round can lose, which limits the effect of a disturbed round. */
+/** Largest share of its stake that the betting test can lose in one round. This limits the effect of a disturbed round. */
 const MAX_BET = 0.95;
 
-/** Prior for the rounds' scatter, as a share of `closely`. It has the weight of `ASSUMED_ROUNDS` rounds. */
+/**
+ * Scatter of the rounds that is assumed before any is measured, as a share of the limit `closely`. The assumption has the weight
+ * of `ASSUMED_ROUNDS` rounds.
+ */
 const ASSUMED_SCATTER = 0.5;
 const ASSUMED_ROUNDS = 2;
 

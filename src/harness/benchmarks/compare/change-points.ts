@@ -37,11 +37,14 @@ export function changePoints(values: readonly number[], random: Random): ChangeP
   ];
 }
 
-/** Permutation p-value. Returns 1 once p exceeds `FALSE_RATE`, which is soon in a quiet series. */
+/**
+ * Returns the p-value of a split, by a permutation test. Stops early and returns 1 once p exceeds `FALSE_RATE`, which happens
+ * soon in a series without a change.
+ */
 function chanceOf(statistic: number, values: readonly number[], random: Random): number {
   let asLarge = 1;
   for (let permutation = 0; permutation < PERMUTATIONS; permutation++) {
-    // Rounding must not make an equal split look smaller.
+    // The tolerance keeps a floating-point error from making an equal statistic look smaller.
     if (bestSplit(random.shuffle(values)).statistic >= statistic * (1 - 1e-9)) asLarge++;
     if (asLarge > FALSE_RATE * (PERMUTATIONS + 1)) return 1;
   }

@@ -1,4 +1,4 @@
-// Compares two results. Times are reported and never gated; exact counts are.
+// Compares two results. Differences in time are only reported. Only exact counts, such as messages, can fail the comparison.
 
 import {
   COMPARISON_VERSION,
@@ -26,7 +26,10 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 export const ON_TIMES =
   'Times are reported, never gated: the same code, recorded minutes apart, differs. Slower and faster is only what lies beyond a factor of 2.5, or of 3 without a yardstick.';
 
-/** Smallest ratio for which the parts that grew are listed. Recordings of the same code often differ by less. */
+/**
+ * From this ratio of response times on, the comparison lists the parts of a request that got slower. Recordings of the same code
+ * often differ by less.
+ */
 const MIN_GROWTH = 1.5;
 
 /** Compares two runs. Both must come from `readRun`, which refuses other schemas. */

@@ -6,7 +6,7 @@ import { withoutSecrets } from '../../result/secrets.ts';
 /** Configuration keys that do not affect the measurements. */
 const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks']);
 
-/** Defaults that only some releases wrote into results. */
+/** Default values that only some releases wrote into a result's configuration. */
 const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };
 
 /** Matches fault options whose names ended in 'Ms' in the first release. */
@@ -20,7 +20,7 @@ export function loadOf({ configuration, target, nodes, seed }: ScenarioResult): 
     target: _,
     ...kept
   } = Object.fromEntries(Object.entries(withoutSecrets(configuration)).filter(([key]) => !WITHOUT_INFLUENCE.has(key)));
-  // A nemesis draws its faults from the seed.
+  // Include the seed if the scenario has a nemesis, because the seed then decides which faults happen.
   const drawn = configuration['nemesis'] === undefined ? {} : { seed };
   return alike({ ...kept, ...howReached(cluster), target, nodes: nodes.length, ...drawn }) as Record<string, unknown>;
 }

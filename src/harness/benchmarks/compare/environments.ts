@@ -38,7 +38,9 @@ const MATTERS: Readonly<Record<string, Difference['matters']>> = {
   memory: 'little',
 };
 
-/** A different kernel or Node patch hardly changes times; a different release series may. */
+/**
+ * Rates how much a difference matters. Another patch release of the kernel or of Node hardly changes times; another series may.
+ */
 function weigh(what: string, base: string, head: string): Difference['matters'] {
   const seriesOf = (version: string) => version.split('.', what === 'Node' ? 1 : 2).join('.');
   return MATTERS[what] ?? (seriesOf(base) === seriesOf(head) ? 'little' : 'some');

@@ -32,7 +32,7 @@ import { estimateDifference, type PairedEstimate, signedRankTest } from './signe
 
 export interface Look {
   readonly rounds: number;
-  /** Share of each error level that this look spends. All shares together make 1. */
+  /** Share of each significance level that this look (scheduled test) may use. The shares of all looks add up to 1. */
   readonly share: number;
 }
 
@@ -55,7 +55,7 @@ export const HUGE = { rounds: 4, change: Math.log(1.5), chance: 0.02 } as const 
  */
 export const GROWN = { rounds: 10, change: Math.log(1.1), chance: 0.25 } as const satisfies Leap;
 
-/** A shortcut rule: a change is decided if each of the first `rounds` rounds exceeds it. */
+/** A shortcut rule for large changes: the verdict is reached early if each of the first `rounds` rounds exceeds `change`. */
 export interface Leap {
   readonly rounds: number;
   /** ln of the ratio that each round must exceed. */
@@ -67,26 +67,26 @@ export interface Leap {
 /** Probability that a gate calls any unchanged benchmark slower. Likewise for faster. */
 export const CHANGE_LEVEL = 0.005;
 
-/** Probability that a difference of `CLOSELY` is called the same. */
+/** Accepted probability that a true difference as large as `CLOSELY` gets the verdict 'same'. */
 export const SAME_LEVEL = 0.05;
 
-/** Slowdowns below this do not count. */
+/** Smallest slowdown that is reported (3 %), as ln of the ratio. */
 export const MIN_CHANGE = Math.log(1.03);
 
-/** Differences below this count as the same. */
+/** Differences below this limit (5 %, as ln of the ratio) can get the verdict 'same'. */
 export const CLOSELY = Math.log(1.05);
 
 export type GateWord = 'slower' | 'faster' | 'same' | 'undecided';
 
 export interface Judgement {
   readonly verdict: GateWord;
-  /** Number of rounds on which the verdict, or else the latest look, is based. 0 before the first look. */
+  /** Number of rounds on which the verdict is based, or else the latest scheduled test (see `LOOKS`). 0 before the first test. */
   readonly rounds: number;
-  /** Number of all rounds, including those after the look. */
+  /** Number of all measured rounds, including those after the test that `rounds` refers to. */
   readonly measured: number;
-  /** Estimate of ln(HEAD / BASE) from the judged rounds, or from all rounds before the first look. */
+  /** Estimate of ln(HEAD / BASE) from the judged rounds, or from all rounds before the first scheduled test. */
   readonly estimate: PairedEstimate | undefined;
-  /** p-values, adjusted for all looks so far and all benchmarks; 1 before the first look. */
+  /** p-values, adjusted for the number of tests so far and of benchmarks. 1 before the first scheduled test. */
   readonly pSlower: number;
   readonly pFaster: number;
 }
@@ -95,15 +95,15 @@ export interface Judgement {
 export type LeastChanges = (id: string) => number;
 
 interface State {
-  /** p-values over the looks so far, not yet adjusted for the number of benchmarks. */
+  /** p-values over the scheduled tests so far, not yet adjusted for the number of benchmarks. */
   pSlower: number;
   pFaster: number;
   judgement: Judgement;
 }
 
 /**
- * Judges each benchmark at the first look that decides. Later rounds, and those of an incomplete
- * look, do not count. So this can be called after every look, and again for all rounds.
+ * Judges each benchmark at the first scheduled test (see `LOOKS`) that reaches a verdict. Later rounds do not count, nor do
+ * rounds between two tests. So this can be called after every test, and again for all rounds.
  * @param benchmarks the rounds of each, in the order in which they were measured
  */
 export function judgeRounds(
@@ -116,14 +116,17 @@ export function judgeRounds(
   );
 }
 
-/** Judges the rounds that confirm a slowdown. Early agreement does not apply: only a look can call them the same. */
+/**
+ * Judges the extra rounds that confirm a slowdown. They cannot end early as 'same' (agreement.ts); only a scheduled test decides
+ * that.
+ */
 export function judgeRerun(rounds: readonly number[], leastChange = MIN_CHANGE): Judgement {
   return known(judgeLooks(new Map([['', rounds]]), () => leastChange).get(''), 'it is judged');
 }
 
 /**
- * Judges benchmarks at the scheduled `LOOKS`.
- * @param agreement returns the number of rounds after which a benchmark counts as the same without a look, if any
+ * Judges benchmarks at the scheduled tests, `LOOKS`.
+ * @param agreement returns the number of rounds after which a benchmark counts as the same without such a test, if any
  */
 export function judgeLooks(
   benchmarks: ReadonlyMap<string, readonly number[]>,
@@ -158,7 +161,7 @@ export function judgeLooks(
   return new Map([...states].map(([id, { judgement }]) => [id, judgement]));
 }
 
-/** An undecided benchmark is harmless if it is at most this much slower. */
+/** An undecided benchmark counts as harmless if it is at most 20 % slower. The value is ln of that ratio. */
 export const HARMLESS = Math.log(1.2);
 const HARMLESS_CONFIDENCE = 0.93;
 
@@ -202,7 +205,7 @@ export function conclude(
   return { verdict: 'undecided', reason };
 }
 
-/** Why an undecided benchmark got no more rounds; undefined if it had all of them. */
+/** Returns why an undecided benchmark got fewer than the maximum number of rounds, or undefined if it got all. */
 function cutShort({ measured }: Judgement, by: CutShort): string | undefined {
   const [least, most] = [known(LOOKS[0], 'there is a first look').rounds, known(LOOKS.at(-1), 'and a last').rounds];
   if (measured >= most) return undefined;
@@ -216,12 +219,12 @@ function percent(logarithm: number): string {
   return `${change < 0 ? '-' : '+'}${Math.abs(change).toFixed(1)} %`;
 }
 
-/** Confidence of the interval at a look, for both directions of a change together. */
+/** Returns the confidence level of the two-sided interval at one scheduled test. */
 function confidenceAt({ share }: Look): number {
   return 1 - 2 * CHANGE_LEVEL * share;
 }
 
-/** Judges the rounds before the first look, when only a `Leap` can decide. */
+/** Judges a benchmark that has too few rounds for the first scheduled test. Only a shortcut rule (`Leap`) can decide then. */
 function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: number, leaps: readonly Leap[]): State {
   const first = known(LOOKS[0], 'there is a first look');
   const confidence = confidenceAt(first);

@@ -80,7 +80,7 @@ export function summariseValidation({ gates }: Pick<Validation, 'gates'>): Valid
   };
 }
 
-/** Returns the rounds of benchmarks without an injection, whose two sides are interchangeable. */
+/** Returns the rounds of the benchmarks that had no injected slowdown, so that BASE and HEAD are interchangeable. */
 function roundsOfTheSame({ benchmarks }: ValidationGate): number[][] {
   const same = benchmarks.filter(({ injected, first }) => injected === undefined && first.length > 0);
   return same.map(({ first }) => first.map(logRatio));
@@ -150,7 +150,7 @@ function isCalled(control: Control, rounds: readonly ValidationRound[], eitherWa
     const [base, head] = [first.flatMap((round) => round.base), first.flatMap((round) => round.head)];
     return mannWhitney(base, head) <= RAW_LEVEL && isChange(base, head);
   }
-  // benchstat measures BASE first and then HEAD, so this compares the two halves of the rounds.
+  // benchstat measures BASE first and then HEAD. To imitate that, take BASE and HEAD from different halves of the rounds.
   const half = first.length >>> 1;
   if (half === 0) return false;
   const base = first.slice(0, half).map((round) => medianOf(round.base));

@@ -26,7 +26,7 @@ export function growthOf(base: ScenarioResult, head: ScenarioResult, leastRatio:
   });
 }
 
-/** Replaces a path's response time with the exact percentile from the headline, because traces only lie near it. */
+/** Replaces a critical path's response time with the run's exact p50 or p99, because the sampled traces only approximate it. */
 function timed({ headline = [], loads = [] }: ScenarioResult, path: CriticalPath): CriticalPath {
   const entry = headline.find(({ phase, load }) => phase === path.phase && load === (loads.length > 1 ? path.load : undefined));
   const exactMs = path.bucket === 'p50' || path.bucket === 'p99' ? entry?.[path.bucket] : undefined;

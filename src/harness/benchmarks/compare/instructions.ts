@@ -9,7 +9,7 @@
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
 
-/** Seeds of the processes of each side. */
+/** Random seeds for the processes that count instructions. BASE and HEAD use the same ones. */
 export const COUNT_SEEDS: readonly number[] = [1, 2, 3];
 
 /** Smallest change that counts: half of the 1 % that instruction counting is meant to detect. */

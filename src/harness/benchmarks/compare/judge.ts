@@ -6,16 +6,22 @@
 import { medianOf } from '../../../runtime/median.ts';
 import type { Measurement, Quantity, VerdictWord } from '../../result/comparison.ts';
 
-/** 'slower' and 'faster' need the whole interval beyond this factor. */
+/** The verdicts 'slower' and 'faster' need the whole confidence interval of HEAD / BASE beyond this factor. */
 const CLEARLY = 2.5;
 
-/** Replaces `CLEARLY` for results without a yardstick. Two such runs of one commit differed by a factor of 2.5. */
+/**
+ * Replaces `CLEARLY` for results that did not measure the machine's speed (yardstick.ts). Two such runs of one commit differed by
+ * a factor of 2.5.
+ */
 export const CLEARLY_WITHOUT_YARDSTICK = 3;
 
-/** 'same' needs the whole interval within this factor. */
+/** The verdict 'same' needs the whole confidence interval of HEAD / BASE within this factor. */
 const CLOSELY = 1.25;
 
-/** Minimum number of ratios to estimate drift. With fewer, a single ratio could move the median. */
+/**
+ * Minimum number of benchmarks from whose median ratio a change in the machine's speed (drift) is estimated. With fewer, a single
+ * benchmark could move the median.
+ */
 const MIN_FOR_DRIFT = 5;
 
 export type Compared = Omit<Measurement, 'ratio' | 'corrected' | 'ratioInterval' | 'verdict' | 'reason'>;
@@ -48,7 +54,10 @@ export function driftOf(measurements: readonly Measurement[]): { ratio: number; 
 export interface MachineSpeed {
   /** HEAD / BASE of the time for the same work, above 1 if the machine was slower. */
   readonly ratio: number;
-  /** Source of the ratio. 'benchmarks' is their common drift, which may also be due to the code. */
+  /**
+   * Source of the ratio: the fixed reference work of yardstick.ts, or the change that all benchmarks have in common. The latter
+   * may also be due to the code.
+   */
   readonly by: 'yardstick' | 'benchmarks';
 }
 
@@ -70,7 +79,7 @@ export function judge(measurement: Measurement, machine: MachineSpeed | undefine
   return isCloseTo(known) || (mayWait && isCloseTo(1)) ? { ...judged, verdict: 'same' } : judged;
 }
 
-/** Divides by the correction, but only towards 1 and not past it. */
+/** Divides `ratio` by the correction for the machine's speed, but moves it only towards 1, and not past 1. */
 function weakened(ratio: number, correction: number): number {
   return medianOf([1, ratio, ratio / correction]);
 }

@@ -10,7 +10,7 @@ import type { Run, Speed } from '../../result/schema.ts';
  */
 const TELLING = ['arithmetic', 'systemCall'] as const;
 
-/** HEAD / BASE of the time for the same work; undefined if either has no yardstick. */
+/** Returns HEAD / BASE of the time for the same reference work (yardstick.ts). Undefined if either result did not measure it. */
 export function speedRatio(base: Speed | undefined, head: Speed | undefined): number | undefined {
   if (base === undefined || head === undefined) return undefined;
   const ratios = TELLING.map((kernel) => head[kernel] / base[kernel]);

@@ -15,7 +15,7 @@ export function compareMicrobenchmark([base, head]: Pair): Measurement[] {
   const failure = failureOf(base, 'BASE') ?? failureOf(head, 'HEAD');
   const [baseP99, headP99] = [p99Of(base), p99Of(head)];
   const p99 = { ...common, metric: 'p99', ...sides(baseP99, headP99) };
-  // Most benchmarks have too few samples for a p99.
+  // Compare p99 only if both results have one. Most benchmarks have too few samples for it.
   return [relate(median, failure), ...(baseP99 !== undefined && headP99 !== undefined ? [relate(p99, failure)] : [])];
 }
 
@@ -95,7 +95,7 @@ export function compareInstructions([base, head]: Pair, environments: readonly [
   return [{ benchmark: base.id, count: 'instructions', ...counts, verdict, ...(reason !== undefined && { reason }) }];
 }
 
-/** Counts that `other` lacks, such as 'raft/read-index-round messages'. They cannot be gated. */
+/** Lists the counts that `one` has and `other` lacks, such as 'raft/read-index-round messages'. They cannot be compared. */
 export function countsMissing(one: Microbenchmark, other: Microbenchmark): string[] {
   const names = Object.keys(one.counts?.counted ?? {});
   const missing = names.filter((name) => other.counts?.counted[name] === undefined);

@@ -1,4 +1,5 @@
-// Compares two files of other benchmark runners. They have no yardstick, and no exact counts.
+// Compares two result files of other benchmark runners. Such files have no measurement of the machine's speed, and no exact
+// counts.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Figure } from '../formats/figures.ts';

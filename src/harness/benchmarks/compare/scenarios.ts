@@ -10,7 +10,7 @@ import { configurationDifferences, loadOf } from './configurations.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
 
-/** A reason names at most this many differences. */
+/** The explanation of why two runs cannot be compared names at most this many differences in their configurations. */
 const MAX_DIFFERENCES = 3;
 
 /** A rise in the failure rate is reported if the rate doubled and rose by `SOME_MORE`, or if it rose by `MUCH_MORE`. */
@@ -116,7 +116,7 @@ function quantile(histogram: LatencyHistogram | undefined, percentile: number): 
   return { value: us / 1_000, interval95: [interval[0] / 1_000, interval[1] / 1_000] };
 }
 
-/** Figures that a run has only once. They have no interval, and so no verdict. */
+/** Returns the figures that have a single value per run. They have no confidence interval, and so get no verdict. */
 function singles(base: ScenarioResult, head: ScenarioResult): Compared[] {
   const both = (metric: string, unit: 'ms' | 'per second', before?: number, after?: number): Compared[] => {
     if (before === undefined || after === undefined) return [];

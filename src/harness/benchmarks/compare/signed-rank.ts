@@ -7,7 +7,7 @@ import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
 
 export interface PairedEstimate {
-  /** Median of the means of any two differences, including each with itself. */
+  /** The Hodges-Lehmann estimate: the median of the means of all pairs of differences, including each paired with itself. */
   readonly estimate: number;
   readonly low: number;
   readonly high: number;
@@ -44,7 +44,9 @@ function walshAverages(differences: readonly number[]): Float64Array {
   return means.sort();
 }
 
-/** Rank of the mean that ends the interval, from 1, and the confidence that this gives. */
+/**
+ * Returns the rank (from 1) of the pairwise mean at which the confidence interval ends, and the confidence that this achieves.
+ */
 function rankOf(n: number, confidence: number): { readonly rank: number; readonly achieved: number } {
   const tail = (1 - confidence) / 2;
   const probabilities = signedRankDistribution(n);
@@ -99,7 +101,7 @@ export function signedRankDistribution(n: number): Float64Array {
   return signSums(Array.from({ length: n }, (_, at) => at + 1));
 }
 
-/** Probability of each sum, from 0 to that of all ranks, if a fair coin decides on each rank. */
+/** Returns the probability of each sum of ranks, from 0 to their total, if each rank is included with probability 1/2. */
 function signSums(ranks: readonly number[]): Float64Array {
   const probabilities = new Float64Array(1 + sum(ranks));
   probabilities[0] = 1;

@@ -15,7 +15,7 @@ import { judgeInstructions } from './instructions.ts';
 import { speedRatio } from './machine-speed.ts';
 import { faultTimes } from './scenarios.ts';
 
-/** Minimum number of points for a band. Fewer give no useful deviation. */
+/** Minimum number of points for computing a series' usual range (its band). Fewer give no useful deviation. */
 const MIN_FOR_BAND = 5;
 
 /** Standard deviation / median absolute deviation, for a normal distribution. */
@@ -64,7 +64,7 @@ export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: Tr
     run.schema === 'foreign' ? { CPU: run.cpu ?? 'not stated' } : fingerprintOf(run.environment);
   const results = ordered.map((run) => ({ ...nameOf(run), machine: machineOf(factsOf(run)) }));
   const series = new Map<string, Growing>();
-  // Speed of each machine when its yardstick first ran.
+  // Reference speed of each machine: the first one that was measured on it (see yardstick.ts).
   const speeds = new Map<number, Speed>();
   const variants = new Map<string, number>();
   const formerIds = new Map(runs.flatMap(formerIdsOf));
@@ -191,7 +191,10 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
   ];
 }
 
-/** Compares each point with the first of its level, so that small steps add up to a change. */
+/**
+ * Finds the changes in a series of instruction counts. Compares each point with the first one since the last change, so that
+ * small steps add up to a change.
+ */
 function exactChanges(counts: readonly (readonly number[])[]): NonNullable<Trend['changes']> {
   let [level = []] = counts;
   return counts.flatMap((each, at) => {

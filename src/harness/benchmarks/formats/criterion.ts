@@ -17,7 +17,7 @@ export const criterion: Format = {
     const lines = text.split('\n').flatMap((line) => line.trim() || []);
     const readings = lines.flatMap((line, at): RunnerReading[] => {
       const [, name, low, lowUnit = '', typical, unit = '', high, highUnit = ''] = ESTIMATE.exec(line) ?? [];
-      // A long name has a line of its own.
+      // Criterion prints a long name on a line of its own, before the times.
       const benchmark = name === undefined ? undefined : name.trim() || lines[at - 1];
       if (benchmark === undefined) return [];
       const inUnit = (value: string | undefined, own: string) => (Number(value) * scaleOf(own).factor) / scaleOf(unit).factor;

@@ -16,7 +16,7 @@ export const MAX_OUTPUT_BYTES = 256 * 2 ** 20;
 
 /** One measured quantity of one benchmark. */
 export interface Figure extends Pick<Scale, 'unit' | 'label' | 'isMemory'> {
-  /** The benchmark's name, followed by the label. */
+  /** The benchmark's name, followed by the label of its unit (such as 'B/op'), if there is one. */
   readonly id: string;
   readonly benchmark: string;
   readonly better: 'lower' | 'higher';
@@ -57,7 +57,7 @@ export function readFigures(printed: string, source: string): Figures | undefine
   return undefined;
 }
 
-/** Readings of the same name are samples of one figure, as with Go's -count. */
+/** Turns readings into figures. Readings of the same name are samples of one figure, as with Go's -count. */
 function figuresOf(readings: readonly RunnerReading[], source: string): Pick<Figures, 'figures' | 'skipped'> {
   const scaled = readings.map((reading) => {
     const scale = scaleOf(reading.unit);

@@ -9,7 +9,7 @@ export interface RunnerReading {
   readonly benchmark: string;
   /** The runner's unit, such as 'ns/op', 's' or 'MB/s'. */
   readonly unit: string;
-  /** Default: what the unit implies. */
+  /** Whether lower or higher values are better. Default: derived from the unit. */
   readonly better?: 'lower' | 'higher' | undefined;
   readonly values: readonly number[];
   /** The runner's own confidence interval, for runners that do not report their samples. */

@@ -27,7 +27,8 @@ export const go: Format = {
     if (lines.length === 0) return undefined;
     const failure = FAILURE.exec(text)?.[0];
     if (failure !== undefined) throw new ResultError('invalid', `the benchmarks failed: ${failure.trim()}`);
-    // With -cpu 1,2 the suffix tells benchmarks apart. Otherwise it only describes the machine, and is removed.
+    // With -cpu 1,2 the GOMAXPROCS suffix tells benchmarks apart. If all names have the same suffix, it only describes the
+    // machine, and is removed.
     const isOfMachine = new Set(lines.map(({ name }) => PROCESSORS.exec(name)?.[0])).size === 1;
     const readings = lines.flatMap(({ place, name, values }) =>
       values.map(([unit, value]): RunnerReading => ({
@@ -71,7 +72,7 @@ function valuesOf([iterations = '', ...pairs]: readonly string[]): Line['values'
   return values.map((value, at) => [pairs[2 * at + 1] as string, Number(value)]);
 }
 
-/** Reads numbers that follow what the benchmark printed, with or without a line break. */
+/** Reads a result's numbers from the end of a line that may begin with the benchmark's own output. */
 function valuesAfterText(line: string): Line['values'] | undefined {
   const fields = line.split(/\s+/);
   const at = fields.indexOf('ns/op');

@@ -28,7 +28,7 @@ export const hyperfine: Format = {
     if (!hasList(json, 'results')) return undefined;
     const { results } = fitted(schema, json);
     const readings = results.map(({ command, median, times, exit_codes: codes, parameters }) => {
-      // A command that fails early would look fast.
+      // Refuse results with failed runs, because a command that fails early would look fast.
       if (codes.some((code) => code !== 0))
         throw new ResultError('invalid', `'${command}' failed while it was timed; if that is intended, end it with '|| true'`);
       // Add the parameters to the name if commands are equal, as when only --prepare uses a parameter.

@@ -1,7 +1,7 @@
 // Converts the units of other runners to common ones, so that 900 µs can be compared with 1.1 ms.
 
 export interface Scale {
-  /** 'per operation' is a plain number. */
+  /** The common unit. 'per operation' stands for a plain number, such as a count of allocations. */
   readonly unit: 'ns' | 'bytes' | 'per second' | 'per operation';
   readonly factor: number;
   /** Whether lower or higher values are better. Undefined if the unit does not imply it. */

@@ -54,7 +54,9 @@ export function primeLoops(): void {
   emptySink();
 }
 
-/** Calls in one comparison. They take at least 0.1 ms, so that reading the clock does not matter. */
+/**
+ * Number of calls in one comparison with an empty function. They take at least 0.1 ms, so that reading the clock does not matter.
+ */
 const COMPARED_CALLS = 20_000;
 const COMPARISONS = 21;
 

@@ -7,7 +7,7 @@ import { timesAnEmptyCall } from './batch.ts';
 import type { Counts } from './benchmark.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
-/** Real work takes at least this long. */
+/** A call that is faster than this cannot have done any work. */
 const MIN_NANOSECONDS = 1;
 
 /** Calls that take at least this long certainly do work, and are not compared with an empty call. */

@@ -22,7 +22,8 @@ const UNSUPPORTED = new Set([
 
 export type FileKind =
   /**
-   * 'suite' has a default export. 'script' uses tinybench or mitata. 'unknown' is a helper, or imports its runner through one.
+   * 'suite' has a default export. 'script' uses tinybench or mitata. 'unknown' is a helper module, or a file that imports its
+   * benchmark runner through a helper.
    */
   | { readonly is: 'suite' | 'vitest' | 'script' | 'unknown'; readonly text: string }
   | { readonly is: 'unsupported'; readonly text: string; readonly reason: string };

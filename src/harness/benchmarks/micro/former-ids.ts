@@ -11,10 +11,12 @@ export interface BenchmarkIds {
   readonly formerId?: string | undefined;
 }
 
-/** Longer former ids are dropped. The former id of a table row can contain all of the row's data. */
+/**
+ * Ids of version 0.1 that are longer than this are dropped. Such an id of a `test.each` row can contain all of the row's data.
+ */
 const MAX_FORMER_ID_LENGTH = 4_096;
 
-/** 'Größe prüfen' becomes 'gr-e-pr-fen'. */
+/** Turns a name into an id as version 0.1 did: 'Größe prüfen' becomes 'gr-e-pr-fen'. */
 function formerSlug(text: string): string {
   const words = text.toLowerCase().match(/[a-z0-9]+/g);
   return words?.join('-') ?? 'benchmark';
@@ -45,7 +47,7 @@ export function splitMetricId(metric: string): [id: string, suffix: string] {
   return [id, metric.slice(id.length)];
 }
 
-/** Returns a benchmark's family: the former id without its number. Former ids in one family differ only by that number. */
+/** Returns a benchmark's family: its id in version 0.1, without the number that told benchmarks of the same name apart. */
 function familyOf({ id, formerId = id }: BenchmarkIds): string {
   return formerId.replace(/(-no-\d+)+$/, '');
 }
@@ -68,11 +70,12 @@ function benchmarksOf(result: Result): BenchmarkIds[] {
 /** Matches the hash suffix that distinguishes the ids of names with the same words. */
 const MARK = /-[\da-f]{6}(-no-\d+)?$/;
 
-/** Derives former ids for a result that does not state them. The rows of tables cannot be derived. */
+/** Derives the ids of version 0.1 for a result that does not state them. That is impossible for rows of `test.each` tables. */
 function deriveFormerIds(benchmarks: readonly BenchmarkIds[]): BenchmarkIds[] {
   const withoutMark = (id: string): string => id.replace(MARK, '');
   const stems = Map.groupBy(benchmarks, ({ id }) => withoutMark(id));
-  // A real hash suffix is on all names with the same words. Otherwise the digits belong to the name, as in 'sort-100000'.
+  // A real hash suffix appears on all names that have the same words. Otherwise the digits belong to the name, as in
+  // 'sort-100000'.
   const isMarked = (id: string): boolean => {
     const same = stems.get(withoutMark(id)) ?? [];
     return same.length > 1 && same.every((each) => MARK.test(each.id));
@@ -83,7 +86,7 @@ function deriveFormerIds(benchmarks: readonly BenchmarkIds[]): BenchmarkIds[] {
   });
 }
 
-/** Returns the families of a newer result in which at least one id differs from its former id. */
+/** Returns the families (see `familyOf`) in which at least one benchmark's id differs from its id in version 0.1. */
 function changedFamilies(result: Result): [string, BenchmarkIds[]][] {
   const stated = benchmarksOf(result);
   const all = stated.some(({ formerId }) => formerId !== undefined) ? stated : deriveFormerIds(stated);

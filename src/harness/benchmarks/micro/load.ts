@@ -25,7 +25,7 @@ export interface BenchmarkFile {
   readonly project: string;
   /** Path of the benchmark file, relative to the project. */
   readonly file: string;
-  /** Checkout whose modules are refused, because they belong to no commit. */
+  /** Path of the user's checkout. Loading modules from there is refused, because they may not match the measured commit. */
   readonly forbidden?: string | undefined;
 }
 
@@ -158,7 +158,9 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
   return { ...empty, benchmarks, notes, isReusable: false };
 }
 
-/** Version 0.1 numbered the tasks of tinybench as they were added, not as they ran. */
+/**
+ * Returns the benchmarks' names in version 0.1, which numbered tinybench's tasks in the order in which they were added, not run.
+ */
 function findFormerNames(found: readonly Offer[]): (string | undefined)[] {
   const file = found.find(({ tasks }) => tasks !== undefined)?.tasks?.[0];
   const titles = file && findFormerTitles(file);

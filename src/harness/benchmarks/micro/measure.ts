@@ -13,7 +13,7 @@ import { countTwice, doubtOf, failed } from './doubts.ts';
 import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
 import { summarise } from './statistics.ts';
 
-/** Share of the budget for compiling, and for finding the size of a batch. */
+/** Share of the time budget for the warm-up, in which V8 compiles the code and the batch size is found. */
 const WARM_UP_SHARE = 0.25;
 
 /** Minimum number of samples for a 95 % interval of the median. */
@@ -120,7 +120,7 @@ function samplesOf(task: Task | undefined): readonly number[] {
   return samples;
 }
 
-/** Returns undefined if the allocation is too small for the resolution of V8's counter. */
+/** Returns the heap bytes per operation, or undefined if the allocation is too small for the resolution of V8's counter. */
 function heapBytes(allocatedBytes: number, operations: number): number | undefined {
   // Node counts allocated bytes from version 26 on.
   if (!Number.isFinite(allocatedBytes)) return undefined;

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 /** Folders whose names say nothing about their benchmarks. */
 const PLAIN_FOLDERS = /^(benchmarks?|bench|benches|src|lib|packages|apps|tests?|__.*__)$/;
 
-/** 'JSON.parse (small)' becomes 'json-parse-small'. Letters and digits of any script stay. */
+/** Turns a name into part of an id: 'JSON.parse (small)' becomes 'json-parse-small'. Letters and digits of any script stay. */
 export function slugOf(text: string): string {
   const words = text
     .normalize()

@@ -9,7 +9,10 @@ import type { ThreadUse } from '../../result/schema.ts';
 /** Scheduler statistics of the main thread: ns running, ns waiting to run, time slices. */
 const ACCOUNT = '/proc/self/schedstat';
 
-/** The counters have different origins, so only differences are meaningful. */
+/**
+ * A reading of the clock, and of the time that this thread ran and waited for a CPU. Only differences between readings are
+ * meaningful.
+ */
 interface Account {
   readonly clockMs: number;
   readonly ranMs: number;

@@ -15,7 +15,7 @@ import { serveVitest } from './runners/vitest-servers.ts';
 
 const PROGRAM = fileURLToPath(entryPoint(new URL('./file-program.ts', import.meta.url), import.meta.url));
 
-/** Base of the timeout between two messages from a file's process. Time for measuring a benchmark is added to it. */
+/** A benchmark file's process times out if it sends no message for this long, plus the time for measuring one benchmark. */
 const SILENCE_MS = 60_000;
 
 export interface ProjectOptions extends MicroOptions {

@@ -16,7 +16,7 @@ export interface ReadyBenchmark extends SelfTimed {
   readonly operation: () => unknown;
   readonly operationsPerCall: number;
   readonly count: (() => Counts | Promise<Counts>) | undefined;
-  /** Whether other processes do the work. */
+  /** Whether the benchmark runs a command, so that child processes do the measured work. */
   readonly isProcess: boolean;
 }
 

@@ -34,10 +34,15 @@ function allocation(): void {
 
 const MEMORY_STEPS = 10_000;
 
-/** One cycle through 8 MiB, more than most L2 caches hold. Each slot points to the next. */
+/**
+ * Data for the memory kernel: each slot holds the index of the next, in one cycle through 8 MiB. That is more than most L2 caches
+ * hold.
+ */
 const chain = new Int32Array(2 ** 21);
 
-/** A linear congruential generator of full period visits each place once (Hull, Dobell, 1962). */
+/**
+ * Links the slots of `chain` with a linear congruential generator. Its full period visits each slot once (Hull, Dobell, 1962).
+ */
 function fillChain(): void {
   for (let place = 0; place < chain.length; place++)
     chain[place] = (Math.imul(place, 1_664_525) + 1_013_904_223) & (chain.length - 1);
@@ -77,7 +82,7 @@ export class MachineSpeed {
       this.#folder = makeTemporaryFolder('yardstick');
       this.#file = openSync(join(this.#folder, 'file'), 'w');
     } catch {
-      // The run goes on without a yardstick.
+      // Without a scratch file, the run continues but does not record the machine's speed.
     }
     fillChain();
     // Warm up the kernels, so that they are compiled before they are measured.

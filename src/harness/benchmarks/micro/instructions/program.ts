@@ -15,12 +15,12 @@ import type { ReadyBenchmark } from '../ready-benchmark.ts';
 import { ANSWER_FILE, type CountAnswer, type CountJob, DUMP_FILE, VGDB_PREFIX } from './protocol.ts';
 import { countUntilSteady } from './stretches.ts';
 
-// vitest replaces `process.exit`.
+// Keep the real `process.exit`, because vitest replaces it.
 const exit = process.exit.bind(process);
 const job = JSON.parse(known(process.argv[2], 'the job is the argument')) as CountJob;
 const collectGarbage = known(globalThis.gc, 'node runs with --expose-gc');
 
-/** Buffer for the start of a dump, where the total follows the command line. */
+/** Buffer for the start of a callgrind dump file, which has the instruction total after the command line. */
 const head = Buffer.alloc(16 * 1_024);
 let dumps = 0;
 
@@ -30,7 +30,7 @@ function pathOfDump(number: number): string {
 }
 
 function instructionsOf(batch: () => unknown): number {
-  // Every stretch begins with an empty young generation, so each collects it equally often.
+  // Empty V8's young generation first, so that each counted batch has the same number of garbage collections.
   collectGarbage({ type: 'minor' });
   getPriority();
   batch();
@@ -65,7 +65,7 @@ async function switchOnCallgrind(): Promise<void> {
 
 async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
   if (benchmark.kind === 'async') return { is: 'asynchronous' };
-  // Otherwise the garbage from loading would be collected during a counted stretch.
+  // Collect now, or the garbage from loading would be collected while instructions are counted.
   collectGarbage();
   await switchOnCallgrind();
   const { extraShare = 0 } = job;

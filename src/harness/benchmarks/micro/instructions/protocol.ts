@@ -6,7 +6,7 @@ export interface CountedBenchmark {
   readonly file: string;
   /** Name by which the file knows the benchmark. */
   readonly name: string;
-  /** Checkout whose modules are refused, because they belong to no commit. */
+  /** Path of the user's checkout. Loading modules from there is refused, because they may not match the measured commit. */
   readonly checkout?: string | undefined;
   /** Share of extra calls that inflate the count per operation, to test the gate. 0.01 is 1 % more work. */
   readonly extraShare?: number | undefined;
@@ -20,7 +20,7 @@ export interface CountJob extends CountedBenchmark {
 export interface InstructionCount {
   /** Instructions of the main thread for one operation. */
   readonly perOperation: number;
-  /** Whether consecutive stretches agreed. If not, `perOperation` is the median of the later half. */
+  /** Whether consecutive batches of calls had nearly equal counts. If not, `perOperation` is the median of the later half. */
   readonly isSteady: boolean;
 }
 

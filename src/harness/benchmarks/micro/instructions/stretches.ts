@@ -4,13 +4,13 @@
 import { known } from '../../../../runtime/assert.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 
-/** Minimum instructions in a stretch. Starting and ending one costs a few thousand. */
+/** Minimum number of instructions in a stretch (one counted batch of calls). Starting and ending one costs a few thousand. */
 const STRETCH = 10e6;
 
 /** Number of full-length stretches to discard at the start, while V8 compiles the code. */
 const WARM_UP_STRETCHES = 3;
 
-/** Number of consecutive stretches that must agree within `AGREEMENT`. */
+/** The count is steady when this many consecutive batches differ by at most the share `AGREEMENT`. */
 const AGREEING = 3;
 const AGREEMENT = 0.002;
 

@@ -48,7 +48,7 @@ export async function offerTree(tree: Tree, suite: Declared, outer: readonly Dec
   await open.get(suite)?.();
 }
 
-/** Runs the `before` hooks. Returns a function that runs the `after` hooks and their clean-ups. */
+/** Runs the `before` hooks. Returns a function that runs the `after` hooks, and the clean-up functions that hooks returned. */
 export async function runHooks(hooks: Hooks | undefined, of: 'All' | 'Each', ...values: unknown[]): Promise<() => Promise<void>> {
   const cleanUps: unknown[] = [];
   for (const hook of hooks?.[`before${of}`] ?? []) cleanUps.unshift(await hook(...values));

@@ -19,7 +19,10 @@ interface Mitata {
   group(...args: unknown[]): unknown;
 }
 
-/** The value that a benchmark's generator yields, unless that is a plain function. Numbered fields make the parameters. */
+/**
+ * The value that a benchmark's generator yields, unless that is a plain function. Its numbered fields are functions that compute
+ * the call's arguments.
+ */
 interface Yielded {
   readonly bench?: Work;
   readonly manual?: Work;
@@ -29,7 +32,7 @@ interface Yielded {
 
 const trials: { readonly groups: readonly string[]; readonly trial: Trial; readonly work: Work }[] = [];
 
-/** The exports that replace those of `real`. */
+/** Returns replacements for mitata's exports, which hand the benchmarks to Windtunnel instead of measuring them. */
 export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'group' | 'run' | 'measure', unknown> {
   let groups: readonly string[] = [];
   const bench = (...args: unknown[]) => {

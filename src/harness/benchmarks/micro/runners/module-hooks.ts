@@ -34,7 +34,7 @@ const WRAPPED = /^windtunnel-([a-z-]+):(.*)$/;
 
 export interface ProjectPlace {
   readonly root: string;
-  /** Checkout whose modules are refused, because they are not those of the commit. */
+  /** Path of the user's checkout. Loading modules from there is refused, because they may not match the measured commit. */
   readonly forbidden?: string | undefined;
   /** Folder of a vitest that runs in this process and measures with a `Bench` of its tinybench. */
   readonly vitest?: string | undefined;

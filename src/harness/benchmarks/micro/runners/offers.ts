@@ -17,7 +17,7 @@ export interface Declared {
 export interface Offer {
   /** Names of the enclosing groups, and the benchmark's own. */
   readonly path: readonly string[];
-  /** Name of a tinybench `Bench`. It is part of an id only where the path is not enough. */
+  /** Name of the tinybench `Bench` that has this benchmark. It becomes part of the id only if `path` is ambiguous. */
   readonly group?: string | undefined;
   /** The vitest tasks around the benchmark: its file, then the blocks and tests that `path` names. */
   readonly tasks?: readonly Declared[] | undefined;
@@ -35,7 +35,7 @@ export interface Started {
 
 export type Visit = (offer: Offer) => Promise<void>;
 
-/** The offers of one file. A process runs one such file, because runners keep global state. */
+/** Collects the benchmarks that one file hands over. A process runs only one such file, because runners keep global state. */
 class Offers {
   /** Notes on features that the file uses but that are not applied. Its benchmarks are still measured. */
   readonly notes = new Set<string>();

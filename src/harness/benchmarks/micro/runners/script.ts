@@ -33,7 +33,7 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
       offers.notes.add(`mitata's run() returns no results here, and the file then stopped: ${errorMessage(error)}`);
       return {};
     });
-    // Offer the remaining benchmarks. They never ran, or ran in `runSync`, which cannot await an offer.
+    // Hand over the benchmarks that the file declared but never ran, or ran with `runSync`, which cannot wait for a measurement.
     for (const offer of [...offers.declared, ...takeMitataOffers()]) await offers.make(offer);
     await offers.queue;
     return module;

@@ -22,11 +22,11 @@ export function recordRow(title: string, template: string, values: readonly unkn
 export function findFormerTitles(file: Declared): ReadonlyMap<Declared | undefined, string> {
   const waiting = Map.groupBy(rows, ({ title }) => title);
   const titles = new Map<Declared, string>();
-  // Rows are recorded in this order, because the body of a `describe` runs after that of its parent.
+  // Visit the tasks in the order in which their rows were recorded: the body of a `describe` runs after that of its parent.
   const visit = ({ tasks = [] }: Declared): void => {
     for (const task of tasks) {
       const row = task.each === true ? waiting.get(task.name)?.shift() : undefined;
-      // Symbols and some objects cannot be joined.
+      // `join` throws for symbols and for some objects.
       const title = row && attempt(() => `${row.template} ${row.values.join(' ')}`);
       if (title !== undefined) titles.set(task, title);
     }

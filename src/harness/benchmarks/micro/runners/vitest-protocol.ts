@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { deserialize, serialize } from 'node:v8';
 import type { Vitest, VitestRoot } from './vitest-project.ts';
 
-/** A request to vitest-servers.ts for a server. */
+/** A request for a vitest server, sent to the pool in vitest-servers.ts. */
 export interface Wanted extends VitestRoot {
   readonly vitest: Vitest;
   /** `project` is the project's folder. `forbidden` is the checkout whose modules must not be loaded. */
@@ -25,7 +25,7 @@ export type ToServer =
 
 export type FromServer =
   | { readonly is: 'files'; readonly files: readonly string[] }
-  /** vitest wants to start this worker. */
+  /** vitest would fork a worker with these settings. The client must act as that worker. */
   | { readonly is: 'fork'; readonly entry: string; readonly flags: readonly string[]; readonly env: NodeJS.ProcessEnv }
   | { readonly is: 'relay'; readonly message: unknown }
   | { readonly is: 'ended'; readonly failures: readonly Failure[]; readonly notes: readonly string[] }

@@ -45,7 +45,7 @@ interface Project {
   createSpec?(file: string, pool: string): Specification;
 }
 
-/** Up to vitest 3, a specification is a pair. */
+/** vitest's description of a file to run. Up to vitest 3, it is the pair [project, file]. */
 type Specification = { readonly project?: Project; readonly moduleId?: string; readonly 0?: Project; readonly 1?: string };
 
 interface Thrown {
@@ -135,7 +135,7 @@ async function start(): Promise<Instance> {
   Object.assign(instance, { reporters: [] });
   for (const { config } of [instance, ...instance.projects]) {
     const flags = config.poolOptions?.[config.pool ?? ''];
-    // Up to vitest 3, a pool with a minimum forks the next worker before it has a client.
+    // Set `minForks` to 0. Otherwise vitest up to version 3 forks the next worker before a client is there to act as it.
     const forks = { execArgv: flags?.execArgv ?? [], minForks: 0, maxForks: 1, isolate: true };
     // Disable the test timeout, because a file is paused for as long as its benchmark is measured.
     Object.assign(config, {
