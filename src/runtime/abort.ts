@@ -3,7 +3,7 @@
 
 import type { Cancel } from './clock.ts';
 
-/** A member of a circular list. A new one is a list by itself. */
+/** A listener for an abort, stored as a node of a circular linked list. A new node is a list with one element. */
 class Reaction {
   readonly react: () => void;
   previous: Reaction = this;
@@ -26,7 +26,7 @@ class Reaction {
   }
 }
 
-/** Returns the head of an empty list. Its own reaction removes and calls all others. */
+/** Returns the head of an empty list of listeners. The head's own `react` removes and calls all listeners in the list. */
 function newList(): Reaction {
   const head: Reaction = new Reaction(() => {
     for (let first = head.next; first !== head; first = head.next) {
@@ -58,7 +58,8 @@ export function onAbort(signal: AbortSignal, react: () => void): Cancel {
 }
 
 /**
- * Returns a controller for a sequence of operations. It keeps its signal's listener between them, to avoid adding it each time.
+ * Returns an AbortController that many operations can use in turn. Its signal keeps our one listener between operations, which
+ * saves adding it each time.
  */
 export function reusableController(): AbortController {
   const controller = new AbortController();

@@ -3,7 +3,7 @@
 export interface AlarmMemory {
   /** Two counters: alarms requested so far, at index ASKED, and alarms fired, at index FIRED. */
   readonly counts: Int32Array<SharedArrayBuffer>;
-  /** Next instant in milliseconds of the time that all threads share; Infinity for none. */
+  /** When the next alarm is due, in milliseconds on the clock that all threads share. Infinity if no alarm is set. */
   readonly due: Float64Array<SharedArrayBuffer>;
 }
 

@@ -14,7 +14,7 @@ for (;;) {
   // Returns at once if another instant was set since `asked` was read.
   if (leftMs > 0) Atomics.wait(counts, ASKED, asked, leftMs);
   else {
-    // This may erase an instant set just now. The woken thread sets it again.
+    // This may erase the time of an alarm that was set just now. The woken thread then sets it again.
     due[0] = Infinity;
     Atomics.add(counts, FIRED, 1);
     Atomics.notify(counts, FIRED);

@@ -7,13 +7,13 @@ import { type AlarmMemory, alarmMemory, ASKED, FIRED } from './alarm-memory.ts';
 import { type Cancel, type Clock, sharedTimeOffsetMs, systemClock } from './clock.ts';
 import { entryPoint } from './entry-point.ts';
 
-/** Calls `callback` once, at `dueMs` or soon after it, but never from inside the call. */
+/** Sets an alarm that calls `callback` once, at `dueMs` or soon after. The callback never runs synchronously. */
 export type SetAlarm = (dueMs: number, callback: () => void) => Cancel;
 
 /** Longest delay that is passed to a timer, because Node's timers overflow at 2^31 ms. */
 const LONGEST_TIMER_MS = 2 ** 30;
 
-/** Alarms from the clock's timers. One that is due in more than 12 days (2^30 ms) fires early. */
+/** Implements alarms with the clock's ordinary timers. An alarm that is due in more than 12 days (2^30 ms) fires early. */
 export function timersOf(clock: Clock): SetAlarm {
   return (dueMs, callback) => {
     const delayMs = dueMs - clock.now();
@@ -41,7 +41,7 @@ export class Alarms {
     this.#memory = memory;
   }
 
-  /** Starts the sleeping thread in about 30 ms. It keeps the process alive until `close`. */
+  /** Starts the thread that sleeps until alarms are due, which takes about 30 ms. It keeps the process alive until `close`. */
   static async start(): Promise<Alarms> {
     const memory = alarmMemory();
     const worker = new Worker(entryPoint(new URL('./alarm-thread.ts', import.meta.url), import.meta.url), {

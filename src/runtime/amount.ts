@@ -14,7 +14,7 @@ export function readAmount(text: string): number | undefined {
 
 export interface Rate {
   readonly amount: number;
-  /** A duration > 0, such as '1m'. Undefined if the text names none. */
+  /** The period of the rate, a duration > 0 such as '1m'. Undefined if the text names none. */
   readonly per: string | undefined;
 }
 

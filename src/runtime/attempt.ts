@@ -15,7 +15,7 @@ export function jsonObjectIn(text: string): Record<string, unknown> | undefined 
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
 }
 
-/** Calls an observer. Its error becomes an uncaught exception and does not hide the outcome. */
+/** Calls an observer's callback. If it throws, the error is raised as an uncaught exception, and the caller continues. */
 export function tell(notify: () => void): void {
   try {
     notify();

@@ -64,7 +64,7 @@ export class Deadlines {
     this.#cancelTimer = undefined;
   }
 
-  /** Starts the timer. It is not cancelled when its member is removed. When it fires, it checks the oldest member. */
+  /** Starts the one timer. Removing an item does not cancel it; when it fires, it checks whichever item is the oldest then. */
   #wait(delayMs: number): void {
     this.#cancelTimer = this.#clock.scheduleBackground(delayMs, () => {
       const nowMs = this.#clock.now();

@@ -1,4 +1,4 @@
-/** A suggestion that differs in more than this share of the letters would confuse. */
+/** A candidate is not suggested if it differs from the typed word in more than this share of the letters. */
 const MAX_DISTANCE_SHARE = 0.4;
 
 /** Returns the most similar candidate, or undefined if none is similar. Ignores case. */

@@ -7,7 +7,10 @@ const BUCKETS = 2 ** 18;
 
 const MIN_SECRET_LENGTH = 4;
 const MAX_SECRET_LENGTH = 8_192;
-/** The first 8, 32, 128 ... characters of a secret have entries too. A search stops at a missing one. */
+/**
+ * The table also has entries for the first 8, 32, 128 ... characters of each secret, so that a search can stop at the first
+ * prefix that is missing.
+ */
 const FIRST_PREFIX = 8;
 const PREFIX_GROWTH = 4;
 /** Mask that distinguishes the entry of a prefix from that of a whole secret. */
@@ -17,7 +20,7 @@ const PREFIX = 0x5bd1e995;
 const SHORT_NUMBER = /^[\d.:-]{1,7}$/;
 const NAMES_A_SECRET = /(?:pin|otp|cv[cv]|pass(?:word|code)?|pwd|secret|token)\W{1,4}$/i;
 
-/** Receives the two hashes of an entry. */
+/** Receives one entry of the table as two hashes: one selects the bucket, and the other is stored in it. */
 export type OnEntry = (bucketHash: number, checkHash: number) => void;
 
 /** Calls `onEntry` for each entry that `secret` needs. */
@@ -50,7 +53,7 @@ export class FingerprintTable {
   readonly #slots: Int32Array;
   readonly #isUsed: Int32Array;
 
-  /** @param memory of another thread's table, or of `tableMemory` */
+  /** @param memory the memory of another thread's table, or new memory from `tableMemory` */
   constructor(memory: SharedArrayBuffer = tableMemory(BUCKETS)) {
     this.memory = memory;
     this.#slots = new Int32Array(memory, 0, memory.byteLength / 4 - 1);
@@ -137,12 +140,18 @@ function nextCheckHash(hash: number, code: number): number {
   return product ^ (product >>> 13);
 }
 
-/** Whether a character is an ASCII letter or digit. Chinese and Japanese put no blank before a value. */
+/**
+ * Whether a character is an ASCII letter or digit. Other letters count as word boundaries, because Chinese and Japanese put no
+ * space before a value.
+ */
 function isInWord(code: number): boolean {
   return (code >= 0x30 && code <= 0x39) || ((code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a);
 }
 
-/** Returns the length of a URL, JSON or colour escape. These end in a letter or digit, but a new word begins after them. */
+/**
+ * Returns the length of the escape sequence at `at` ('%20', '\n', a colour code). It ends in a letter or digit, but still counts
+ * as a word boundary.
+ */
 function escapeLength(text: string, at: number): number {
   if (text[at] === '%') return 3;
   if (text[at] === '\\' && text[at + 1] !== 'u') return 2;

@@ -16,7 +16,7 @@ const SECRET_PART = /passw|passphrase|secret|token(?!i)|credential|cookie|api_?k
 const SECRET_WORD = /(^|[^a-z])(key|pass|pwd?|pin|otp|code|cv[cv]|auth|jwt|sig|sid|salt|dsn)($|[^a-z])/i;
 const HARMLESS_HEADER =
   /^(accept(-.+)?|content-(type|encoding|language)|cache-control|connection|host|origin|pragma|range|te|user-agent)$/i;
-/** Names whose value is harmless if it consists of short words: `sort=name`. */
+/** Matches parameter names whose value may be shown if it consists of short words, as in `sort=name`. */
 const HARMLESS_NAME = /^(sort|order|sort_?by|order_?by|format|fields|include|lang|locale|type|status|version)$/i;
 const HARMLESS_VALUE = /^(true|false|null|-?\d{0,5}(\.\d{1,6})?)$/i;
 /** Matches example passwords. They protect nothing, and hiding them would garble logs and messages. */
@@ -24,7 +24,10 @@ const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|
 /** A hidden value longer than this shows its size, so that runs with different payloads are not treated as the same. */
 const LARGE = 4_096;
 const MIN_COOKIE_PART = 16;
-/** Matches fields with ids and names. These help to explain errors, so the ones that `setup` returns are shown. */
+/**
+ * Matches the names of fields that hold ids and names. Such values help to explain errors, so they are not hidden when `setup`
+ * returns them.
+ */
 const NAMES_A_THING = /(^|[_-])(ids?|names?|ID)$|[a-z](Ids?|IDs?|Names?)$|^(username|tenant)$/;
 /** Matches values that are not tokens: a number, words, a sentence, a path, a URL or an e-mail address. */
 const NO_TOKEN = /^(-?[\d.]+|[A-Z]?[a-z_-]{1,19}|\/[a-z\d/_.-]*|[^@]+@[^@]+\.[a-z]+)$|\s|:\/\//;
@@ -57,7 +60,7 @@ function shown(name: string, value: string, onSecret: OnSecret): string {
   return isHarmless && !isSecretName(name) ? value : hide(name, value, onSecret);
 }
 
-/** Hides 'name:password', or a token in its place. */
+/** Hides the user part of a URL, which is 'name:password' or a token. */
 export function shownUser(user: string, onSecret: OnSecret = ignore): string {
   hide('password', user.slice(user.indexOf(':') + 1) || user.slice(0, -1), onSecret);
   return HIDDEN;
@@ -88,7 +91,7 @@ export function shownQuery(query: string, onSecret: OnSecret = ignore): string {
 /** Hides the value of an HTTP header or of gRPC metadata. */
 export function shownHeader(name: string, value: string, onSecret: OnSecret = ignore): string {
   if (HARMLESS_HEADER.test(name)) return value;
-  // A server may repeat only a part: the token, the password, or one cookie.
+  // Also report parts of the value, because a server may echo only the token, the password, or one cookie.
   const [, scheme, credentials] = /^(\w+) +(\S+)$/.exec(value) ?? [];
   if (credentials !== undefined) hide(name, credentials, onSecret);
   if (credentials !== undefined && /^basic$/i.test(scheme ?? ''))
@@ -146,7 +149,10 @@ export function secretsOfEnvironment(environment: Readonly<Record<string, unknow
   return found;
 }
 
-/** Remembers a value of the load under its name, unless it is too short or too common to look for. */
+/**
+ * Remembers a secret that the load uses, so that it is hidden in output. Skips values that are too short or too common to search
+ * for.
+ */
 export function rememberValue(name: string, value: string): void {
   if (value.length > LARGE) rememberLoadSecret(value);
   else hide(name, value, rememberLoadSecret);

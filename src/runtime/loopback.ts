@@ -5,7 +5,7 @@ LOOPBACK.addSubnet('127.0.0.0', 8, 'ipv4');
 LOOPBACK.addAddress('::1', 'ipv6');
 
 /**
- * Whether an address is on the loopback interface. Resolves no names, and knows only 'localhost'.
+ * Whether an address is on the loopback interface. Makes no DNS query: the only host name that it accepts is 'localhost'.
  * @param address a host or host:port. IPv6 needs brackets if a port follows.
  */
 export function isLoopback(address: string): boolean {

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { attempt } from './attempt.ts';
 
-/** Whether `pid` is still the process that started at `startTime`. 0 stands for unknown. */
+/** Whether `pid` is still the process that started at `startTime`. A `startTime` of 0 means that it is unknown. */
 export function isRunning(pid: number, startTime: number): boolean {
   try {
     process.kill(pid, 0);

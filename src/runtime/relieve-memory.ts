@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { garbageCollector } from './garbage-collector.ts';
 
-/** Growth since the last collection that triggers the next one: the larger of these two. */
+/** The next garbage collection is forced when the heap has grown by GROWTH_BYTES or by the share GROWTH, whichever is more. */
 const GROWTH_BYTES = 32 * 1024 * 1024;
 const GROWTH = 0.5;
 

@@ -16,14 +16,15 @@ const LONG = 8;
 
 /** Patterns for values whose context marks them as possible credentials. The first group of each match is kept. */
 const NAMED = [
-  // Access logs and labels repeat queries that a user's function has made.
+  // A long value in a URL's query. Access logs and labels may repeat the URLs that a user's function requested.
   /([?&][\w.%[\]-]{1,60}=)[^\s&#"'<>\\]{8,}/g,
   /(\b(?:cookie|authorization|x-api-key)["']?: ?["']?)[^\r\n"']{8,}/gi,
   /(\b[a-z][a-z\d+.-]{0,30}:\/\/)[^\s/?#@"'<>]{1,500}(?=@)/gi,
   /(\b(?:Bearer|Basic) )(?![a-z][a-z-]*(?:[\s.,:=]|$))[\w.~+/-]{8,}=*/g,
   /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private)[-_]?key)=)[^\s&;,"'<>]+/gi,
   /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private)[-_]?key)": ?")(?:[^"\\\n]|\\.){1,4000}/gi,
-  // V8 quotes the text around a syntax error in JSON. The start of a page is harmless, and explains it.
+  // The text that V8 quotes around a syntax error in JSON. The start of an HTML or XML page is kept, because it is harmless and
+  // explains the error.
   /(Unexpected token '.{1,2}', )(?!\\?"<(?:!doctype|html|\?xml))(?:\.\.\.)?\\?".{1,120}?(?= is not valid JSON)/gis,
 ];
 
@@ -31,9 +32,9 @@ const secrets = new Set<string>(getEnvironmentData(INHERITED) as string[] | unde
 let spellings = spellingsOf(secrets);
 
 const inheritedMemory = getEnvironmentData(INHERITED_TABLE) as SharedArrayBuffer | undefined;
-/** Secrets of the load. Undefined until one is remembered, or a generator starts. */
+/** Hashes of the secrets that the load uses. Undefined until one is remembered, or a load generator starts. */
 let table = inheritedMemory && new FingerprintTable(inheritedMemory);
-/** Entries that have not yet been sent to another process. Undefined if no process collects them. */
+/** Hashes of secrets that have not yet been sent to another process. Undefined if no process collects them. */
 let unreported: number[] | undefined;
 
 /** From now on, `hideSecrets` hides these values, also in threads that start later. */
@@ -61,7 +62,7 @@ const addEntry: OnEntry = (bucketHash, checkHash) => {
  * hidden as whole words, and in all threads at once.
  */
 export function rememberLoadSecret(value: string): void {
-  // A load may call this in every iteration, and most values have only one spelling or a few.
+  // Compute all encodings only for values with special characters, because a load may call this in every iteration.
   if (/[^!-~]|["\\<>&]/.test(value)) {
     for (const spelling of spellingsOf([value.trim()])) fingerprint(spelling, addEntry);
     return;
@@ -132,7 +133,7 @@ function spellingsOf(values: Iterable<string>): string[] {
     return [
       value,
       json,
-      // A JSON body that is quoted inside JSON.
+      // The value escaped twice, as in a JSON body that is quoted inside JSON.
       JSON.stringify(json).slice(1, -1),
       // PHP escapes slashes, and Python escapes all non-ASCII characters.
       json.replaceAll('/', '\\/'),
@@ -140,7 +141,7 @@ function spellingsOf(values: Iterable<string>): string[] {
       percent,
       formEncoded(value),
       value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
-      // Messages are put on one line, and logs are read line by line.
+      // A secret with line breaks: error messages join its lines, and logs are searched line by line.
       value.replaceAll(/\s+/g, ' '),
       ...value.split(/\r?\n/).filter((line) => line.length >= 2 * LONG),
       ...(value.length >= LONG ? [Buffer.from(value).toString('base64').replace(/=+$/, '')] : []),

@@ -1,6 +1,9 @@
 import { open } from 'node:fs/promises';
 
-/** Makes the names in a folder durable, which syncing the files themselves does not. */
+/**
+ * Calls fsync on a folder, so that created, renamed and deleted files survive a power failure. Syncing the files does not ensure
+ * that.
+ */
 export async function syncFolder(path: string): Promise<void> {
   const handle = await open(path, 'r');
   try {

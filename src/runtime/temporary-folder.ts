@@ -27,6 +27,6 @@ export function abandonedFolders(): string[] {
 /** Whether `makeTemporaryFolder` gave this name to a process of this host that has ended. */
 export function isAbandoned(name: string): boolean {
   const [, pid, startTime, place] = NAME.exec(name) ?? [];
-  // Earlier releases wrote only the host.
+  // Folder names of earlier releases have only the host, without the PID namespace.
   return (place === PLACE || place === HOST) && !isRunning(Number(pid), Number(startTime));
 }

@@ -78,8 +78,8 @@ export function isCommonJs(code: string): boolean {
 }
 
 /**
- * Defines `require` and the like: for tsc, a file is CommonJS by default, so users may need them.
- * The import can come last, because imports are evaluated first.
+ * Returns code that defines `require`, `__filename` and `__dirname`. Users may need them, because tsc treats a file as CommonJS
+ * by default. The code can be appended to the file, because imports are evaluated first.
  */
 function commonJsNames(code: string, path: string): string {
   if (!/\b(require|__filename|__dirname)\b/.test(code) || code.includes('import.meta')) return '';

@@ -63,7 +63,9 @@ export function isUserFile(path: string): boolean {
   return isOfUser(pathToFileURL(path).href);
 }
 
-/** Files that were found through a tsconfig.json, by the importer's folder and the specifier. */
+/**
+ * Returns the files that were resolved through the path aliases of a tsconfig.json, by the importer's folder and the specifier.
+ */
 export function usedAliases(): ReadonlyMap<string, Readonly<Record<string, string>>> {
   return aliases;
 }

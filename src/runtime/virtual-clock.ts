@@ -89,7 +89,7 @@ export class VirtualClock implements Clock {
     let high = this.#timers.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      // Goes after timers with the same `dueMs`: first set, first fired.
+      // Insert after timers with the same `dueMs`, so that they fire in the order in which they were set.
       if ((this.#timers[middle] as Timer).dueMs <= timer.dueMs) low = middle + 1;
       else high = middle;
     }
