@@ -14,7 +14,7 @@ export type Pending = PromiseLike<void> | undefined;
 export class Instance<M> {
   readonly #actor: Actor<M>;
   readonly #context: ActorContext<M>;
-  /** Asks among the current messages. They fail if the handler does. */
+  /** The asks (messages that expect a reply) among the messages being handled. They are rejected if the handler fails. */
   #asks: OpenAsk[] | undefined;
   /** How many messages the last `handle` took, and how many of them reached the handler. */
   taken = 0;
@@ -56,8 +56,8 @@ export class Instance<M> {
   }
 
   /**
-   * Gives one message or one batch to the handler, and throws what it throws. Requires
-   * `source.depth` > 0. After an error call `fail`, after a promise `release` or `fail`.
+   * Passes one message or one batch to the handler, and throws what it throws. Requires `source.depth` > 0. If this throws, call
+   * `fail`. If it returns a promise, call `release` or `fail` when that settles.
    */
   handle(source: Source<M>): Pending {
     const actor = this.#actor;
@@ -68,7 +68,7 @@ export class Instance<M> {
     this.#asks = undefined;
   }
 
-  /** Rejects the open asks of the current messages now, not at their deadlines. */
+  /** Rejects the current messages that still expect a reply, so that their senders need not wait for their deadlines. */
   fail(actorId: string, error: unknown): void {
     for (const ask of this.#asks ?? []) ask.abandon(new AskFailedError(actorId, error));
     this.#asks = undefined;

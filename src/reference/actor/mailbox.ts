@@ -10,7 +10,7 @@ import { RingQueue } from '../../runtime/ring-queue.ts';
 export type FullPolicy = 'wait' | 'reject' | 'drop-newest' | 'drop-oldest';
 
 export interface MailboxOptions<P extends FullPolicy = FullPolicy> {
-  /** The most messages that it holds, an integer from 1 to 2^24. */
+  /** Maximum number of messages in the mailbox, an integer from 1 to 2^24. */
   readonly capacity: number;
   readonly whenFull: P;
 }
@@ -31,7 +31,7 @@ export type Admission<T> =
   /** `accepted` settles when the entry gets a place or the mailbox is emptied. */
   | { readonly kind: 'waiting'; readonly accepted: Promise<void> }
   | { readonly kind: 'rejected' }
-  /** `entry` lost its place. It is the new entry or the oldest one. */
+  /** `entry` was dropped because the mailbox is full. Depending on the policy, it is the new entry or the oldest one. */
   | { readonly kind: 'dropped'; readonly entry: T };
 
 /** A constant, so that the usual case allocates nothing and can be compared by identity. */
@@ -69,7 +69,7 @@ export class Mailbox<T> {
     return this.#entries.length;
   }
 
-  /** Senders in line for a place, under the policy `wait`. */
+  /** Number of senders that wait for room in the mailbox, under the policy `wait`. */
   get waiting(): number {
     return this.#line === undefined ? 0 : this.#line.length;
   }
@@ -82,7 +82,7 @@ export class Mailbox<T> {
     return this.#overflow(entry);
   }
 
-  /** Removes the oldest entry, whose place goes to the first in line. `depth` must be > 0. */
+  /** Removes the oldest entry, and gives its place to the sender that has waited longest. `depth` must be > 0. */
   take(): T {
     if (this.#meter !== undefined && this.#storedAt !== undefined)
       this.#meter.waited(this.#meter.now() - (this.#storedAt.shift() as number));

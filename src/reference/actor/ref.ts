@@ -6,13 +6,13 @@ export interface Addressee<M> extends AskHost {
   readonly id: string;
   /** Returns a promise only if the mailbox makes senders wait. */
   tell(message: M): Promise<void> | undefined;
-  /** Enqueues an ask. If that fails, throws the reason or abandons the ask with it. */
+  /** Enqueues a message that expects a reply. If that fails, throws the reason or rejects the reply with it. */
   deliver(envelope: Envelope<M>): void;
   stop(mode: 'drain' | 'now'): Promise<void>;
   statistics(): ActorStatistics;
 }
 
-/** The handle that users hold. Unless the policy is `wait`, they see it as an ActorRef. */
+/** The handle through which users reach an actor. Its public type is ActorRef, unless the mailbox policy is `wait`. */
 export class Ref<M> implements WaitingActorRef<M> {
   readonly id: string;
   readonly #addressee: Addressee<M>;

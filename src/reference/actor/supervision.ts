@@ -74,7 +74,7 @@ export function resolveSupervision(options: SupervisionOptions = {}, defaults: S
 export interface Circumstances {
   readonly nowMs: number;
   readonly draining: boolean;
-  /** False after the factory failed, when nothing can resume. */
+  /** Whether the actor has an instance. False after its factory failed, so that `resume` is impossible. */
   readonly hasInstance: boolean;
 }
 
@@ -95,7 +95,8 @@ export class Supervisor {
     const directive = this.#choose(failure);
     if (directive === 'resume' && !hasInstance) return { directive: 'stop' };
     if (directive !== 'restart') return { directive };
-    // A draining actor restarts without backoff, so one that cannot start would spin.
+    // An actor that is stopping after its remaining messages (draining) restarts without backoff. If it cannot start, it would
+    // restart in a busy loop.
     const startFailed = failure.phase === 'create' || failure.phase === 'started' || failure.phase === 'restarted';
     return draining && startFailed ? { directive: 'stop' } : this.#restart(nowMs);
   }
@@ -117,7 +118,7 @@ export class Supervisor {
     this.#restartedAt = recent;
     if (recent.length >= maxRestarts) return { directive: onLimit };
     this.#restartedAt = [...recent, nowMs];
-    // Bounded, because 0 * Infinity is NaN.
+    // The exponent is capped, because a base of 0 times Infinity would be NaN.
     return { directive: 'restart', delayMs: Math.min(backoffCapMs, backoffBaseMs * 2 ** Math.min(recent.length, 52)) };
   }
 }

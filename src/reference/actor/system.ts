@@ -49,7 +49,7 @@ export interface ActorSystemStatistics extends Readonly<Totals> {
 
 export type ShutdownResult =
   | { readonly outcome: 'drained' }
-  /** `unfinished` has the actors that had not stopped at the deadline, as they were then. */
+  /** `unfinished` lists the actors that had not stopped at the deadline, with their statistics at that time. */
   | { readonly outcome: 'timed-out'; readonly unfinished: readonly ActorStatistics[] };
 
 interface AnyCell {

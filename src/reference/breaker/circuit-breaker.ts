@@ -63,7 +63,7 @@ export class CircuitBreaker {
     if (callTimeoutMs !== undefined) return this.#executeTimed(call, signal, generation, callTimeoutMs);
     let result: T;
     try {
-      // A shared signal would collect listeners.
+      // Without a caller's signal, make a new one for each call, because a shared signal would accumulate listeners.
       result = await call(signal ?? new AbortController().signal);
     } catch (error) {
       throw this.#outcomeOf(generation, error, signal);

@@ -3,7 +3,7 @@ export class BreakerOpenError extends Error {
   override readonly name = 'BreakerOpenError';
   readonly code = 'BREAKER_OPEN';
   readonly maybeApplied = false;
-  /** Milliseconds until the next probe. Undefined if `close()` or a running probe decides. */
+  /** Milliseconds until the breaker allows a trial call. Undefined if that depends on `close()` or on a running trial call. */
   readonly retryAfterMs: number | undefined;
 
   constructor(message: string, retryAfterMs: number | undefined) {

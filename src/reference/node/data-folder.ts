@@ -50,11 +50,11 @@ const IDENTITY = 'identity.json';
 const IDENTITY_DRAFT = 'identity.json.tmp';
 const FORMAT = 1;
 /**
- * The format of a folder whose log began under the first rules. Earlier releases refuse it, because
- * they would misread that log.
+ * Format number of a folder whose log began under the store's first rules (see store/rules.ts). Earlier releases refuse this
+ * format, because they would misread that log.
  */
 const FORMAT_WITH_FIRST_RULES = 2;
-/** SQLite may put a journal beside it. */
+/** Name of the lock file, an SQLite database. SQLite may put a journal file beside it. */
 const LOCK = 'lock';
 const HOLDER = 'lock-holder';
 const SQLITE_BUSY = 5;
@@ -68,7 +68,7 @@ export async function openDataFolder({ path, clusterId, nodeId }: DataFolderOpti
   const use = async () => {
     const made = await mkdir(named, { recursive: true });
     if (made !== undefined) await syncNames(made, named);
-    // Links must not give the folder a second name.
+    // Resolve symlinks, so that the folder has only one name.
     const folder = await realpath(named);
     const names = await readdir(folder);
     const foreign = names.filter((name) => name !== IDENTITY_DRAFT && !name.startsWith(LOCK));
@@ -81,7 +81,7 @@ export async function openDataFolder({ path, clusterId, nodeId }: DataFolderOpti
     const unlock = await lock(folder);
     try {
       await checkIdentity(folder, clusterId, nodeId);
-      // Another process may get the same id one day.
+      // Delete stale lock files. They are named after a process id, which another process may get one day.
       for (const name of staleLocks) await rm(join(folder, name), { force: true });
     } catch (error) {
       await unlock();
@@ -150,7 +150,7 @@ export async function hasRecordOfFirstRules(folder: string): Promise<boolean> {
   return (await identityOf(folder)).format === FORMAT_WITH_FIRST_RULES;
 }
 
-/** Records durably that the log in this open folder began under the first rules. */
+/** Records durably that the log in this open folder began under the store's first rules (see store/rules.ts). */
 export async function recordFirstRules(folder: string): Promise<void> {
   await writeIdentity(folder, { ...(await identityOf(folder)), format: FORMAT_WITH_FIRST_RULES });
 }
@@ -199,7 +199,8 @@ async function lock(folder: string): Promise<() => Promise<void>> {
     throw new DataFolderError('in-use', `${folder} is used by ${holder}: stop that one first, or choose another folder`);
   }
   held.add(database);
-  // Only for error messages. The lock file is never deleted: another process could lock a new one.
+  // Record who holds the lock, only for error messages. The lock file itself is never deleted, because another process could then
+  // lock a new file of that name.
   await writeFile(join(folder, HOLDER), `process ${process.pid} on ${hostname()}`).catch(() => {});
   return async () => {
     if (held.delete(database)) database.close();

@@ -1,4 +1,4 @@
-// What programs written against the first release still use of a node.
+// Deprecated parts of a node's API, kept for programs that were written against the first release.
 
 import type { Clock } from '../../runtime/clock.ts';
 import { DataFolderError } from './data-folder.ts';

@@ -36,7 +36,7 @@ export interface HttpBackend extends QueryBackend, Pick<ClusterBackend, 'changeM
 export interface HttpServerOptions {
   /** 'host:port'; port 0 picks a free one. */
   readonly address: string;
-  /** Names with dots under which clients reach the node, besides that in `address`. */
+  /** Host names with dots under which clients may reach the node, besides the host in `address`. */
   readonly hosts?: readonly string[];
   readonly meter?: SocketMeter;
   /** Default: no TLS. */
@@ -241,8 +241,8 @@ function readParam(value: unknown, at: number): SqlValue {
 }
 
 /**
- * JSON has no infinities and no blobs, and its readers round integers beyond 2^53. Those become
- * text, and blobs base64.
+ * Converts an SQL value for JSON, which has no infinities and no blobs, and whose parsers round integers beyond 2^53. Infinities
+ * and such integers become text, and blobs become base64.
  */
 function toJson(value: SqlValue): null | number | string {
   if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value))) return String(value);
@@ -263,7 +263,7 @@ function sendError(response: ServerResponse, error: RpcError): void {
 
 function send(response: ServerResponse, status: number, body: unknown, headers: Record<string, string> = {}): void {
   if (response.headersSent || response.destroyed) return;
-  // Nobody reads the rest of a refused body, so the connection has to close.
+  // The rest of a refused body is never read, so the connection must be closed.
   const rest = response.req.complete ? {} : { connection: 'close' };
   response
     .writeHead(status, { 'content-type': 'application/json; charset=utf-8', ...rest, ...headers })

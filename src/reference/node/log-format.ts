@@ -20,17 +20,17 @@ import { type DatedConfiguration, decodeConfiguration, encodeConfiguration } fro
 import type { Base, Entry, EntryKind, HardState } from '../raft/protocol.ts';
 import { ByteReader, BytesError, ByteWriter } from '../store/bytes.ts';
 
-/** Room for two configurations of some twenty nodes. */
+/** Maximum size of a segment's header. It has room for two cluster configurations of some twenty nodes. */
 export const HEADER_BYTES = 1_024;
 const VERSION_1_BYTES = 40;
 export const FRAME_HEADER_BYTES = 16;
 const MAGIC = 0x4c525457; // 'WTRL', little-endian
 const VERSION = 3;
-/** Larger numbers are what a torn write has left. */
+/** A larger version number in a header is taken for garbage from a torn write, not for a newer format. */
 const LARGEST_VERSION = 255;
 /** On disk, a kind is its position in this list. */
 const KINDS: readonly EntryKind[] = ['command', 'noop', 'configuration'];
-/** Bytes before the hard state. The last four are the length of the rest. */
+/** Size of the header's fixed part, which precedes the hard state. Its last four bytes hold the length of the rest. */
 const FIXED_BYTES = 40;
 
 export interface SegmentHeader {
@@ -45,7 +45,7 @@ export interface SegmentHeader {
 
 export interface SegmentStart {
   readonly hardState: HardState;
-  /** The last entry, as the base of a log without older segments. */
+  /** The log's last entry before this segment. It becomes the log's base when the older segments are deleted. */
   readonly base: Base;
   /** The last two configurations in the log, because the latest may be rolled back. */
   readonly configurations: readonly DatedConfiguration[];
@@ -57,7 +57,7 @@ export interface FrameHeader {
   readonly frame: number;
 }
 
-/** One persist effect of the core; see protocol.ts. */
+/** The data that the Raft core asks to persist in one step; see raft/protocol.ts. */
 export interface LogRecord {
   readonly hardState: HardState | undefined;
   readonly base?: Base;

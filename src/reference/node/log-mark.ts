@@ -14,10 +14,10 @@ import { LogDamagedError, type Marked } from './log-replay.ts';
 
 export const MARK_FILE = 'durable';
 
-/** One sector each: a disk writes a sector whole, or not at all. */
+/** Distance between the mark's two slots. Each has its own sector, because a disk writes a sector completely or not at all. */
 const SLOT_DISTANCE = 512;
 const SLOT_BYTES = 20;
-/** Slots of earlier versions, which never deleted segments, lack the number of the oldest one. */
+/** Size of a slot in earlier versions. They never deleted segments, so their slots lack the number of the oldest segment. */
 const SHORT_SLOT_BYTES = 12;
 
 /** Appends that become durable within this time share one write of the mark. */
@@ -106,7 +106,7 @@ export class LogMark implements Marked {
   }
 }
 
-/** Neither number ever decreases. */
+/** Whether slot `a` was written after slot `b`. This can be told because frame and segment numbers never decrease. */
 function isNewer(a: Marked | undefined, b: Marked | undefined): boolean {
   if (a === undefined || b === undefined) return a !== undefined;
   return a.frame > b.frame || (a.frame === b.frame && a.firstSegment > b.firstSegment);
@@ -120,7 +120,7 @@ function encode({ frame, firstSegment }: Marked): Buffer {
   return bytes;
 }
 
-/** Undefined for a slot that was never written, or only in part. */
+/** Decodes a slot. Returns undefined if it was never written, or only in part. */
 function decode(slot: Buffer): Marked | undefined {
   const isWhole = (size: number) => slot.byteLength >= size && slot.readUInt32LE(0) === crc32(slot.subarray(4, size));
   if (isWhole(SLOT_BYTES)) return { frame: Number(slot.readBigUInt64LE(4)), firstSegment: Number(slot.readBigUInt64LE(12)) };

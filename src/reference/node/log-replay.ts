@@ -57,12 +57,12 @@ export interface LogTail {
 
 export interface ReplayedLog {
   readonly hardState: HardState;
-  /** The last entry before `entries`. Undefined if the log is whole and no segment names it. */
+  /** The last entry before `entries`. Undefined if the log was never compacted and no segment header names a base. */
   readonly base: Base | undefined;
-  /** Configurations of the log and of what came before. Undefined if no segment names them. */
+  /** The cluster configurations in the log and before it. Undefined if no segment header names them. */
   readonly configurations: Configurations | undefined;
   readonly entries: Entry[];
-  /** Oldest first. */
+  /** The log's segments, oldest first. */
   readonly segments: readonly LogSegment[];
   /** Where appending resumes. Undefined without segments. */
   readonly tail: LogTail | undefined;
@@ -71,7 +71,7 @@ export interface ReplayedLog {
   readonly cut: CutTail | undefined;
 }
 
-/** What is known to have been durable; see log-mark.ts. */
+/** The part of the log that is known to have been durable; see log-mark.ts. */
 export interface Marked {
   /** Number of the last durable frame. 0 for none. */
   readonly frame: number;
@@ -133,7 +133,7 @@ class Replay {
 
   async run(): Promise<ReplayedLog> {
     const { segments, leftovers } = await this.#segments();
-    // A header is durable before anything is written after it, so an unfinished one loses nothing.
+    // Drop a last segment whose header is unfinished. It has no entries, because a header is synced before anything follows it.
     const last = segments.at(-1);
     const unfinished = last !== undefined && (await this.#isUnfinished(last)) ? segments.pop() : undefined;
     for (const [at, { name, size, segment }] of segments.entries()) {
@@ -233,10 +233,11 @@ class Replay {
         this.#applyFrame(frame, name, offset, this.#hasFirstRules && header.start === undefined);
         continue;
       }
-      // Zeros are reserved space. If they replaced frames, the mark or the next header reveals it.
+      // Trailing zeros are preallocated space. If they overwrote frames, the durability mark or the next segment's header reveals
+      // it.
       const rest = await file.read(offset, size - offset);
       if (rest.some((byte) => byte !== 0)) {
-        // A segment is durable as a whole before the next one begins.
+        // Only the last segment can have a torn end, because a segment is fully synced before the next one begins.
         if (!last) throw new LogDamagedError(name, offset, frame);
         this.#checkTornTail(rest, name, offset, seed, frame);
         this.#cut = { file: name, offset, bytes: rest.length };
@@ -257,8 +258,8 @@ class Replay {
   }
 
   /**
-   * If the header and the earlier segments disagree on where the log ends, a snapshot replaced the
-   * log.
+   * Applies a segment's header. If it disagrees with the earlier segments on where the log ends, a snapshot replaced the log, and
+   * the earlier entries are dropped.
    */
   #beginSegment({ hardState, base, configurations }: SegmentStart): void {
     this.#hardState = hardState;
@@ -301,7 +302,8 @@ class Replay {
   #applyFrame(frame: Buffer, name: string, offset: number, isOfFirstRules: boolean): void {
     try {
       for (const record of readRecords(new ByteReader(frame.subarray(FRAME_HEADER_BYTES)))) {
-        // Only in memory. From there the commands reach the store and other nodes.
+        // Mark old commands with the version of their rules. This changes only the copy in memory, which is the one that the
+        // store and other nodes receive.
         if (isOfFirstRules) for (const { kind, data } of record.entries) if (kind === 'command') data[0] = FIRST_RULES.version;
         this.#applyRecord(record);
       }
@@ -350,12 +352,12 @@ class Replay {
   }
 }
 
-/** Whether an intact frame follows the broken one `expected`, at any offset. */
+/** Whether `tail` has an intact frame, at any offset, after the broken frame with the number `expected`. */
 function hasIntactFrame(tail: Buffer, seed: number, expected: number): boolean {
   const most = expected + Math.ceil(tail.byteLength / FRAME_HEADER_BYTES);
   for (let offset = 1; offset + FRAME_HEADER_BYTES < tail.byteLength; offset++) {
     const { length, frame } = decodeFrameHeader(tail, offset);
-    // The number rules out nearly every offset, so few checksums are computed.
+    // Check the frame number first. It rules out nearly every offset, so few checksums are computed.
     if (frame <= expected || frame > most || length === 0) continue;
     const end = offset + FRAME_HEADER_BYTES + length;
     if (end <= tail.byteLength && isIntact(tail.subarray(offset, end), seed)) return true;
@@ -379,7 +381,7 @@ class Chunks {
     this.#size = size;
   }
 
-  /** Undefined if there are fewer bytes. */
+  /** Returns the next `bytes` bytes without consuming them, or undefined if the file has fewer left. */
   async peek(bytes: number): Promise<Buffer | undefined> {
     if (this.#size - this.offset < bytes) return undefined;
     if (this.#chunk.byteLength - this.#position < bytes) {

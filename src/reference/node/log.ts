@@ -83,14 +83,14 @@ export interface RaftLog {
 export interface LogOptions {
   /** Bytes at which a new segment begins, at least 2 KiB. Default 8 MiB. */
   readonly segmentBytes?: number;
-  /** Fallback for a log that does not name its voters: a new one, or an earlier version. */
+  /** Cluster configuration to use if the log does not name its voters, because it is new or from an earlier version. */
   readonly configuration?: Configuration;
   /**
    * Whether the commands in segments of version 1 were committed under the first rules; see
    * upgrade.ts. They are read with that version, and nothing is added to these segments.
    */
   readonly hasFirstRules?: boolean;
-  /** A committed index. The log opens as if it had forgotten the entries up to there. Default 0. */
+  /** The log opens as if it had been compacted up to this index, which must be committed. Default 0. */
   readonly hiddenThrough?: number;
   /**
    * Called after each fsync of records with its duration in seconds and the bytes it made durable.
@@ -164,7 +164,7 @@ class SegmentedLog implements RaftLog {
   readonly #clock: Clock;
   readonly #frameBytes = new ByteWriter(64 << 10);
 
-  // End of everything handed to `append`, for checks of the next append.
+  // Index and term of the last entry that was passed to `append`. The next append is checked against them.
   #lastIndex: number;
   #lastTerm: number;
   #term: number;
@@ -172,7 +172,7 @@ class SegmentedLog implements RaftLog {
   #end: Pick<SegmentStart, 'hardState' | 'base'>;
   #configurations: Configurations;
   #compactedIndex = 0;
-  /** Oldest first. */
+  /** The log's segments, oldest first. */
   #segments: LogSegment[];
 
   #waiting: Waiting[] = [];
@@ -202,7 +202,7 @@ class SegmentedLog implements RaftLog {
     this.isNew = replayed.tail === undefined;
     this.cut = replayed.cut;
     this.#configurations = replayed.configurations ?? new Configurations([this.base]);
-    // Changes of the members may have been appended to a segment of version 1.
+    // A segment of version 1 has no configuration in its header, but its entries may include membership changes.
     if (replayed.configurations === undefined) this.#configurations.append(this.entries);
     const hidden = this.entries.splice(0, Math.max(0, hiddenThrough - this.base.index)).at(-1);
     if (hidden !== undefined)
@@ -265,7 +265,7 @@ class SegmentedLog implements RaftLog {
     await this.#mark.close();
   }
 
-  /** Returns the approximate size in bytes. */
+  /** Checks that a record continues the log, and returns its approximate size in bytes. */
   #check({ hardState, base, entries }: LogRecord): number {
     if (hardState !== undefined) {
       assert(hardState.term >= this.#term, `hard state of term ${hardState.term} after term ${this.#term}`);
@@ -338,7 +338,7 @@ class SegmentedLog implements RaftLog {
     if (anew < 0) return this.#writeFrame(records);
     if (anew > 0) await this.#writeFrame(records.slice(0, anew));
     const { hardState = this.#end.hardState, base = this.#end.base, entries } = records[anew] as LogRecord;
-    // The header of the new segment says that the log begins anew.
+    // A snapshot replaces the log. The new segment's header records that the log now begins at `base`.
     this.#end = { hardState, base };
     this.#configurations = new Configurations([base]);
     await this.#beginSegment();
@@ -353,7 +353,7 @@ class SegmentedLog implements RaftLog {
       await this.#beginSegment();
       // Keeps the last segment that begins before the needed entries, and all later ones.
       await this.#deleteSegments(this.#segments.findLastIndex(({ baseIndex }) => baseIndex <= this.#compactedIndex));
-      // The checksum depends on the segment's salt.
+      // Encode the frame again, because its checksum depends on the new segment's salt.
       frame = this.#encode(records);
     }
     const file = this.#file;
@@ -371,7 +371,8 @@ class SegmentedLog implements RaftLog {
       const { index, term } = entries.at(-1) ?? this.#end.base;
       this.#end = { hardState, base: { ...this.#end.base, index, term } };
     }
-    // A vote must not be lost with a damaged end of the log.
+    // Sync the durability mark after a term or vote. Otherwise damage to this frame would look like a torn write, and the vote
+    // would be silently lost.
     if (records.some(({ hardState }) => hardState !== undefined)) await this.#mark.sync(number);
     else this.#mark.advance(number);
     return sync;
@@ -389,7 +390,7 @@ class SegmentedLog implements RaftLog {
     return { hardState, base: { ...base, configuration: latest.configuration }, configurations: lastTwo };
   }
 
-  /** Header and name are durable before anything is written after them. */
+  /** Starts a new segment. Its header and file name are made durable before any frame is written to it. */
   async #beginSegment(): Promise<void> {
     const header = {
       segment: (this.#segments.at(-1)?.segment ?? 0) + 1,
@@ -398,7 +399,7 @@ class SegmentedLog implements RaftLog {
       salt: randomBytes(8),
       start: this.#start(),
     };
-    // Earlier segments count as durable as a whole.
+    // Sync the durability mark, because replay treats all earlier segments as fully durable.
     await this.#mark.sync(this.#nextFrame - 1, this.#segments[0]?.segment ?? header.segment);
     const file = await this.#folder.create(segmentName(header.segment));
     await this.#file?.close();
@@ -415,7 +416,7 @@ class SegmentedLog implements RaftLog {
   async #deleteSegments(count: number): Promise<void> {
     if (count <= 0) return;
     const deleted = this.#segments.splice(0, count);
-    // With this mark, missing segments do not count as damage.
+    // First record the oldest needed segment in the mark, so that replay does not take the deleted ones for damage.
     await this.#mark.sync(this.#nextFrame - 1, this.#segments[0]?.segment);
     for (const { segment } of deleted) await this.#folder.remove(segmentName(segment));
   }

@@ -1,6 +1,5 @@
-// What a data folder says about its node's place in the cluster: whether the cluster was being
-// founded, and whether an earlier disk was lost. The latter is kept for good, so that nobody
-// mistakes messages from the earlier disk for messages from this one.
+// Records in a node's data folder whether the cluster was being founded, and whether the node has lost an earlier disk. A loss is
+// recorded permanently, so that messages sent before the loss are not mistaken for later ones.
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -13,7 +12,7 @@ const READY_FILE = 'ready.json';
 const RECOVERY_FILE = 'recovery.json';
 
 export interface MembershipRecord {
-  /** The stage when the record was opened; see founding.ts. */
+  /** The node's progress in founding the cluster, at the time when the record was opened; see founding.ts. */
   readonly stage: Stage;
   /** Undefined if the node never lost its disk. */
   readonly recovery: Recovery | undefined;
@@ -78,7 +77,7 @@ function read(file: string): Promise<string | undefined> {
 function parseRecovery(file: string, text: string | undefined): Recovery | undefined {
   if (text === undefined) return undefined;
   const { incarnation, over } = jsonObjectIn(text) ?? {};
-  // Guessing could let a node vote that must not.
+  // Refuse a damaged record instead of guessing, or a node that is still recovering might vote.
   if (!Number.isSafeInteger(incarnation) || typeof over !== 'boolean')
     throw new DataFolderError('damaged-identity', `${file} is damaged, or was not written by windtunnel: ${text.slice(0, 100)}`);
   return { incarnation: incarnation as number, over };

@@ -23,10 +23,10 @@ import { breakSeal, condemnStore, contradictionOf, problemOfStore, sealStore } f
 import { beginUpgrade, upgradeStore } from './upgrade.ts';
 
 const STORE = 'store.db';
-/** An unusable database. It stays until another node has sent one, which may not happen. */
+/** File name for an unusable database. The file is kept until another node has sent a replacement, which may never happen. */
 const DAMAGED = 'damaged.db';
 
-/** Largest database that a stopping node digests, which takes about a second. */
+/** A stopping node hashes its database only up to this size, which takes about a second. */
 const LARGEST_DIGESTED_BYTES = 64 << 20;
 
 /**
@@ -63,7 +63,7 @@ export interface NodeData extends Pick<ReplicaOptions, 'log' | 'snapshots' | 're
   readonly store: Store;
   /** The node sets this when it fails. It decides whether the next start trusts the database. */
   failure?: Error;
-  /** Digest of a small database, after the cleanup. */
+  /** Hash of the database, set during the cleanup if the database is small enough. */
   digest?: string | undefined;
 }
 
@@ -95,7 +95,8 @@ async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise
     folder: join(folder, 'log'),
     configuration: { voters: founders },
     hasFirstRules,
-    // The own log may lead to the same wrong database again. Without it, the node fetches one.
+    // If the database differed from the majority's, replaying this node's log may reproduce the error. Hide those entries, so
+    // that the node fetches a snapshot instead.
     hiddenThrough: await contradictionOf(join(folder, STORE)),
     onFsync: metrics.onFsync,
     around(files) {
@@ -113,7 +114,7 @@ async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise
       'other-members',
       `${folder} belongs to a cluster of ${members.join(', ')}, but the node was started with the members ${nodes.join(', ')}: start it with the same peers as before`,
     );
-  // The log is made before the store. Without it, the node does not know how it has voted.
+  // The log is created before the store, so a store without a log means that the log was lost, and with it the node's votes.
   if (log.isNew && existsSync(join(folder, STORE)))
     throw new DamagedDataError(`${folder} has no log, although it has a store`, folder, nodes.length === 1);
   return log;
@@ -177,8 +178,8 @@ async function openSnapshots(folder: string, store: Store): Promise<SnapshotFile
 async function openStoreOf(path: string, lastIndex: number, canaries: ReadonlySet<Canary>, clock: Clock): Promise<Store> {
   const store = await openStore({ path, clock, forgetsWrites: canaries.has('lost-dedup') });
   if (store.appliedIndex <= lastIndex || !canaries.has('ack-before-fsync')) return store;
-  // The database has entries that the log has lost. A good node would refuse to start, but this
-  // canary hides the loss.
+  // The database has entries that the log has lost. A correct node would refuse to start, but this canary (a deliberately faulty
+  // node) hides the loss.
   await store.close();
   await removeStore(path);
   return openStore({ path, clock });

@@ -81,7 +81,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
     if (caller === undefined) return this.#measured(query, call, undefined);
     const { tracing } = this.#options;
     const trace = tracing && new RequestTrace(tracing, caller, call.scheme);
-    // Only exemplars read the context, and only sampled traces become exemplars.
+    // Set the context only for sampled traces, because its only use is to attach them to metrics as exemplars.
     return isSampled(caller) ? withContext(caller, () => this.#measured(query, call, trace)) : this.#measured(query, call, trace);
   }
 

@@ -78,8 +78,8 @@ export interface NodeOptions {
   readonly takeSpans?: ((traceIds: readonly string[]) => Iterable<Uint8Array>) | undefined;
   readonly onEvent: (event: NodeEvent) => void;
   /**
-   * Disk or state machine failed, so the process must end. After a DamagedStoreError, a restart
-   * repairs the node.
+   * Called when the disk or the state machine has failed, so the process must end. After a DamagedStoreError, a restart repairs
+   * the node.
    */
   readonly onFatal: (error: Error) => void;
 }

@@ -28,8 +28,7 @@ const CONNECT_TIMEOUT_MS = 1_000;
 const MAX_UNSENT_FRAMES = 256;
 const MAX_UNSENT_BYTES = 16 << 20;
 /**
- * A frame takes further messages until it has this many bytes of entries. Must stay below what a
- * peer accepts.
+ * Messages are added to a frame until it has this many bytes of entries. Must stay below the largest frame that a peer accepts.
  */
 const LARGE_FRAME_BYTES = 1 << 20;
 

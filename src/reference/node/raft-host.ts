@@ -40,7 +40,7 @@ export interface WriteRequest {
   readonly place?: LogPlace | undefined;
 }
 
-/** Asks to read the local state machine. Granted when such a read is linearizable. */
+/** A request for permission to read the local state machine. It is granted when such a read is linearizable. */
 export interface ReadRequest {
   readonly type: 'read';
   readonly deadlineMs: number;
@@ -134,7 +134,7 @@ export class RaftHost {
   #ticksUntilApply = 0;
   #outbox = new Map<NodeId, Message[]>();
   #commitIndex: number;
-  /** Changes of role whose term may not be on disk yet. */
+  /** Role changes that are not reported yet, because their term may not be on disk. */
   #unsaidRoles: RoleEvent[] = [];
   #settling: (() => void)[] = [];
   readonly #operators = new OperatorRequests();
@@ -342,7 +342,7 @@ export class RaftHost {
     }
   }
 
-  /** The next leader may still commit these writes, but this node will not know. */
+  /** Rejects the writes that wait for their commit. The next leader may still commit them, but this node will not know. */
   #abandonWrites(): void {
     if (this.#waiting.size > 0) this.#ports.meter.onProposals('lost', this.#waiting.size);
     for (const { request } of this.#waiting.takeAll()) {
@@ -483,8 +483,8 @@ export class RaftHost {
   #answer(entry: Entry, outcome: StatementOutcome, applied: number): void {
     const waiting = this.#waiting.take(entry.index);
     if (waiting === undefined) return;
-    // Writes wait only while this node leads in the term of their proposal. No other leader can
-    // fill the index then.
+    // The terms must match: a write waits only while this node leads in the write's term, so no other leader can have filled its
+    // index.
     if (waiting.term !== entry.term)
       throw new AssertionError(`index ${entry.index} was proposed in term ${waiting.term} and applied in ${entry.term}`);
     const { trace } = waiting.request;

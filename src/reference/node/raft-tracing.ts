@@ -8,12 +8,12 @@ import type { Message, NodeId, RaftEvent } from '../raft/protocol.ts';
 import type { SpanRequest } from '../rpc/peer-wire.ts';
 import { Recent } from './recent.ts';
 
-/** Times are those of `Tracer.now`. */
+/** A traced write that has been committed. Its times come from `Tracer.now`. */
 export interface CommittedWrite {
   readonly index: number;
   readonly proposedMs: number;
   readonly committedMs: number;
-  /** `RaftTracing.here` when the write arrived. */
+  /** The span attributes of this node and its term (`RaftTracing.here`) when the write arrived. */
   readonly here: Here;
 }
 
@@ -45,7 +45,7 @@ type Sent = [firstIndex: number, lastIndex: number, atMs: number];
 /** The follower has all entries up to `lastIndex`. */
 type Acknowledged = [loopMs: number, lastIndex: number, atMs: number];
 
-// Positions in these rows. An acknowledgement has no first index.
+// Positions of the fields in the tuple types above. An acknowledgement has no first index.
 const FIRST_INDEX = 0;
 const LAST_INDEX = 1;
 const TIME = 2;
@@ -55,7 +55,9 @@ interface PeerHistory {
   readonly acknowledged: Recent<Acknowledged>;
 }
 
-/** History length: more than ten seconds on a busy node. Traces are requested sooner. */
+/**
+ * Number of recent events that are kept for building spans: more than ten seconds on a busy node. Traces are requested sooner.
+ */
 const REMEMBERED = 32_768;
 /** Limit on the span requests queued for one peer until the next turn of the Raft actor. */
 const MAX_REQUESTS = 4_096;

@@ -101,10 +101,10 @@ const SNAPSHOT_CHUNK_BYTES = 128 << 10;
 /** Default log limit: half a minute or more of writes at full speed, in which a follower can fetch some gigabytes. */
 const MAX_LOG_BYTES = 256 << 20;
 
-/** Every node reports what it has applied at multiples of this index, for comparison. */
+/** Every node emits an 'applied' event whenever its applied index is a multiple of this, so that the nodes can be compared. */
 const SAID_EVERY = 1_000;
 
-/** See replica-comparison.ts for what a comparison costs. */
+/** Interval between comparisons of the replicas' databases. See replica-comparison.ts for what one costs. */
 const COMPARE_EVERY_MS = 300_000;
 /** Delay before a comparison once a peer reconnects. Its database may have been changed. */
 const COMPARE_AFTER_START_MS = 10_000;
@@ -318,7 +318,8 @@ export class Replica {
   async #takePart(lostDisk: boolean): Promise<void> {
     const { clock, log, record, say, settings, store } = this.#options;
     if (lostDisk) {
-      // The previous incarnation number was lost with the disk. It was an earlier timestamp, so the current time exceeds it.
+      // The incarnation number must exceed the one that was lost with the disk. That was an earlier timestamp, so the current
+      // time works.
       const incarnation = Math.floor(clock.wallTime());
       await record.beginRecovery(incarnation);
       this.mailbox.tell({ type: 'input', input: { type: 'disk-lost', incarnation } });
@@ -362,7 +363,7 @@ export class Replica {
 
   async #apply(entries: Parameters<HostPorts['store']['apply']>[0]): ReturnType<Store['apply']> {
     const { store } = this.#options;
-    // A batch ends where the database must be inspected.
+    // End the batch at an entry after which the database's state must be reported or compared.
     const pause = entries.findIndex(({ index, data }) => index % SAID_EVERY === 0 || isMark(data));
     const batch = pause < 0 ? entries : entries.slice(0, pause + 1);
     const outcomes = await store.apply(batch);

@@ -15,7 +15,7 @@ import { checksumOf, type SnapshotFiles } from './snapshot-files.ts';
 
 export interface SnapshotFetchOptions {
   readonly files: SnapshotFiles;
-  /** Holds the record of a snapshot that is whole and durable. */
+  /** Files in which the node records that a received snapshot is complete and durable. */
   readonly record: RecordFiles;
   readonly send: (to: NodeId, message: SnapshotMessage) => void;
   /** Called when a snapshot is on the disk. Consensus then calls `install` or `discard`. */
@@ -139,10 +139,7 @@ export class SnapshotFetch {
       });
   }
 
-  /**
-   * Replaces the database by the snapshot. After a rejection only a restart can tell which one is
-   * there.
-   */
+  /** Replaces the database by the snapshot. If this rejects, only a restart can tell which of the two is on disk. */
   async install(): Promise<void> {
     await this.#options.files.replaceBy(known(this.#kept, 'consensus installs what was received').name);
     await this.#forget();
@@ -176,7 +173,7 @@ export class SnapshotFetch {
     }
     if (this.#transfer !== transfer) return;
     transfer.missing.delete(offset);
-    // The first piece sets the size for the rest.
+    // The first chunk determines the size of all further chunks.
     transfer.nextOffset = Math.max(transfer.nextOffset, offset + data.byteLength);
     while (transfer.missing.size < WINDOW && transfer.nextOffset < head.bytes) {
       this.#ask(transfer, transfer.nextOffset);
@@ -227,7 +224,7 @@ export class SnapshotFetch {
     this.#options.send(from, { type: 'request', token, index, offset });
   }
 
-  /** Requests and answers may get lost. */
+  /** Repeats the unanswered requests of a transfer, because requests and responses may get lost. */
   #repeat(transfer: Transfer): void {
     const silentMs = this.#options.clock.now() - transfer.newsMs;
     if (silentMs > GIVE_UP_MS) this.#break('the sender does not respond');

@@ -18,10 +18,10 @@ import { ReadTimeoutError } from '../store/reader.ts';
 import type { Store } from '../store/store.ts';
 import { type LogPlace, PlaceTakenError, type RaftHost } from './raft-host.ts';
 
-/** Time limit for a trial. Other writes wait meanwhile, and each replica takes as long again. */
+/** Time limit for the trial run of a write. Other writes wait meanwhile, and each replica then needs as long to apply it. */
 const LONGEST_WRITE_MS = 10_000;
 
-/** No log ends at this index. */
+/** A log position that never matches, so that a write proposed with it cannot enter the log. */
 const NOWHERE = -1;
 
 export interface WriteAdmissionOptions {
@@ -35,13 +35,13 @@ export interface PendingWrite {
   readonly params: readonly SqlValue[];
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
-  /** Waits no longer than the caller does. */
+  /** Waits for `event`, but rejects when the write's deadline passes or its caller cancels. */
   readonly inTime: (event: Promise<void>) => Promise<void>;
 }
 
 export class WriteAdmission {
   readonly #options: WriteAdmissionOptions;
-  /** Set while one write has the log to itself, or a new leader applies its backlog. */
+  /** Set while other writes must wait: one write has exclusive use of the log, or a new leader applies its backlog. */
   #alone: Promise<void> | undefined;
   /** Latest term in which everything from earlier leaders was applied. */
   #term = 0;
@@ -70,11 +70,11 @@ export class WriteAdmission {
       }
       const { role, term } = this.#options.host.status;
       const { promise, resolve } = Promise.withResolvers<void>();
-      // A node that does not lead holds nothing back.
+      // Only a leader makes other writes wait.
       if (role === 'leader') this.#alone = promise;
       try {
-        // The host refuses the write and names the leader. If this node leads by then, the write
-        // must be tried out.
+        // The Raft host refuses the write and names the leader. If this node has become the leader by then, NOWHERE forces a
+        // retry, so that the write still gets its trial run.
         if (role !== 'leader') return await propose({ term, after: NOWHERE });
         if (term !== this.#term) await this.#settle(write);
         else return await this.#enterAlone(write, propose);
@@ -98,7 +98,7 @@ export class WriteAdmission {
     const { host, store } = this.#options;
     await this.#settle(write);
     const { term, lastIndex, appliedIndex, role } = host.status;
-    // Writes from the mailbox have entered since.
+    // Other writes that were queued in the mailbox may have entered the log during the wait.
     if (role !== 'leader' || appliedIndex < lastIndex)
       throw new PlaceTakenError(
         `the write cannot be appended yet: log entry ${lastIndex} is not applied, or this node is not the leader`,
@@ -107,15 +107,15 @@ export class WriteAdmission {
     try {
       return await propose({ term, after: lastIndex });
     } finally {
-      // Even if the caller has gone. Later writes are weighed under the schema that this one
-      // leaves.
+      // Wait until the write is applied, even if its caller has gone. The cost of later writes must be estimated with the schema
+      // that this write leaves.
       await host.settled();
       store.scales.forget();
     }
   }
 
   async #rehearse({ sql, params, deadlineMs, signal }: PendingWrite): Promise<void> {
-    // The other half is for applying it.
+    // The trial run gets half of the remaining time. The other half is for applying the write.
     const timeoutMs = Math.min(LONGEST_WRITE_MS, (deadlineMs - this.#options.clock.now()) / 2);
     if (timeoutMs <= 0) throw new RpcError('expired', 'the deadline passed before the trial run of the write');
     try {

@@ -13,7 +13,10 @@ export class NodeTimeoutError extends Error {
   }
 }
 
-/** Why the fan-out stopped waiting. The first two need `returnEarly`; 'aborted' is the caller's. */
+/**
+ * Why the fan-out stopped waiting. The first two reasons require `returnEarly`; 'aborted' means that the caller's signal was
+ * aborted.
+ */
 export type CancelReason = 'quorum-reached' | 'quorum-impossible' | 'aborted';
 
 /** The fan-out stopped waiting for the node. */

@@ -77,7 +77,7 @@ export function checkPoolOptions(options: PoolOptions): CheckedPoolOptions {
   if (maxWaiters !== Number.POSITIVE_INFINITY && (!Number.isSafeInteger(maxWaiters) || maxWaiters < 0))
     throw new PoolOptionError(`maxWaiters must be an integer >= 0 or Infinity, not ${maxWaiters}`);
   if (order !== 'lifo' && order !== 'fifo') throw new PoolOptionError(`order must be 'lifo' or 'fifo', not '${String(order)}'`);
-  // A pause of 0 would try a server that is down in a busy loop.
+  // With a pause of 0, the pool would retry a server that is down in a busy loop.
   if (warmRetryBaseMs < 1 || !Number.isFinite(warmRetryBaseMs))
     throw new PoolOptionError(`warmRetryBaseMs must be a number of milliseconds >= 1, not ${warmRetryBaseMs}`);
   if (checked.warmRetryCapMs < warmRetryBaseMs || !Number.isFinite(checked.warmRetryCapMs))

@@ -23,7 +23,7 @@ export class Log {
   /** Running total of bytes: at the base, then after each entry. */
   #totals = [0];
   #configurations: Configurations;
-  /** The last slice. A leader asks for the same one once per follower. */
+  /** Cached result of the last `slice`, because a leader asks for the same slice once per follower. */
   #memo: { readonly from: number; readonly maxEntries: number; readonly maxBytes: number; readonly slice: Entry[] } | undefined;
 
   constructor(base: Base, entries: readonly Entry[]) {
@@ -79,7 +79,7 @@ export class Log {
     return index === this.#base.index ? this.#base.term : this.#entries[index - this.#base.index - 1]?.term;
   }
 
-  /** Whether the entry at `index`, or the base, has this term. True for (0, 0) in a whole log. */
+  /** Whether the entry at `index`, or the base, has this term. True for (0, 0) if the log was never compacted. */
   matches(index: number, term: number): boolean {
     return this.termAt(index) === term;
   }
@@ -109,7 +109,7 @@ export class Log {
     this.#memo = undefined;
   }
 
-  /** Forgets entries up to `index`, the oldest first, as long as `keptBytes` remain. */
+  /** Drops entries up to `index`, oldest first, but keeps at least `keptBytes` of the log. */
   compact(index: number, keptBytes: number): void {
     let count = 0;
     for (const entry of this.#entries) {
@@ -134,8 +134,8 @@ export class Log {
   }
 
   /**
-   * Position in `entries` of the first one that the log lacks, or their length if it has all. They
-   * must follow an entry that matches or that is before the base.
+   * Returns the position in `entries` of the first one that the log lacks, or their length if it has all. The entry before them
+   * must match the log, or lie before its base.
    */
   firstMissing(entries: readonly Entry[]): number {
     let at = 0;
@@ -146,7 +146,7 @@ export class Log {
     return at;
   }
 
-  /** Both ends are included. */
+  /** Returns the entries with the indexes `from` to `to`, both included. */
   range(from: number, to: number): Entry[] {
     return this.#entries.slice(from - this.#base.index - 1, to - this.#base.index);
   }
@@ -172,8 +172,8 @@ export class Log {
   }
 
   /**
-   * The last place where this log could agree with one that has `term` at `index`: the largest
-   * index <= `index` whose term is <= `term`. Some index below the base if that place is forgotten.
+   * Returns the last index at which this log could agree with a log that has `term` at `index`: the largest index <= `index`
+   * whose term is <= `term`. If that entry was compacted away, returns an index below the base.
    */
   lastIndexUpToTerm(index: number, term: number): number {
     const { base } = this;

@@ -116,7 +116,7 @@ async function connect(options: ClientOptions): Promise<ConnectedClient> {
   return client;
 }
 
-/** Errors with which the state machine answered the write, so its outcome is known. */
+/** Error codes that come from the state machine. With these, the outcome of a write is known. */
 const ANSWERS: ReadonlySet<string> = new Set([
   'sql-error',
   'constraint',
@@ -154,7 +154,7 @@ class SessionClient implements ConnectedClient {
       ...options,
     };
     const { clock, random } = this.#options;
-    // An election makes every running operation retry a few times. Beyond that, the cluster is in
+    // Limit retries. An election makes every running operation retry a few times; more retries mean that the cluster is in
     // trouble, and more load would not help.
     const budget = new RetryBudget({ ratio: 0.5, capacity: 1_000, refillPerSecond: 200, clock });
     this.#metrics = options.metrics && new ClientMetrics(options.metrics, budget);
@@ -238,8 +238,8 @@ class SessionClient implements ConnectedClient {
     const endpoint = this.#choose(kind);
     const { remainingMs } = attempt;
     const timeoutMs = Math.max(1, Math.min(this.#options.attemptTimeoutMs, remainingMs));
-    // The attempt's own signal is costly, and only adds the deadline. Connecting and waiting for
-    // the answer take at most `timeoutMs` each.
+    // Use the attempt's own signal only near the deadline: it is costly, and adds nothing else. Connecting and waiting for the
+    // response take at most `timeoutMs` each.
     const ends = remainingMs > 2 * timeoutMs ? signal : attempt.signal;
     const session = ticket ?? { clientId: '', sequence: 0, oldestPending: 0 };
     const { clientId, sequence, oldestPending } = session;
@@ -305,7 +305,8 @@ class SessionClient implements ConnectedClient {
   #failure(error: unknown, kind: 'read' | 'write', timeoutMs: number): RpcError {
     if (!(error instanceof RetryError)) return kind === 'read' ? definite(toRpcError(error)) : toRpcError(error);
     const cause = error.cause instanceof RpcError ? error.cause : undefined;
-    // A read changes nothing. A write is applied only once, so one answer settles all attempts.
+    // A read changes nothing. A write is applied at most once, so a response from the state machine tells the outcome of all
+    // attempts.
     const maybeApplied = kind === 'write' && error.maybeApplied && !ANSWERS.has(cause?.code ?? '');
     const details = { cause: error, maybeApplied, leader: cause?.leader };
     if (this.#closing.signal.aborted) return new RpcError('disconnected', 'the client was disconnected', details);
@@ -322,7 +323,7 @@ class SessionClient implements ConnectedClient {
 
 const binaryOf = (context: AnyContext) => (context instanceof DistributedContext ? toBinary(context) : context);
 
-/** Sends the attempt's span, or else the caller's. Only tracestate and baggage need headers. */
+/** Adds trace context to a request: the attempt's span, or else the caller's. Only tracestate and baggage need headers. */
 function inject(caller: AnyContext, attempt: AttemptTrace | undefined, request: WireQueryRequest): void {
   const parent = attempt?.context ?? binaryOf(caller);
   if (caller instanceof DistributedContext && (caller.traceState !== '' || caller.baggage.size > 0)) {

@@ -61,7 +61,7 @@ export interface PeerBackend {
   introduce(from: NodeId, introduction: Introduction): void;
   compare(from: NodeId, digest: ReplicaDigest): void;
   transfer(from: NodeId, message: SnapshotMessage): void;
-  /** Absent if nothing is traced. */
+  /** Receives a leader's requests for this node's spans. Absent if tracing is off. */
   readonly requestSpans?: ((requests: readonly SpanRequest[]) => void) | undefined;
 }
 
@@ -84,7 +84,7 @@ export class ListenError extends ExpectedError {
   override readonly name = 'ListenError';
 }
 
-// grpc-js also logs the errors that it reports. GRPC_VERBOSITY turns its log on.
+// Silence grpc-js, which would log the errors that it also reports to us. GRPC_VERBOSITY turns its log on.
 if (process.env['GRPC_VERBOSITY'] === undefined) setLogVerbosity(logVerbosity.NONE);
 
 /** Needed for batches of entries between peers. Everything else is far smaller. */
@@ -99,7 +99,7 @@ export const SERVER_OPTIONS = {
   'grpc.so_reuseport': 0,
   // Without channelz, `forceShutdown` of grpc-js 1.14 leaves connections open.
   'grpc.enable_channelz': 1,
-  // Idle connections make room for others. A client that returns reconnects.
+  // Close idle connections to make room for others. A client reconnects when it needs to.
   'grpc.max_connection_idle_ms': 60_000,
 };
 
@@ -126,7 +126,7 @@ const boundedService = {
 interface RpcServerOptions {
   readonly address: string;
   readonly query: QueryBackend;
-  /** Default: operators are not served. */
+  /** Serves the requests of operators, such as membership changes. Default: such requests are not served. */
   readonly cluster?: ClusterBackend | undefined;
   readonly peer: PeerBackend;
   /** Returns the kept spans of the given traces as OTLP messages. Default: there are none. */
@@ -231,7 +231,7 @@ function serveQueries(server: Server, options: RpcServerOptions, refusalOf: (met
   });
 }
 
-/** grpc-js has no limit on connections, but Node's servers inside it do. */
+/** Returns the Node servers inside a grpc-js server. They can limit connections, which grpc-js itself cannot. */
 function listenersOf(server: Server): Iterable<NetServer> {
   const { http2Servers } = server as unknown as { readonly http2Servers: ReadonlyMap<NetServer, unknown> };
   return http2Servers.keys();
@@ -244,7 +244,7 @@ function countWhileOpen(call: ServerDuplexStream<unknown, unknown>, transport: '
     open = false;
   };
   meter.connectionOpened(transport);
-  // The event depends on who ended the stream, and how.
+  // Listen to all of these events, because which one fires depends on who ended the stream, and how.
   for (const event of ['end', 'cancelled', 'error', 'close']) call.once(event, closed);
 }
 
@@ -270,7 +270,7 @@ async function sendSpans(
   for (const otlp of parts) {
     if (call.cancelled) return;
     call.write({ otlp });
-    // Gives requests a turn.
+    // Yield to the event loop, so that requests are served meanwhile.
     await sleep(clock, 0);
   }
   call.end();

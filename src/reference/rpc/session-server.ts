@@ -131,7 +131,10 @@ class Session {
     });
   }
 
-  /** Resolves when another read may begin. Undefined if it may begin at once. */
+  /**
+   * Returns a promise that resolves when the client has read enough responses for another read to begin. Returns undefined if it
+   * may begin at once.
+   */
   readonly #room = (): Promise<void> | undefined => {
     if (this.#unreadBytes < UNREAD_BYTES || this.#ended) return undefined;
     return new Promise((resolve) => this.#waitingForRoom.push(resolve));

@@ -20,7 +20,7 @@ export type SnapshotMessage = { readonly token: number } & (
       readonly offset: number;
     }
   | { readonly type: 'chunk'; readonly head: SnapshotHead; readonly offset: number; readonly data: Uint8Array }
-  /** The copy is being made. Its first piece follows. */
+  /** The sender is still copying its database. The first chunk follows when the copy is ready. */
   | { readonly type: 'preparing' }
   | { readonly type: 'refused' }
 );

@@ -22,7 +22,7 @@ export interface Query {
   readonly params: readonly SqlValue[];
   /** Milliseconds from arrival, > 0. */
   readonly timeoutMs: number;
-  /** Empty: a retried write may be applied twice. */
+  /** Identifies the client, so that a retried write is applied once. If empty, a retried write may be applied twice. */
   readonly clientId: string;
   readonly sequence: number;
   readonly oldestPending: number;
@@ -151,8 +151,8 @@ export function readValue(wire: WireValue): SqlValue {
 }
 
 /**
- * Accepts what untyped callers may pass. @throws RpcError for other values, which would arrive as
- * NULL
+ * Encodes a query parameter, which callers in plain JavaScript may pass with any type.
+ * @throws RpcError for unsupported types, which would otherwise arrive as NULL
  */
 function writeParameter(value: SqlValue | boolean, at: number): WireValue {
   if (typeof value === 'boolean') return { integerValue: value ? 1 : 0 };

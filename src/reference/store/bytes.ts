@@ -216,7 +216,10 @@ export class ByteReader {
     }
   }
 
-  /** Reads a number of items. Safe to allocate for, because each item has at least a byte. */
+  /**
+   * Reads the length of a list. It is checked against the remaining bytes (each item has at least one), so it is safe to allocate
+   * for.
+   */
   count(): number {
     const count = this.varint();
     if (count > this.#buffer.length - this.#offset)
@@ -236,7 +239,7 @@ export class ByteReader {
     const start = this.#take(length);
     const end = start + length;
     const text = this.#buffer.toString('utf8', start, end);
-    // Invalid UTF-8 becomes U+FFFD, which may also be what was written.
+    // Decoding turns invalid UTF-8 into U+FFFD. Valid text may contain that character too, so check the bytes.
     if (text.includes('\uFFFD') && !isUtf8(this.#buffer.subarray(start, end)))
       throw new BytesError(`the text at offset ${start} is not UTF-8`);
     return text;

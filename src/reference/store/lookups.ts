@@ -130,7 +130,7 @@ export class Lookups {
     return (
       finds("SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = ? COLLATE NOCASE") &&
       !finds('SELECT 1 FROM temp.pragma_table_xinfo(?) WHERE hidden') &&
-      // Only a table without rowid is also an index.
+      // Exclude WITHOUT ROWID tables. They are the only tables for which `pragma_index_info` returns rows.
       !finds('SELECT 1 FROM temp.pragma_index_info(?)')
     );
   }

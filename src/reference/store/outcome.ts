@@ -28,9 +28,9 @@ export const OUTCOME_CODES = [
   'result-too-large',
   /** The session was forgotten, so it is unknown whether an earlier attempt was applied. */
   'session-expired',
-  /** The client has said that it has this answer. Not applied again. */
+  /** The client has already acknowledged the response to this write. The write is not applied again. */
   'already-answered',
-  /** Too far ahead of the session's oldest pending sequence. Not applied. */
+  /** The write's sequence number is too far ahead of the session's oldest pending one. The write is not applied. */
   'session-window',
 ] as const;
 
@@ -39,7 +39,7 @@ export type OutcomeCode = (typeof OUTCOME_CODES)[number];
 export type StatementOutcome =
   /** One result per statement. */
   | { readonly ok: true; readonly results: readonly ResultSet[] }
-  /** Nothing was applied, except perhaps earlier: see 'session-expired', 'already-answered'. */
+  /** This attempt applied nothing. With 'session-expired' or 'already-answered', an earlier attempt may have been applied. */
   | { readonly ok: false; readonly code: OutcomeCode; readonly message: string };
 
 export function writeOutcome(writer: ByteWriter, outcome: StatementOutcome): void {

@@ -37,8 +37,8 @@ export interface Reader {
    */
   query(sql: string, params: readonly SqlValue[], options: QueryOptions): Promise<StatementOutcome>;
   /**
-   * Sends several reads in one trip, and reports each outcome when it arrives. Runs only the first
-   * ones if they are slow, at least one. Rejects like `query`, but has no timeout.
+   * Sends several reads in one message to the reader process, and reports each outcome when it arrives. If the reads are slow,
+   * only the first ones run, at least one. Rejects like `query`, but has no timeout.
    */
   queryAll(reads: readonly Read[], onOutcome: (outcome: StatementOutcome) => void, signal?: AbortSignal): Promise<void>;
 }

@@ -15,13 +15,15 @@ export interface Rules {
    * after the statement, and row ids can be updated.
    */
   readonly guardsEveryRow: boolean;
-  /** Whether the values in a returned row must be smaller if it has many columns. */
+  /** Whether the size limit for a value in a returned row is lower if the row has many columns. */
   readonly limitsWideRows: boolean;
   /** Whether new tables and views must not be named `pragma_...`. */
   readonly reservesPragmaNames: boolean;
   /** Whether a client's first write is refused after its session was evicted. */
   readonly remembersEvictions: boolean;
-  /** The format whose definition of our own table a write finds in sqlite_master. */
+  /**
+   * The database format that writes see: a write that reads sqlite_master finds Windtunnel's own table as this format defined it.
+   */
   readonly visibleFormat: 1 | 3;
 }
 
@@ -50,7 +52,7 @@ export const CURRENT_RULES: Rules = {
   visibleFormat: 3,
 };
 
-/** By version. */
+/** All rules, indexed by their version. */
 export const ALL_RULES: readonly Rules[] = [FIRST_RULES, CURRENT_RULES];
 
 /** Returns the rules that a command's first byte names. Throws BytesError if they are unknown. */

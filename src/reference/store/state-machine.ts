@@ -34,12 +34,10 @@ export interface StateMachineOptions {
 
 const SCHEMA_CHANGES = new Set(['CREATE', 'DROP', 'ALTER', 'ANALYZE', 'REINDEX']);
 
-/**
- * Ends a batch once its answers exceed this. An answer can be 60,000 times as large as its entry.
- */
+/** A batch ends once its results exceed this size. A result can be 60,000 times as large as its log entry. */
 const LARGE_ANSWERS_BYTES = 8 << 20;
 
-/** After a failure, this many entries get savepoints, because more failures are likely. */
+/** After a command has failed, this many further entries run with savepoints, because more failures are likely. */
 const CAREFUL_ENTRIES = 100_000;
 
 /** A command without a savepoint failed, and may have left some of its changes behind. */
@@ -86,11 +84,14 @@ export class StateMachine {
   #carefulUntil = 0;
   /** The rules for which the database is prepared. Undefined after opening and after a rollback. */
   #rules: Rules | undefined;
-  /** Indexes of the commands that ran out of ids. Set while a batch runs without touching the disk. */
+  /**
+   * Log indexes of the commands that failed because AUTOINCREMENT has no ids left. Set only while a batch is repeated in memory;
+   * see `#ruleOutDisk`.
+   */
   #outOfIds: Set<number> | undefined;
   /**
-   * Whether the transaction has changed the schema under rules with statistics. A later failure in
-   * it would make SQLite read them again, so that plans would depend on the batches.
+   * Whether the transaction must be committed now, because it changed the schema under rules that keep ANALYZE statistics. A
+   * later failure in it would make SQLite reload those statistics, so query plans would depend on how entries are batched.
    */
   #mustCommit = false;
   #failure: Error | undefined;
@@ -142,7 +143,7 @@ export class StateMachine {
       return outcomes;
     } catch (error) {
       this.#failure = error as Error;
-      // SQLite itself ends the transaction on most failures of the machine.
+      // Roll back only if needed: after most I/O or memory errors, SQLite has ended the transaction itself.
       if (this.#connection.database.isTransaction)
         guard('cannot undo a batch', () => this.#connection.internal('ROLLBACK').run());
       throw error;
@@ -213,8 +214,9 @@ export class StateMachine {
   }
 
   /**
-   * The next run keeps all changes in memory until the commit. So a command that then reports a
-   * full disk is out of ids, on every replica. A disk that is full fails the commit.
+   * Tells a full disk from exhausted AUTOINCREMENT ids, which SQLite reports with the same error. The batch's next run keeps all
+   * changes in memory until the commit. A command that still fails has run out of ids, on every replica; a full disk fails the
+   * commit.
    */
   #ruleOutDisk({ index }: FullError): void {
     this.#connection.database.exec('PRAGMA cache_spill = OFF');
@@ -224,11 +226,11 @@ export class StateMachine {
 
   /** Begins a transaction and leaves it open. */
   #run(entries: readonly AppliedEntry[]): StatementOutcome[] {
-    // A leader applies a heavy write alone. Its client has no time for a second run.
+    // Use a savepoint for a single entry. A leader applies a slow write alone, and its client has no time for a second run.
     const isCareful =
       entries.length === 1 ||
       this.#applied.index < this.#carefulUntil ||
-      // A rollback does not undo what ANALYZE has told the planner.
+      // Also use savepoints if ANALYZE is allowed, because a rollback does not undo its effect on the query planner.
       entries.some(({ data }) => data.length > 0 && rulesOf(data[0]).keepsStatistics);
     guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
     this.#mustCommit = false;
@@ -300,7 +302,7 @@ export class StateMachine {
     try {
       const run = this.#connection.run(statement, params, 'write', budget, (prepared) => {
         if (!changesSchema && guardsEveryRow) this.#rowIds.protect(prepared);
-        // SQLite itself reads the definitions for ALTER, which copies none.
+        // ALTER is exempt: SQLite reads the table definitions internally for it, and copies none into user data.
         showsOtherFormat = visibleFormat !== FORMAT && prepared.facts.readsDefinitions && statement.keyword !== 'ALTER';
         if (showsOtherFormat) defineMeta(this.#connection, visibleFormat);
       });
@@ -313,7 +315,7 @@ export class StateMachine {
     } catch (error) {
       throw isFull(error) ? new FullError(index) : this.#rowIds.explain(error);
     } finally {
-      // Without its transaction, the change is undone already.
+      // Restore the current definition. If the transaction has ended, its rollback has done that already.
       if (showsOtherFormat && this.#connection.database.isTransaction) defineMeta(this.#connection, FORMAT);
       // Also after a failure, because compiled statements may refer to what is now undone.
       if (changesSchema) this.#connection.forgetPrepared();
