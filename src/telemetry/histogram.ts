@@ -16,10 +16,10 @@ interface Exemplar {
 
 export class Series {
   readonly labels: Readonly<Record<string, string>>;
-  /** By bucket. */
+  /** The exemplar of each bucket, by the bucket's index. */
   readonly exemplars: (Exemplar | undefined)[] = [];
   readonly #bounds: Float64Array;
-  /** By bucket, not cumulative. */
+  /** The number of samples in each bucket, not cumulative. */
   readonly #counts: Float64Array;
   #sum = 0;
 
@@ -40,7 +40,7 @@ export class Series {
     return bucket;
   }
 
-  /** In the order of `Histogram.lines`. Buckets are cumulative, as in Prometheus. */
+  /** Returns the series' values in the order of `Histogram.lines`. Buckets are cumulative, as in Prometheus. */
   values(): number[] {
     const values: number[] = [];
     let count = 0;
@@ -54,7 +54,7 @@ export class Histogram {
   readonly type = 'histogram';
   readonly name: string;
   readonly help: string;
-  /** What each series shows: its buckets, its sum and its count. */
+  /** The lines that each series has in a scrape: its buckets, its sum and its count. */
   readonly lines: readonly { readonly metricName: string; readonly labels: Readonly<Record<string, string>> }[];
   readonly #bounds: Float64Array;
   readonly #hasExemplars: boolean;
@@ -73,7 +73,10 @@ export class Histogram {
     this.#guard = new LabelGuard(labels);
   }
 
-  /** Shows a series even if it has no samples. Keep it if you write it often. */
+  /**
+   * Returns the series for these labels, which from now on is exposed even without samples. Callers that write often should keep
+   * it.
+   */
   series(labels: GivenLabels): Series {
     const key = this.#guard.keyOf(labels);
     let series = this.#series.get(key);

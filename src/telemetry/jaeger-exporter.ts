@@ -42,8 +42,8 @@ export async function jaegerOverUdp(host: string, port: number, timeoutMs: numbe
     async (spans) => {
       for (let at = 0; at < spans.length; at += SPANS_IN_DATAGRAM) {
         await senders.send(spans.slice(at, at + SPANS_IN_DATAGRAM));
-        // A burst would overflow the receiver's buffer, which holds about twenty datagrams.
-        // All processes of a run may send at the same moment.
+        // Pause between datagrams, because a burst would overflow the receiver's buffer, which holds about twenty. All processes
+        // of a run may send at the same moment.
         await sleep(systemClock, 2);
       }
       probe.send(EMPTY_CALL);
@@ -102,7 +102,8 @@ class Senders {
     // Every export flushes, and the exporter's flush timer would keep the process alive.
     const exporter = this.#exporters.get(resource) ?? new JaegerExporter({ ...this.#config, tags, flushTimeout: 0 });
     this.#exporters.set(resource, exporter);
-    // The exporter repeats the resource in every span. The batch has the rest of it as `tags`.
+    // Give the spans a resource with only the service name, because the exporter repeats it in every span. The other attributes
+    // are sent once per batch, as `tags`.
     const short = resourceOf({ 'service.name': String(service) });
     await exportSpans(
       exporter,

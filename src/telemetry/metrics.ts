@@ -42,7 +42,10 @@ interface Guarded<M> {
 }
 
 interface GuardedCounter extends Guarded<Counter> {
-  /** By series, since the last scrape. prom-client would turn the labels into text each time. */
+  /**
+   * The counter's increments since the last scrape, by series. They are collected here because prom-client would turn the labels
+   * into text for each one.
+   */
   readonly rises: Map<number, { readonly labels: Record<string, string>; by: number }>;
 }
 
@@ -80,9 +83,9 @@ export class DistributedMetrics {
   }
 
   /**
-   * Shows a counter or histogram at 0, for the given labels and all listed values of the others.
-   * Metrics with open labels need this before anything happens, because Prometheus sees a rise only
-   * from an earlier value. Others are shown from the start.
+   * Exposes a counter or histogram with the value 0, for the given labels and all listed values of the other labels. Call it
+   * before the first event if the catalogue does not list a label's values, because Prometheus sees an increase only from an
+   * earlier value. Other metrics are exposed from the start.
    */
   show<Name extends CounterName | HistogramName>(name: Name, labels: OpenLabelsOf<Name>): void {
     const counter = this.#counters.get(name);
@@ -234,7 +237,7 @@ function seriesOf(bounds: Readonly<Record<string, LabelBound>>, given: Readonly<
   return combinations;
 }
 
-/** Returns a view that keeps the metric's present name. */
+/** Returns a view of a metric that keeps its present name, even if prom-client renames the metric for OpenMetrics. */
 function viewOf(metric: Metric): Metric {
   const source = metric as unknown as {
     readonly name: string;

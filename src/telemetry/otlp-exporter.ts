@@ -1,6 +1,5 @@
-// OpenTelemetry's exporter for OTLP over HTTP, with our encoder. It keeps the retries and the
-// variables OTEL_EXPORTER_OTLP_*, for headers and certificates. That exporter takes every
-// status 200 for a success, so this file reads the answers too.
+// OpenTelemetry's exporter for OTLP over HTTP, with our encoder. It keeps the retries and the variables OTEL_EXPORTER_OTLP_*, for
+// headers and certificates. That exporter takes every status 200 for a success, so this file checks the response body too.
 
 import { OTLPExporterBase } from '@opentelemetry/otlp-exporter-base';
 import { convertLegacyHttpOptions, createOtlpHttpExportDelegate } from '@opentelemetry/otlp-exporter-base/node-http';
@@ -27,7 +26,7 @@ type ExporterOptions = Parameters<typeof convertLegacyHttpOptions>[0];
 export function otlpOverHttp(url: string, settings: OtlpSettings & { readonly timeoutMs: number }): SpanExporter {
   const { type, encode, answers } = PROTOCOLS[settings.protocol];
   const options = { url, timeoutMillis: settings.timeoutMs, compression: settings.compression } as ExporterOptions;
-  // The exporter reads an answer and calls back in one step, so exports cannot mix up their errors.
+  // The exporter reads a response and calls back in one step, so concurrent exports cannot mix up their errors.
   let error: Error | undefined;
   const deserializeResponse = (answer: Uint8Array) => {
     error = errorIn(answer, answers);
@@ -53,12 +52,15 @@ export function otlpOverHttp(url: string, settings: OtlpSettings & { readonly ti
   };
 }
 
-/** May throw if the answer has another format. The exporter then trusts the status. */
+/**
+ * Returns the error that a collector's response reports, if any. May throw if the response has another format; the exporter then
+ * trusts the HTTP status.
+ */
 function errorIn(answer: Uint8Array, format: typeof ProtobufTraceSerializer): Error | undefined {
   const wrongServer = webPageError(new TextDecoder().decode(answer));
   if (wrongServer !== undefined) return wrongServer;
   const { rejectedSpans = 0, errorMessage } = format.deserializeResponse(answer).partialSuccess ?? {};
-  // JSON has the count as text.
+  // In JSON, the count is a string.
   const count = Number(String(rejectedSpans));
   return count > 0 ? new RejectedSpansError(count, errorMessage?.slice(0, LONGEST_REASON)) : undefined;
 }

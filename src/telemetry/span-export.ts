@@ -19,9 +19,9 @@ export interface SpanExportOptions {
   readonly exporter: SpanExporter;
   /** Default resource of the spans. */
   readonly resource: ResourceAttributes;
-  /** Spans that may wait, >= 1. More are dropped. Default 16,384. */
+  /** Maximum number of queued spans, >= 1. Further spans are dropped. Default 16,384. */
   readonly mostWaiting?: number;
-  /** Spans sent at once. Encoding blocks the event loop meanwhile. Default 1,024. */
+  /** Maximum number of spans in one export. Encoding them blocks the event loop. Default 1,024. */
   readonly batch?: number;
   /** Longest time that a span waits for others, milliseconds. Default 5,000, as in the SDK. */
   readonly everyMs?: number;

@@ -20,7 +20,10 @@ const RANDOM = 2;
 const NO_TRACE = '0'.repeat(32);
 const NO_SPAN = '0'.repeat(16);
 const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(?:-|$)/;
-/** Fast path for the usual header, which needs no further checks. For '0' to '3', the character code ends in the flag bits. */
+/**
+ * Matches the usual header, which needs no further checks. Its last character is '0' to '3', so the two lowest bits of its
+ * character code are the flags.
+ */
 const USUAL_TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-0[0-3]$/;
 
 /**

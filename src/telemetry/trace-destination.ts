@@ -30,7 +30,7 @@ const JAEGER_PATH = '/api/traces';
 const JAEGER_AGENT_PORT = 6_832;
 const COMPACT_PORT = '6831';
 const EXPORT_TIMEOUT_MS = 5_000;
-/** Ends a URL whose path is '/' on purpose, so that no other path is put there. */
+/** Suffix for a URL whose path is '/' on purpose. It keeps the default path from being added. */
 const AS_IT_IS = '#';
 
 /**
@@ -58,9 +58,8 @@ export function parseTraceDestination(text: string, environment: NodeJS.ProcessE
 }
 
 /**
- * Reads OTEL_SDK_DISABLED and OTEL_TRACES_EXPORTER: undefined if they choose nothing, 'off' for no
- * tracing. Of several exporters, the first that we have is used. Throws TraceDestinationError for
- * an address that is none.
+ * Reads OTEL_SDK_DISABLED and OTEL_TRACES_EXPORTER. Returns undefined if they choose nothing, and 'off' for no tracing. Of
+ * several exporters, the first supported one is used. Throws TraceDestinationError for an invalid address.
  */
 export function traceDestinationOf(environment: NodeJS.ProcessEnv, warn?: Warn): TraceDestination | 'off' | undefined {
   const variables = new OtelVariables(environment, warn);
@@ -130,7 +129,7 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
   }
 }
 
-/** `appendFile` writes in pieces of 512 KiB, so long lines of several processes would mix. */
+/** Appends with a single write. `appendFile` writes in pieces of 512 KiB, so long lines of several processes would mix. */
 async function appendAtOnce(path: string, bytes: Uint8Array): Promise<void> {
   await using file = await open(path, 'a');
   const { bytesWritten } = await file.write(bytes);
@@ -161,7 +160,7 @@ function jaeger(text: string, where: string | undefined, variables: OtelVariable
     const { hostname: host, port } = urlOf(text, where);
     if (host === '')
       throw new TraceDestinationError(`'${text}' names no host; write for example jaeger=udp://127.0.0.1:${JAEGER_AGENT_PORT}`);
-    // Jaeger would silently discard everything.
+    // Jaeger would silently discard all spans that are sent to this port in the binary protocol.
     if (port === COMPACT_PORT)
       throw new TraceDestinationError(
         `'${text}': on port ${COMPACT_PORT} Jaeger expects Thrift's compact protocol, but Windtunnel sends the binary one: use port ${JAEGER_AGENT_PORT}`,

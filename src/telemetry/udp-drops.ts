@@ -8,7 +8,7 @@ import { sum } from '../runtime/sum.ts';
 
 const TABLES = ['/proc/net/udp', '/proc/net/udp6'];
 
-/** Drops since the listener at `port` started. 0 if there is none, or not on Linux. */
+/** Returns the number of dropped datagrams since the listener at `port` started. 0 if there is no listener, or not on Linux. */
 export async function droppedDatagrams(port: number): Promise<number> {
   const texts = await Promise.all(TABLES.map((path) => readFile(path, 'utf8').catch(() => '')));
   return sum(texts, (text) => dropsIn(text, port));
