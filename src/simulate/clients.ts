@@ -26,7 +26,10 @@ export const LISTS = ['a', 'b', 'c'] as const;
 const SETUP = `CREATE TABLE lists (key TEXT PRIMARY KEY, size INTEGER NOT NULL, elements TEXT NOT NULL, CHECK (size >= 0));
   INSERT INTO lists VALUES ${LISTS.map((key) => `('${key}', 0, '')`).join(', ')}`;
 
-/** Twice as long in hexadecimal, which is enough for sessions to store the answer differently. */
+/**
+ * Size of the padding in some results. In hexadecimal it is twice as long, which is enough for the store's sessions to store the
+ * result differently.
+ */
 const PADDING_BYTES = 600;
 
 export class Clients {
@@ -55,14 +58,14 @@ export class Clients {
   start(): void {
     void this.#setUp();
     const { clients } = this.#options.weather;
-    // Two processes share sessions, so that a session has several writes in flight.
+    // Each pair of clients shares its sessions, so that a session has several writes in flight.
     for (let at = 0; at < clients; at += 2) {
       const shared = { sessions: this.#newSessions() };
       for (let process = at; process < Math.min(at + 2, clients); process++) void this.#work(process, shared);
     }
   }
 
-  /** Begins no more operations. Those under way still finish. */
+  /** Starts no more operations. Operations in progress still finish. */
   stop(): void {
     this.#isOver = true;
   }

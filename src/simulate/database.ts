@@ -14,7 +14,7 @@ import { StateMachine } from '../reference/store/state-machine.ts';
 import type { Store } from '../reference/store/store.ts';
 import { fail } from './violation.ts';
 
-/** What is left of a database after its process has ended. */
+/** The contents of a database that remain after its process has ended. */
 export interface DatabaseFile {
   /** State after the last transaction. */
   readonly newest: Uint8Array;
@@ -22,7 +22,7 @@ export interface DatabaseFile {
   readonly synced: Uint8Array | undefined;
 }
 
-/** Records the states on which writes were rehearsed. Shared, because the leader may change. */
+/** Records the database states on which writes had their trial run. All nodes share it, because the leader may change. */
 export class Rehearsals {
   /** For each SQL text, the last applied index at every rehearsal. */
   readonly #states = new Map<string, Set<number>>();
@@ -148,7 +148,7 @@ export class SimulatedDatabase {
     destroy: async () => {},
   };
 
-  /** Answers only the first reads of some trips, as a reader does whose time is up. */
+  /** A simulated reader process. Sometimes it runs only the first reads of a batch, as a real one does when its time is up. */
   readonly #reader: TripReader = {
     queryAll: async (reads, onOutcome) => {
       const { clock, random, applyMs } = this.#options;
@@ -157,12 +157,12 @@ export class SimulatedDatabase {
     },
   };
 
-  /** Leaves some reads to the readers. */
+  /** Simulated fast path for lookups. It declines some reads at random, so that they go to the reader. */
   readonly lookups: Store['lookups'] = {
     together: (work) => work((sql, params) => (this.#options.random.chance(0.7) ? this.#machine.query(sql, params) : undefined)),
   };
 
-  /** The simulation's clients mark in their SQL how a write must be weighed. */
+  /** Estimates the cost of a write from its text. The simulation's clients mark slow writes in their SQL. */
   readonly scales = {
     weigh: (sql: string): Weight => (sql.startsWith('CREATE') ? 'schema' : sql.includes(HEAVY) ? 'heavy' : 'light'),
     forget: () => {},

@@ -24,7 +24,7 @@ const MAX_WANTED = 3;
 
 export class Faults {
   readonly #options: FaultOptions;
-  /** Contains each fault as often as its weight says. */
+  /** The faults to draw from. Each appears as often as its weight says. */
   readonly #deck: readonly Fault[];
   #isOver = false;
   /** Voters of the latest requested changes. The leader may learn of them late. */
@@ -180,7 +180,8 @@ export class Faults {
     const kept = chosen(voters, 0.7);
     const next = [...kept, ...promoted];
     const recovering = machines.filter(({ id, recovers }) => recovers && next.includes(id));
-    // A node that does not know of a lost disk could count on nodes that must not vote.
+    // Keep the old members if at least half of the new voters are recovering from a lost disk. A node that does not know of the
+    // loss could count on nodes that must not vote.
     if (2 * recovering.length >= next.length) return { voters, learners };
     this.#wanted = [...this.#wanted, next].slice(-MAX_WANTED);
     const others = [...learners, ...voters, ...outside].filter((id) => !promoted.includes(id) && !kept.includes(id));

@@ -59,7 +59,7 @@ export class History {
     places.set(element, size);
   }
 
-  /** Compares the two sizes that one read shows. */
+  /** Checks that a read returned as many elements of a list as the size that it reported. */
   sizes(key: string, elements: number, size: number): void {
     if (elements !== size) fail('answers are right', `list ${key} has ${elements} elements, but reports the size ${size}`);
   }

@@ -73,19 +73,23 @@ const NO_METRICS = {
   expose: () => Promise.reject(new AssertionError('a simulated node cannot expose metrics')),
 };
 
-/** After a message was sent, between a write and its sync, or before a step with a snapshot. */
+/**
+ * A moment at which a fault can be injected: after a message was sent, between a write and its sync, or before a snapshot step.
+ */
 type Moment = 'message' | 'write' | 'snapshot';
 
 export class SimulatedMachine {
   readonly id: NodeId;
   syncMs: number;
   applyMs: number;
-  /** True time until which no sync ends, in milliseconds. */
+  /**
+   * The disk is stalled until this time: no sync ends before it. In milliseconds of the simulation's clock, not the machine's.
+   */
   stalledUntilMs = 0;
   /** Faults that wait for the node's next moment of this kind. Each is called once. */
   readonly ambushes = new Map<Moment, () => void>();
   readonly #options: MachineOptions;
-  /** Milliseconds that its clock counts per true millisecond. */
+  /** Speed of this machine's clock: the milliseconds that it counts per millisecond of the simulation's clock. */
   readonly rate: number;
   #log = new SimulatedLogFolder();
   #snapshots = new SimulatedLogFolder();
@@ -280,7 +284,7 @@ export class SimulatedMachine {
       newCore: watch.newCore,
     });
     process.replica = replica;
-    // The log may contain everything that the lost database had.
+    // Replaying the log may be enough to restore the lost database, without a snapshot.
     if (!replica.host.status.lacksState) this.#lacksDatabase = false;
     process.service = this.#makeService(replica, database, clock, random);
     replica.start();
@@ -340,8 +344,8 @@ export class SimulatedMachine {
   }
 
   /**
-   * Repeats a granted pre-vote of an earlier term when its sender refuses a new one. The network's
-   * random copies meet that moment only once in hundreds of seeds.
+   * When a peer refuses a pre-vote, also delivers its granted pre-vote of an earlier term again. The network's random duplicates
+   * hit that moment only once in hundreds of seeds.
    */
   #withOldPreVote(messages: readonly Message[]): Message[] {
     return messages.flatMap((message) => {
@@ -373,7 +377,9 @@ export class SimulatedMachine {
     strike?.();
   }
 
-  /** Strikes at a random step of the snapshot, not always at the first. */
+  /**
+   * Triggers a pending snapshot fault with some probability, so that it hits a random step of the snapshot, not always the first.
+   */
   #ambushSnapshot(): void {
     if (this.ambushes.has('snapshot') && this.#options.random.chance(0.2)) this.#ambush('snapshot');
   }

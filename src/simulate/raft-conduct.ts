@@ -21,15 +21,17 @@ interface WatchedRead {
   readonly term: number;
   /** Number of the leader's last broadcast before the read. */
   readonly round: number;
-  /** Number of the last broadcast that is too old for a lease. `round` if there can be no lease. */
+  /**
+   * Number of the leader's last broadcast that is too old to give it a lease for this read. Without a lease, it equals `round`.
+   */
   readonly expiredRound: number;
-  /** The follower that asked, if it did so in `term`. */
+  /** The follower that asked the leader for a read index, if it asked in `term`. */
   readonly asker: NodeId | undefined;
-  /** Whether it was confirmed before the voters changed or one of them lost its disk. */
+  /** Whether a majority had confirmed the leader for this read before the voters changed, or before one of them lost its disk. */
   wasConfirmed: boolean;
 }
 
-/** What a node has seen since its last start. */
+/** The checker's record of what one node has seen since its last start. */
 interface Memory {
   tick: number;
   leaderHeardTick: number;
@@ -45,13 +47,13 @@ interface Memory {
   oustedTicks: number;
   /** Reads by the number that the host gave them. */
   readonly reads: Map<number, WatchedRead>;
-  /** Entries that are not reported as durable, with the tick at which the disk got them. */
+  /** Writes to the log that the disk has not yet reported as durable, each with the tick at which it was issued. */
   readonly owed: { readonly sequence: number; readonly tick: number }[];
   /** Reads by follower and request number. If a request is repeated, the first copy counts. */
   readonly asked: Map<string, WatchedRead>;
-  // Only used while the node leads:
+  // Number of the node's latest broadcast. This field and the following ones are used only while the node leads.
   round: number;
-  /** True time of each broadcast, indexed by its number minus 1. */
+  /** Time of each broadcast on the simulation's clock (not the node's), indexed by the broadcast's number minus 1. */
   readonly broadcastsMs: number[];
   hasAskedHeir: boolean;
   readonly followers: Map<NodeId, Heard>;
@@ -65,7 +67,7 @@ interface Heard {
   lossRound: number | undefined;
 }
 
-/** How long a leader may wait for its disk alone, in longest election timeouts. */
+/** How long a leader may stay in office while its disk is stalled, as a multiple of the longest election timeout. */
 const LONGEST_STALL_TIMEOUTS = 4;
 
 const ROUNDING_MS = 1e-6;
@@ -101,7 +103,8 @@ export class RaftConduct {
   started({ id }: RaftOptions): void {
     this.#memories.set(id, {
       tick: 0,
-      // A lease outlives the process that granted it.
+      // With leases, a restarted node must act as if it had just heard a leader, because a lease that it granted may still be
+      // valid.
       leaderHeardTick: this.#promisedMs === undefined ? -Infinity : 0,
       granted: new Set(),
       refusals: new Map(),
@@ -150,7 +153,7 @@ export class RaftConduct {
     }
     if (input.type === 'propose') this.#checkBacklog(view, effects, appliedIndex());
     if (input.type === 'tick') this.#checkOusted(view, memory);
-    // A leader may hand over while the next entry for its state machine is of a former term.
+    // A leader may transfer its leadership unasked while it still has entries of earlier terms to apply.
     if (input.type === 'tick' && view.role === 'leader' && (view.log[appliedIndex()]?.term ?? Infinity) < view.hardState.term)
       memory.transferTick = memory.tick;
     if (input.type === 'tick' && view.role === 'leader' && this.#checkQuorum) {
@@ -180,13 +183,18 @@ export class RaftConduct {
     };
   }
 
-  /** Returns the last broadcast whose responses no longer support a lease at this true time. */
+  /**
+   * Returns the number of the last broadcast that is too old to give the leader a lease at `atMs` (on the simulation's clock).
+   */
   #expiredRound({ broadcastsMs, hasAskedHeir }: Memory, atMs: number): number {
     const oldestMs = this.#promisedMs === undefined || hasAskedHeir ? Infinity : atMs - this.#promisedMs;
     return broadcastsMs.findLastIndex((sentMs) => sentMs < oldestMs) + 1;
   }
 
-  /** Checks that a lease is safe until its end, because few reads arrive just then. `remainingMs` is in true time. */
+  /**
+   * Checks that a lease is safe until it expires. Checking only reads would miss errors, because few reads arrive just before the
+   * expiry. `remainingMs` is on the simulation's clock.
+   */
   checkLease(view: View, remainingMs: number): void {
     const memory = this.#memory(view.id);
     const expiredRound = this.#expiredRound(memory, this.#clock.now() + remainingMs);
@@ -385,10 +393,12 @@ export class RaftConduct {
     for (const [votedIn, candidate] of view.votes) {
       if (votedIn <= term) continue;
       if (isVoter(this.#properties.configurationOf(view), candidate)) earlier(`it had voted for ${candidate} in term ${votedIn}`);
-      // A former voter cannot win any more. If it did, two leaders in one term would show it.
+      // Forget this vote: the candidate is no longer a voter and cannot win. If it did, the check for two leaders in one term
+      // would fail.
       view.votes.delete(votedIn);
     }
-    // A vote for another candidate of this term is void: a majority elected the leader without it.
+    // Count the node as having voted for this term's leader. A lost vote for another candidate is harmless, because a majority
+    // elected the leader without it.
     if (leaderId !== undefined) view.votes.set(term, leaderId);
     for (const entries of view.lost) {
       for (const { index, term: had } of entries) {

@@ -31,15 +31,18 @@ export interface View {
   role: Role;
   commitIndex: number;
   handedIndex: number;
-  /** The candidate it voted for in each term, as others could learn it, over all its restarts. */
+  /**
+   * The candidate that the node voted for in each term, across all its restarts. Only votes that other nodes could learn of
+   * count.
+   */
   readonly votes: Map<number, NodeId>;
-  /** Whether it has forgotten promises that still matter. */
+  /** Whether the node lost a disk with votes or entries that other nodes still rely on. */
   hasForgotten: boolean;
-  /** Highest term on a disk that it lost. */
+  /** Highest term on any disk that the node has lost. */
   lostTerm: number;
-  /** Whether it lost its disk and has not caught up since. */
+  /** Whether the node lost its disk and has not caught up since. */
   recovers: boolean;
-  /** Entries on its disks when these were lost. Other nodes may still count on them. */
+  /** The entries that were on each of the node's lost disks. Other nodes may still count on them. */
   readonly lost: Entry[][];
 }
 
@@ -83,13 +86,13 @@ export class RaftProperties {
     return (entry && decodeConfiguration(entry.data)) ?? { voters: this.#founders };
   }
 
-  /** Returns the sets whose majority this node needs: one, or two while the voters change. */
+  /** Returns the sets of voters in which this node needs a majority: one set, or two during a membership change. */
   electorates(view: View): readonly (readonly NodeId[])[] {
     const { voters, outgoing } = this.configurationOf(view);
     return outgoing === undefined ? [voters] : [voters, outgoing];
   }
 
-  /** Whether these nodes can decide together, as far as this node knows. */
+  /** Whether `nodes` form a quorum in the configuration that the node of `view` uses. */
   canDecide(view: View, nodes: ReadonlySet<NodeId>): boolean {
     return this.electorates(view).every((voters) => 2 * voters.filter((id) => nodes.has(id)).length > voters.length);
   }
@@ -117,7 +120,7 @@ export class RaftProperties {
   }
 
   /**
-   * Records the loss of a node's disk. What it said still counts, because others rely on it. Only
+   * Records the loss of a node's disk. Its earlier votes and acknowledgements still count, because others rely on them. Only its
    * votes for itself are void.
    */
   lostDisk(id: NodeId): void {
@@ -158,8 +161,8 @@ export class RaftProperties {
     if (input.type === 'persisted') view.disk.persisted(input.sequence);
     if (input.type === 'compact' && input.index > this.#databaseOf(view.id).syncedIndex)
       fail('forgets nothing', `${view.id} is allowed to compact its log up to ${input.index}, which its database can still lose`);
-    // The persist effect appears where it was first needed, but its entries belong to the role in
-    // which the step ended.
+    // Update the role first. A step's persist effect may precede its role change, but its entries belong to the role in which the
+    // step ended.
     for (const effect of effects) if (effect.type === 'event' && effect.event.type === 'role') view.role = effect.event.role;
     for (const effect of effects) {
       if (effect.type === 'persist') this.#persists(view, effect);
@@ -171,7 +174,7 @@ export class RaftProperties {
       else if (effect.type === 'event' && effect.event.type === 'commit')
         this.#commits(view, effect.event.index, effect.event.term);
     }
-    // The leader of an earlier term may lack entries of the snapshot.
+    // A node must adopt the snapshot's term, because the leader of an earlier term may lack entries of the snapshot.
     if (input.type === 'snapshot-received' && view.hardState.term < input.snapshot.term)
       fail(
         'state machine safety',
@@ -216,7 +219,10 @@ export class RaftProperties {
     }
   }
 
-  /** Checks by induction that entries of one index and term are equal, and those before them. */
+  /**
+   * Checks Raft's log matching: entries with the same index and term are equal, and follow an entry of the same term. By
+   * induction, the logs are equal up to there.
+   */
   #checkLogMatching(view: View, entry: Entry): void {
     const key = keyOf(entry.index, entry.term);
     const previousTerm = view.log.at(-1)?.term ?? 0;
@@ -240,7 +246,7 @@ export class RaftProperties {
     if (other !== undefined && other !== view.id) fail('election safety', `${other} and ${view.id} both lead in term ${term}`);
     this.#leaders.set(term, view.id);
     this.#committed.forEach(({ term: committedTerm, seenInTerm }, at) => {
-      // A leader elected late, in a term before the commit's, can do no harm without it.
+      // A leader may lack an entry that was committed in its own term or a later one, because it can do no harm then.
       if (seenInTerm < term && view.log[at]?.term !== committedTerm)
         fail(
           'leader completeness',

@@ -46,11 +46,11 @@ export interface Outcome {
 }
 
 /**
- * Time limit after the last fault until all nodes agree. Usually they need a few hundred
- * milliseconds. In a storm, leaders change for seconds.
+ * Time limit after the last fault until all nodes agree. Usually they need a few hundred milliseconds, but with frequent faults
+ * and short election timeouts, leaders keep changing for seconds.
  */
 const RECOVERY_MS = 20_000;
-/** Extra time per missing entry. With small limits, each may need its own message and answer. */
+/** Extra recovery time for each log entry that a node lacks. With small batch limits, each entry may need its own round trip. */
 const RECOVERY_PER_ENTRY_MS = 10;
 
 const COMPARE_EVERY_MS = 400;
@@ -219,8 +219,8 @@ class Simulation {
   }
 
   /**
-   * Makes every node a voter again, and waits until all agree. One leader's word is not enough: a
-   * deposed leader may still list a node that its successor removes.
+   * Makes every node a voter again, and waits until all agree. Asking one leader is not enough: a deposed leader may still list a
+   * node that its successor removes.
    */
   async #gather(): Promise<void> {
     const everybody = this.#machines.map(({ id }) => id);
@@ -228,7 +228,7 @@ class Simulation {
     const next = ({ configuration: { voters, learners = [] } }: OwnStatus): Members => {
       const outside = everybody.filter((id) => !voters.includes(id) && !learners.includes(id));
       if (outside.length > 0 || learners.length === 0) return { voters, learners: [...learners, ...outside] };
-      // One at a time: a learner that has not caught up must not block the others.
+      // Promote one learner at a time, so that one that has not caught up does not block the others.
       const promoted = random.pick(learners);
       return { voters: [...voters, promoted], learners: learners.filter((id) => id !== promoted) };
     };
