@@ -1,5 +1,5 @@
-// Carries messages between nodes, and between nodes and clients. Clients are beside their node, as
-// in Maelstrom, because delays or losses there would hide stale answers.
+// Carries messages between nodes, and between nodes and clients. As in Maelstrom, messages between a client and its node are
+// never delayed or lost, because that would hide stale reads.
 
 import type { Clock } from '../runtime/clock.ts';
 import type { SimulatedNetwork } from '../simulate/network.ts';
@@ -15,7 +15,7 @@ export interface RouterOptions {
 
 export class Router {
   readonly #options: RouterOptions;
-  /** Requests of clients, by client and message id. */
+  /** Callbacks of the client requests that wait for a reply, by client and message id. */
   readonly #asked = new Map<string, (answer: Body) => void>();
   #nextMessageId = 1;
   #sent = 0;

@@ -29,7 +29,7 @@ export interface TestOptions {
   /** Operations per second, > 0. */
   readonly rate: number;
   readonly durationMs: number;
-  /** Mean delay of a message between nodes. Exponential, so messages may overtake one another. */
+  /** Mean delay of a message between nodes. Delays are exponentially distributed, so messages may be reordered. */
   readonly latencyMs: number;
   /** Probability that a message between nodes is lost. */
   readonly loss: number;
