@@ -11,7 +11,7 @@ known(parentPort, 'alarm-thread.ts runs in a worker thread').postMessage('ready'
 for (;;) {
   const asked = Atomics.load(counts, ASKED);
   const leftMs = (due[0] ?? Infinity) - systemClock.now() - offsetMs;
-  // Returns at once if another instant was set since `asked` was read.
+  // `wait` returns at once if another alarm was set since `asked` was read.
   if (leftMs > 0) Atomics.wait(counts, ASKED, asked, leftMs);
   else {
     // This may erase the time of an alarm that was set just now. The woken thread then sets it again.
