@@ -21,15 +21,17 @@ interface WatchedRead {
   readonly term: number;
   /** Number of the leader's last broadcast before the read. */
   readonly round: number;
-  /** Number of the last broadcast that is too old for a lease. `round` if there can be no lease. */
+  /**
+   * Number of the leader's last broadcast that is too old to give it a lease for this read. Without a lease, it equals `round`.
+   */
   readonly expiredRound: number;
-  /** The follower that asked, if it did so in `term`. */
+  /** The follower that asked the leader for a read index, if it asked in `term`. */
   readonly asker: NodeId | undefined;
-  /** Whether it was confirmed before the voters changed or one of them lost its disk. */
+  /** Whether a majority had confirmed the leader for this read before the voters changed, or before one of them lost its disk. */
   wasConfirmed: boolean;
 }
 
-/** What a node has seen since its last start. */
+/** The checker's record of what one node has seen since its last start. */
 interface Memory {
   tick: number;
   leaderHeardTick: number;
@@ -45,13 +47,13 @@ interface Memory {
   oustedTicks: number;
   /** Reads by the number that the host gave them. */
   readonly reads: Map<number, WatchedRead>;
-  /** Entries that are not reported as durable, with the tick at which the disk got them. */
+  /** Writes to the log that the disk has not yet reported as durable, each with the tick at which it was issued. */
   readonly owed: { readonly sequence: number; readonly tick: number }[];
   /** Reads by follower and request number. If a request is repeated, the first copy counts. */
   readonly asked: Map<string, WatchedRead>;
-  // Only used while the node leads:
+  // Number of the node's latest broadcast. This field and the following ones are used only while the node leads.
   round: number;
-  /** True time of each broadcast, indexed by its number minus 1. */
+  /** Time of each broadcast on the simulation's clock (not the node's), indexed by the broadcast's number minus 1. */
   readonly broadcastsMs: number[];
   hasAskedHeir: boolean;
   readonly followers: Map<NodeId, Heard>;
@@ -65,7 +67,7 @@ interface Heard {
   lossRound: number | undefined;
 }
 
-/** How long a leader may wait for its disk alone, in longest election timeouts. */
+/** How long a leader may stay in office while its disk is stalled, as a multiple of the longest election timeout. */
 const LONGEST_STALL_TIMEOUTS = 4;
 
 const ROUNDING_MS = 1e-6;
@@ -101,7 +103,8 @@ export class RaftConduct {
   started({ id }: RaftOptions): void {
     this.#memories.set(id, {
       tick: 0,
-      // A lease outlives the process that granted it.
+      // With leases, a restarted node must act as if it had just heard a leader, because a lease that it granted may still be
+      // valid.
       leaderHeardTick: this.#promisedMs === undefined ? -Infinity : 0,
       granted: new Set(),
       refusals: new Map(),
@@ -150,16 +153,16 @@ export class RaftConduct {
     }
     if (input.type === 'propose') this.#checkBacklog(view, effects, appliedIndex());
     if (input.type === 'tick') this.#checkOusted(view, memory);
-    // A leader may hand over while the next entry for its state machine is of a former term.
+    // A leader may transfer its leadership unasked while it still has entries of earlier terms to apply.
     if (input.type === 'tick' && view.role === 'leader' && (view.log[appliedIndex()]?.term ?? Infinity) < view.hardState.term)
       memory.transferTick = memory.tick;
     if (input.type === 'tick' && view.role === 'leader' && this.#checkQuorum) {
       const heard = this.#who(view, memory, ({ tick }) => memory.tick - tick <= this.#electionMaxTicks);
       if (!this.#properties.canDecide(view, heard))
-        fail('leads with a majority', `${view.id} still leads and reaches only ${[...heard].join(' ')}`);
+        fail('leads with a majority', `${view.id} is still the leader, although it reaches only ${[...heard].join(' ')}`);
       const owedTicks = memory.tick - (memory.owed[0]?.tick ?? memory.tick);
       if (owedTicks > LONGEST_STALL_TIMEOUTS * this.#electionMaxTicks && view.commitIndex > view.disk.entries.length)
-        fail('leads with its disk', `${view.id} still leads, and its disk has not answered for ${owedTicks} ticks`);
+        fail('leads with its disk', `${view.id} is still the leader, although its disk has not responded for ${owedTicks} ticks`);
     }
   }
 
@@ -180,13 +183,18 @@ export class RaftConduct {
     };
   }
 
-  /** Returns the last broadcast whose responses no longer support a lease at this true time. */
+  /**
+   * Returns the number of the last broadcast that is too old to give the leader a lease at `atMs` (on the simulation's clock).
+   */
   #expiredRound({ broadcastsMs, hasAskedHeir }: Memory, atMs: number): number {
     const oldestMs = this.#promisedMs === undefined || hasAskedHeir ? Infinity : atMs - this.#promisedMs;
     return broadcastsMs.findLastIndex((sentMs) => sentMs < oldestMs) + 1;
   }
 
-  /** Checks that a lease is safe until its end, because few reads arrive just then. `remainingMs` is in true time. */
+  /**
+   * Checks that a lease is safe until it expires. Checking only reads would miss errors, because few reads arrive just before the
+   * expiry. `remainingMs` is on the simulation's clock.
+   */
   checkLease(view: View, remainingMs: number): void {
     const memory = this.#memory(view.id);
     const expiredRound = this.#expiredRound(memory, this.#clock.now() + remainingMs);
@@ -194,7 +202,7 @@ export class RaftConduct {
     if (!this.#properties.canDecide(view, loyal))
       fail(
         'reads are confirmed',
-        `the lease of ${view.id} lasts ${remainingMs} ms more, and only ${[...loyal].join(' ')} stay loyal so long`,
+        `the lease of ${view.id} lasts ${remainingMs} ms more, but only ${[...loyal].join(' ')} will refuse to elect another leader for that long`,
       );
   }
 
@@ -202,11 +210,14 @@ export class RaftConduct {
     const bytesUpTo = (index: number) => sum(log.slice(appliedIndex, index), sizeOf);
     const last = effects.findLast((effect) => effect.type === 'proposed');
     if (last !== undefined && bytesUpTo(last.index - 1) >= this.#maxUnappliedBytes)
-      fail('bounded backlog', `${id} takes a proposal, and has not applied ${bytesUpTo(last.index - 1)} bytes`);
+      fail(
+        'bounded backlog',
+        `${id} accepts a proposal, although its backlog is full (${bytesUpTo(last.index - 1)} unapplied bytes)`,
+      );
     if (!effects.some(({ type }) => type === 'proposal-overloaded')) return;
     this.counts.overloaded++;
     if (bytesUpTo(log.length) < this.#maxUnappliedBytes)
-      fail('bounded backlog', `${id} refuses a proposal, and has applied all but ${bytesUpTo(log.length)} bytes`);
+      fail('bounded backlog', `${id} refuses a proposal, although its backlog has only ${bytesUpTo(log.length)} unapplied bytes`);
   }
 
   #isAsked(view: View, memory: Memory, { from, term, requestId }: Extract<Message, { type: 'read-index-request' }>): void {
@@ -263,7 +274,7 @@ export class RaftConduct {
       );
     else if (this.#checkQuorum && hearsLeader && isBound && !message.isTransfer)
       memory.refusals.set(key, () =>
-        fail('loyal to its leader', `${view.id} hears a leader and grants ${message.type} of ${message.from}`),
+        fail('loyal to its leader', `${view.id} grants ${message.type} of ${message.from}, although it has a live leader`),
       );
   }
 
@@ -277,7 +288,7 @@ export class RaftConduct {
     if (role !== 'leader') return;
     const { hardState } = view.disk;
     if (hardState.term !== term || hardState.votedFor !== view.id)
-      fail('said when durable', `${view.id} leads term ${term}, and its vote for itself is not on disk`);
+      fail('said when durable', `${view.id} leads term ${term}, but its vote for itself is not on disk`);
     memory.round = 0;
     memory.broadcastsMs.length = 0;
     memory.hasAskedHeir = false;
@@ -291,7 +302,7 @@ export class RaftConduct {
       memory.refusals.get(keyOf(message, message.to))?.();
     else if (message.type === 'vote-request') {
       if (message.isTransfer && !memory.toldInTerms.has(message.term - 1))
-        fail('hands over', `${view.id} stands in term ${message.term} as an heir, and no leader asked it to`);
+        fail('hands over', `${view.id} campaigns in term ${message.term} for a leadership transfer that no leader requested`);
     } else if (message.type === 'timeout-now') this.#handsOver(view, message.to);
     else if (message.type === 'read-index-request') this.#asks(view, message.requestId);
     else if (message.type === 'append-request') {
@@ -313,7 +324,10 @@ export class RaftConduct {
     // A leader that is no longer a voter hands over without being asked. See #checkOusted.
     if (!this.#properties.configurationOf(view).voters.includes(id)) return;
     if (tick - transferTick > this.#electionMaxTicks)
-      fail('hands over', `${id} leads and takes no proposals, ${tick - transferTick} ticks after it was asked to hand over`);
+      fail(
+        'hands over',
+        `${id} still leads and refuses proposals, ${tick - transferTick} ticks after it was asked to transfer leadership`,
+      );
   }
 
   #handsOver(view: View, to: NodeId): void {
@@ -323,14 +337,15 @@ export class RaftConduct {
     const { disk, lost } = this.#properties.view(to);
     // The leader may not know yet that the target of the transfer has lost its disk.
     if (!disk.holds(last.index, last.term) && !lost.some((entries) => entries[last.index - 1]?.term === last.term))
-      fail('hands over', `${view.id} has ${to} stand for election, which lacks ${last.index}:${last.term}`);
+      fail('hands over', `${view.id} transfers leadership to ${to}, which lacks entry ${last.index}:${last.term}`);
   }
 
   /** Checks that request numbers are unique. Otherwise a late response could be mistaken for another. */
   #asks({ id, recovers }: View, requestId: number): void {
-    if (recovers) fail('recovers from a lost disk', `${id} vouches for its leader by asking for a read index while it recovers`);
+    if (recovers)
+      fail('recovers from a lost disk', `${id} asks for a read index while it recovers, which wrongly confirms its leader`);
     const key = `${id}/${requestId}`;
-    if (this.#requests.has(key)) fail('reads are confirmed', `${id} asks for a read index with the number ${requestId} again`);
+    if (this.#requests.has(key)) fail('reads are confirmed', `${id} reuses the request id ${requestId} to ask for a read index`);
     this.#requests.set(key, this.#visibleIndex);
   }
 
@@ -342,7 +357,7 @@ export class RaftConduct {
 
   #answersRead(view: View, memory: Memory, id: number, appliedIndex: number): void {
     const read = memory.reads.get(id);
-    if (read === undefined) fail('reads are confirmed', `${view.id} answers read ${id}, which nobody waits for`);
+    if (read === undefined) fail('reads are confirmed', `${view.id} answers read ${id}, which is not pending`);
     memory.reads.delete(id);
     this.#checkConfirmed(view, memory, read);
     if (appliedIndex < read.mustSee)
@@ -361,7 +376,7 @@ export class RaftConduct {
     if (!this.#isConfirmed(view, memory, read, read.expiredRound))
       fail(
         'reads are confirmed',
-        `${view.id} answers a read, and no majority answered a broadcast after number ${read.expiredRound}`,
+        `${view.id} answers a read, although no majority has acknowledged a broadcast after round ${read.expiredRound}`,
       );
     this.counts['lease-reads']++;
   }
@@ -378,10 +393,12 @@ export class RaftConduct {
     for (const [votedIn, candidate] of view.votes) {
       if (votedIn <= term) continue;
       if (isVoter(this.#properties.configurationOf(view), candidate)) earlier(`it had voted for ${candidate} in term ${votedIn}`);
-      // A former voter cannot win any more. If it did, two leaders in one term would show it.
+      // Forget this vote: the candidate is no longer a voter and cannot win. If it did, the check for two leaders in one term
+      // would fail.
       view.votes.delete(votedIn);
     }
-    // A vote for another candidate of this term is void: a majority elected the leader without it.
+    // Count the node as having voted for this term's leader. A lost vote for another candidate is harmless, because a majority
+    // elected the leader without it.
     if (leaderId !== undefined) view.votes.set(term, leaderId);
     for (const entries of view.lost) {
       for (const { index, term: had } of entries) {
@@ -408,7 +425,10 @@ export class RaftConduct {
     const isOusted = view.role === 'leader' && outgoing === undefined && !voters.includes(view.id) && view.commitIndex >= index;
     memory.oustedTicks = isOusted ? memory.oustedTicks + 1 : 0;
     if (memory.oustedTicks > this.#electionMaxTicks + 1)
-      fail('knows its cluster', `${view.id} still leads, and has not belonged to the cluster for ${memory.oustedTicks} ticks`);
+      fail(
+        'knows its cluster',
+        `${view.id} is still the leader ${memory.oustedTicks} ticks after it was removed from the cluster`,
+      );
   }
 
   /** Returns this node and the followers that satisfy the condition, except recovering ones. */

@@ -20,7 +20,10 @@ const RANDOM = 2;
 const NO_TRACE = '0'.repeat(32);
 const NO_SPAN = '0'.repeat(16);
 const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(?:-|$)/;
-/** Fast path for the usual header, which needs no further checks. For '0' to '3', the character code ends in the flag bits. */
+/**
+ * Matches the usual header, which needs no further checks. Its last character is '0' to '3', so the two lowest bits of its
+ * character code are the flags.
+ */
 const USUAL_TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-0[0-3]$/;
 
 /**
@@ -32,11 +35,11 @@ export function parseTraceparent(text: string): Parsed<TraceParent> {
   if (USUAL_TRACEPARENT.test(text)) return { ok: true, value: fieldsOf(text, text.charCodeAt(54)) };
   const refuse = (why: string): Parsed<TraceParent> => ({ ok: false, problem: `traceparent ${quote(text)}: ${why}` });
   const header = trimOptionalSpace(text);
-  if (!TRACEPARENT.test(header)) return refuse('not version-traceid-spanid-flags in lower-case hexadecimal');
+  if (!TRACEPARENT.test(header)) return refuse('the header is not version-traceid-spanid-flags in lower-case hexadecimal');
   const version = header.slice(0, 2);
   const value = fieldsOf(header, Number.parseInt(header.slice(53, 55), 16));
   if (version === 'ff') return refuse('version ff is invalid');
-  if (version === '00' && header.length > 55) return refuse('version 00 has nothing after the flags');
+  if (version === '00' && header.length > 55) return refuse('version 00 must have nothing after the flags');
   if (value.traceId === NO_TRACE) return refuse('the trace id is all zeros');
   if (value.spanId === NO_SPAN) return refuse('the span id is all zeros');
   return { ok: true, value };
@@ -84,7 +87,7 @@ export function parseTracestate(headers: readonly string[]): Parsed<string> {
     .map(trimOptionalSpace)
     .filter((member) => member !== '');
   const refuse = (why: string): Parsed<string> => ({ ok: false, problem: `tracestate ${quote(headers.join(','))}: ${why}` });
-  if (members.length > MAX_MEMBERS) return refuse(`${members.length} members, the limit is ${MAX_MEMBERS}`);
+  if (members.length > MAX_MEMBERS) return refuse(`the header has ${members.length} members, but the limit is ${MAX_MEMBERS}`);
   const keys = new Set<string>();
   for (const member of members) {
     const key = MEMBER.exec(member)?.[1];

@@ -1,4 +1,4 @@
-// Judges benchmarks by their instructions instead of their times.
+// Judges benchmarks by their CPU instruction counts instead of their times.
 
 import { known } from '../../runtime/assert.ts';
 import { inLanes } from '../../runtime/lanes.ts';
@@ -18,7 +18,8 @@ export interface CountedSides extends Readonly<Record<Side, readonly number[]>> 
 }
 
 /**
- * Counts both sides with one seed, and with the other seeds only if the counts differ or were not steady.
+ * Counts the instructions of BASE and HEAD with the first seed. Uses the other seeds only if the counts differ or were not
+ * steady.
  * @throws the error of `count`, after both sides have ended
  */
 export async function countSides(
@@ -42,7 +43,7 @@ export async function countSubjects(benchmarks: readonly BenchmarkContest[], opt
   const { clock, onProgress } = options;
   const startMs = clock.now();
   const over = new AbortController();
-  const cancel = clock.schedule(options.budgetMs, () => over.abort(new Error('the budget is over')));
+  const cancel = clock.schedule(options.budgetMs, () => over.abort(new Error('the time budget is used up')));
   const signal = AbortSignal.any([options.signal, over.signal]);
   try {
     const subjects = await inLanes(benchmarks, Math.ceil(countingLanes() / SIDES.length), async (benchmark) => {

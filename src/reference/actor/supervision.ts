@@ -54,23 +54,27 @@ export function resolveSupervision(options: SupervisionOptions = {}, defaults: S
     if (!valid) throw new RangeError(`supervision.${rule}, not ${String(value)}`);
   };
   const finite = (value: number, low: number) => Number.isFinite(value) && value >= low;
-  demand(typeof onFailure === 'function' || DIRECTIVES.includes(onFailure), 'onFailure is a directive or a function', onFailure);
-  demand(finite(backoffBaseMs, 0), 'backoffBaseMs is >= 0', backoffBaseMs);
+  demand(
+    typeof onFailure === 'function' || DIRECTIVES.includes(onFailure),
+    'onFailure must be a directive or a function',
+    onFailure,
+  );
+  demand(finite(backoffBaseMs, 0), 'backoffBaseMs must be >= 0', backoffBaseMs);
   demand(
     finite(backoffCapMs, backoffBaseMs) && backoffCapMs <= LONGEST_TIMER_MS,
-    `backoffCapMs is from backoffBaseMs (${backoffBaseMs}) to ${LONGEST_TIMER_MS}`,
+    `backoffCapMs must be from backoffBaseMs (${backoffBaseMs}) to ${LONGEST_TIMER_MS}`,
     backoffCapMs,
   );
-  demand(Number.isSafeInteger(maxRestarts) && maxRestarts >= 0, 'maxRestarts is an integer >= 0', maxRestarts);
-  demand(finite(windowMs, Number.MIN_VALUE), 'windowMs is > 0', windowMs);
-  demand(onLimit === 'stop' || onLimit === 'escalate', "onLimit is 'stop' or 'escalate'", onLimit);
+  demand(Number.isSafeInteger(maxRestarts) && maxRestarts >= 0, 'maxRestarts must be an integer >= 0', maxRestarts);
+  demand(finite(windowMs, Number.MIN_VALUE), 'windowMs must be > 0', windowMs);
+  demand(onLimit === 'stop' || onLimit === 'escalate', "onLimit must be 'stop' or 'escalate'", onLimit);
   return supervision;
 }
 
 export interface Circumstances {
   readonly nowMs: number;
   readonly draining: boolean;
-  /** False after the factory failed, when nothing can resume. */
+  /** Whether the actor has an instance. False after its factory failed, so that `resume` is impossible. */
   readonly hasInstance: boolean;
 }
 
@@ -91,7 +95,8 @@ export class Supervisor {
     const directive = this.#choose(failure);
     if (directive === 'resume' && !hasInstance) return { directive: 'stop' };
     if (directive !== 'restart') return { directive };
-    // A draining actor restarts without backoff, so one that cannot start would spin.
+    // An actor that is stopping after its remaining messages (draining) restarts without backoff. If it cannot start, it would
+    // restart in a busy loop.
     const startFailed = failure.phase === 'create' || failure.phase === 'started' || failure.phase === 'restarted';
     return draining && startFailed ? { directive: 'stop' } : this.#restart(nowMs);
   }
@@ -113,7 +118,7 @@ export class Supervisor {
     this.#restartedAt = recent;
     if (recent.length >= maxRestarts) return { directive: onLimit };
     this.#restartedAt = [...recent, nowMs];
-    // Bounded, because 0 * Infinity is NaN.
+    // The exponent is capped, because a base of 0 times Infinity would be NaN.
     return { directive: 'restart', delayMs: Math.min(backoffCapMs, backoffBaseMs * 2 ** Math.min(recent.length, 52)) };
   }
 }

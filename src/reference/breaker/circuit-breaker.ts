@@ -63,7 +63,7 @@ export class CircuitBreaker {
     if (callTimeoutMs !== undefined) return this.#executeTimed(call, signal, generation, callTimeoutMs);
     let result: T;
     try {
-      // A shared signal would collect listeners.
+      // Without a caller's signal, make a new one for each call, because a shared signal would accumulate listeners.
       result = await call(signal ?? new AbortController().signal);
     } catch (error) {
       throw this.#outcomeOf(generation, error, signal);
@@ -148,7 +148,7 @@ export class CircuitBreaker {
         return new BreakerOpenError(`the circuit breaker is open; try again in ${retryAfterMs} ms`, retryAfterMs);
       }
       case 'half-open':
-        return new BreakerOpenError('the circuit breaker is half-open and all its probes are taken', undefined);
+        return new BreakerOpenError('the circuit breaker is half-open, and already has its maximum of trial calls', undefined);
       case 'closed':
         // A listener closed the breaker during the refusal.
         return new BreakerOpenError('the circuit breaker was open', 0);

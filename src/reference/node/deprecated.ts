@@ -1,4 +1,4 @@
-// What programs written against the first release still use of a node.
+// Deprecated parts of a node's API, kept for programs that were written against the first release.
 
 import type { Clock } from '../../runtime/clock.ts';
 import { DataFolderError } from './data-folder.ts';
@@ -23,7 +23,7 @@ export async function declareLostDisk({ log, record, recordFiles }: NodeData, cl
   if (log.hardState.term > 0)
     throw new DataFolderError(
       'not-lost',
-      `${recordFiles.path} has a log: a node that did not lose its disk is started without --recovering`,
+      `${recordFiles.path} has a log, so the node did not lose its disk: start it without --recovering`,
     );
   await record.beginRecovery(Math.floor(clock.wallTime()));
   return openMembershipRecord(recordFiles, false);

@@ -40,7 +40,7 @@ export interface WriteRequest {
   readonly place?: LogPlace | undefined;
 }
 
-/** Asks to read the local state machine. Granted when such a read is linearizable. */
+/** A request for permission to read the local state machine. It is granted when such a read is linearizable. */
 export interface ReadRequest {
   readonly type: 'read';
   readonly deadlineMs: number;
@@ -134,7 +134,7 @@ export class RaftHost {
   #ticksUntilApply = 0;
   #outbox = new Map<NodeId, Message[]>();
   #commitIndex: number;
-  /** Changes of role whose term may not be on disk yet. */
+  /** Role changes that are not reported yet, because their term may not be on disk. */
   #unsaidRoles: RoleEvent[] = [];
   #settling: (() => void)[] = [];
   readonly #operators = new OperatorRequests();
@@ -172,7 +172,11 @@ export class RaftHost {
       } else if (message.deadlineMs <= nowMs) {
         message.reject(new RpcError('expired', 'the deadline passed while the request waited in the mailbox'));
       } else if (message.type === 'write' && message.place !== undefined && !this.#isNext(message.place, proposals.length)) {
-        message.reject(new PlaceTakenError(`entry ${message.place.after} is not the last one any more`));
+        message.reject(
+          new PlaceTakenError(
+            `the write cannot be appended directly after log entry ${message.place.after}: the log or the term has changed`,
+          ),
+        );
       } else if (message.type === 'write') {
         const id = this.#nextId++;
         this.#proposed.set(id, message);
@@ -338,7 +342,7 @@ export class RaftHost {
     }
   }
 
-  /** The next leader may still commit these writes, but this node will not know. */
+  /** Rejects the writes that wait for their commit. The next leader may still commit them, but this node will not know. */
   #abandonWrites(): void {
     if (this.#waiting.size > 0) this.#ports.meter.onProposals('lost', this.#waiting.size);
     for (const { request } of this.#waiting.takeAll()) {
@@ -358,7 +362,7 @@ export class RaftHost {
     if (leader === undefined)
       return new RpcError(
         'no-leader',
-        'no leader is known: an election is under way, there is no majority, or this node is not a member',
+        'no leader is known: an election is in progress, there is no majority, or this node is not a member',
       );
     const named: Leader = { id: leader, endpoint: this.#ports.endpointOf(leader) };
     return new RpcError('not-leader', `this node is not the leader; the leader is ${leader}`, {
@@ -479,8 +483,8 @@ export class RaftHost {
   #answer(entry: Entry, outcome: StatementOutcome, applied: number): void {
     const waiting = this.#waiting.take(entry.index);
     if (waiting === undefined) return;
-    // Writes wait only while this node leads in the term of their proposal. No other leader can
-    // fill the index then.
+    // The terms must match: a write waits only while this node leads in the write's term, so no other leader can have filled its
+    // index.
     if (waiting.term !== entry.term)
       throw new AssertionError(`index ${entry.index} was proposed in term ${waiting.term} and applied in ${entry.term}`);
     const { trace } = waiting.request;

@@ -7,13 +7,16 @@ export class NodeTimeoutError extends Error {
   readonly timeoutMs: number;
 
   constructor(node: string, timeoutMs: number) {
-    super(`no answer from ${node} within ${timeoutMs} ms`);
+    super(`no response from ${node} within ${timeoutMs} ms`);
     this.node = node;
     this.timeoutMs = timeoutMs;
   }
 }
 
-/** Why the fan-out stopped waiting. The first two need `returnEarly`; 'aborted' is the caller's. */
+/**
+ * Why the fan-out stopped waiting. The first two reasons require `returnEarly`; 'aborted' means that the caller's signal was
+ * aborted.
+ */
 export type CancelReason = 'quorum-reached' | 'quorum-impossible' | 'aborted';
 
 /** The fan-out stopped waiting for the node. */
@@ -26,7 +29,7 @@ export class NodeCancelledError extends Error {
   readonly maybeApplied: boolean;
 
   constructor(node: string, reason: CancelReason, called: boolean, cause?: unknown) {
-    super(`${node} was ${called ? 'no longer waited for' : 'not called'}: ${reason}`, { cause });
+    super(`the call to ${node} was ${called ? 'abandoned' : 'not made'}: ${reason}`, { cause });
     this.node = node;
     this.reason = reason;
     this.maybeApplied = called;

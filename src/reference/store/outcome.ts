@@ -28,9 +28,9 @@ export const OUTCOME_CODES = [
   'result-too-large',
   /** The session was forgotten, so it is unknown whether an earlier attempt was applied. */
   'session-expired',
-  /** The client has said that it has this answer. Not applied again. */
+  /** The client has already acknowledged the response to this write. The write is not applied again. */
   'already-answered',
-  /** Too far ahead of the session's oldest pending sequence. Not applied. */
+  /** The write's sequence number is too far ahead of the session's oldest pending one. The write is not applied. */
   'session-window',
 ] as const;
 
@@ -39,7 +39,7 @@ export type OutcomeCode = (typeof OUTCOME_CODES)[number];
 export type StatementOutcome =
   /** One result per statement. */
   | { readonly ok: true; readonly results: readonly ResultSet[] }
-  /** Nothing was applied, except perhaps earlier: see 'session-expired', 'already-answered'. */
+  /** This attempt applied nothing. With 'session-expired' or 'already-answered', an earlier attempt may have been applied. */
   | { readonly ok: false; readonly code: OutcomeCode; readonly message: string };
 
 export function writeOutcome(writer: ByteWriter, outcome: StatementOutcome): void {
@@ -64,14 +64,15 @@ export function readOutcome(reader: ByteReader): StatementOutcome {
   const kind = reader.byte();
   if (kind !== 0) {
     const code = OUTCOME_CODES[kind - 1];
-    if (code === undefined) throw new BytesError(`no outcome begins with the byte ${kind}`);
+    if (code === undefined) throw new BytesError(`an encoded outcome has the unknown kind ${kind}`);
     return { ok: false, code, message: reader.text() };
   }
   const results = reader.list(() => {
     const rowsAffected = reader.varint();
     const columns = reader.list(() => reader.text());
     const rows = reader.list(() => columns.map(() => reader.value()));
-    if (rows.length > 0 && columns.length === 0) throw new BytesError(`${rows.length} rows without columns`);
+    if (rows.length > 0 && columns.length === 0)
+      throw new BytesError(`an encoded result has ${rows.length} rows without columns`);
     return { columns, rows, rowsAffected };
   });
   return { ok: true, results };

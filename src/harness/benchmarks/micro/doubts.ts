@@ -7,7 +7,7 @@ import { timesAnEmptyCall } from './batch.ts';
 import type { Counts } from './benchmark.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
-/** Real work takes at least this long. */
+/** A call that is faster than this cannot have done any work. */
 const MIN_NANOSECONDS = 1;
 
 /** Calls that take at least this long certainly do work, and are not compared with an empty call. */
@@ -43,5 +43,7 @@ export async function countTwice({ count }: Pick<ReadyBenchmark, 'count'>): Prom
   if (count === undefined) return undefined;
   const [first, second] = [await count(), await count()];
   if (isDeepStrictEqual(first, second)) return first;
-  throw new Error(`counted ${JSON.stringify(first)}, and then ${JSON.stringify(second)}: what is counted must be deterministic`);
+  throw new Error(
+    `the benchmark's count() must be deterministic, but returned ${JSON.stringify(first)} and then ${JSON.stringify(second)}`,
+  );
 }

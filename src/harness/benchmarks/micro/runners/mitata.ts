@@ -19,7 +19,10 @@ interface Mitata {
   group(...args: unknown[]): unknown;
 }
 
-/** The value that a benchmark's generator yields, unless that is a plain function. Numbered fields make the parameters. */
+/**
+ * The value that a benchmark's generator yields, unless that is a plain function. Its numbered fields are functions that compute
+ * the call's arguments.
+ */
 interface Yielded {
   readonly bench?: Work;
   readonly manual?: Work;
@@ -29,7 +32,7 @@ interface Yielded {
 
 const trials: { readonly groups: readonly string[]; readonly trial: Trial; readonly work: Work }[] = [];
 
-/** The exports that replace those of `real`. */
+/** Returns replacements for mitata's exports, which hand the benchmarks to Windtunnel instead of measuring them. */
 export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'group' | 'run' | 'measure', unknown> {
   let groups: readonly string[] = [];
   const bench = (...args: unknown[]) => {
@@ -95,7 +98,7 @@ async function start(work: Work, values: Arguments): Promise<Started> {
   const stop = async () => void (await generator.next());
   const yielded: Yielded = typeof value === 'function' ? { bench: value } : (value ?? {});
   const operation = yielded.bench ?? yielded.manual;
-  if (operation === undefined) throw new Error('the generator yielded nothing to measure');
+  if (operation === undefined) throw new Error("the benchmark's generator yielded nothing to measure");
   if (Number(yielded.concurrency ?? values['concurrency'] ?? 1) > 1) {
     await stop();
     throw new Error("mitata's concurrency is not supported: calls are measured one by one");
@@ -115,7 +118,7 @@ async function timeLoop(work: Work, get: (key: string) => unknown, calls: number
     return { done: left-- <= 0, value: undefined };
   };
   await work({ get, [Symbol.iterator]: () => ({ next }), [Symbol.asyncIterator]: () => ({ next }) });
-  if (tookMs < 0) throw new Error('a function with a parameter must loop over it to its end');
+  if (tookMs < 0) throw new Error('a mitata benchmark that takes a state parameter must finish its loop: for (const _ of state)');
   return tookMs;
 }
 

@@ -45,7 +45,7 @@ interface Project {
   createSpec?(file: string, pool: string): Specification;
 }
 
-/** Up to vitest 3, a specification is a pair. */
+/** vitest's description of a file to run. Up to vitest 3, it is the pair [project, file]. */
 type Specification = { readonly project?: Project; readonly moduleId?: string; readonly 0?: Project; readonly 1?: string };
 
 interface Thrown {
@@ -106,7 +106,8 @@ let running: { readonly client: Socket; worker?: Worker } | undefined;
 const { fork } = childProcess;
 childProcess.fork = ((entry: string, args: string[], options: ForkOptions) => {
   if (!WORKER.test(entry)) return fork(entry, args, options);
-  if (running === undefined || running.worker !== undefined) throw new Error('vitest wants a second worker for one file');
+  if (running === undefined || running.worker !== undefined)
+    throw new Error('vitest requested a second worker for one file, which is not supported');
   send(running.client, { is: 'fork', entry, flags: options.execArgv ?? [], env: { ...options.env } });
   return (running.worker = new Worker(running.client, options));
 }) as typeof fork;
@@ -134,7 +135,7 @@ async function start(): Promise<Instance> {
   Object.assign(instance, { reporters: [] });
   for (const { config } of [instance, ...instance.projects]) {
     const flags = config.poolOptions?.[config.pool ?? ''];
-    // Up to vitest 3, a pool with a minimum forks the next worker before it has a client.
+    // Set `minForks` to 0. Otherwise vitest up to version 3 forks the next worker before a client is there to act as it.
     const forks = { execArgv: flags?.execArgv ?? [], minForks: 0, maxForks: 1, isolate: true };
     // Disable the test timeout, because a file is paused for as long as its benchmark is measured.
     Object.assign(config, {
