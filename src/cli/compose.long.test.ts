@@ -234,7 +234,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
       compose('stop', '--timeout', '5', 'n3');
       expect(await failure(...aim.slice(0, 2))).toMatch(/n3 of .* does not run \(exited\): start it with 'docker compose up -d'/);
       expect(await failure('--target', 'compose=nobody-has-this')).toMatch(
-        /no compose project 'nobody-has-this' has nodes here: start one with 'docker compose up -d'/,
+        /no compose project 'nobody-has-this' has Windtunnel nodes in this Docker engine: start one with 'docker compose up -d'/,
       );
       expect(existsSync(join(folder, 'failed'))).toBe(true);
     },

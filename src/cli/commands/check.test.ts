@@ -111,7 +111,9 @@ test('--consistency-model, with the anomaly and the models that hold', async () 
   expect(out).toContain('it satisfies snapshot-isolation, read-committed');
   expect(await run('--consistency-model', 'linearizable', file('bad.edn', BAD))).toBe(95);
   expect(await run('--consistency-model', 'serializable', file('queue.edn', operation('enqueue', '1')))).toBe(1);
-  expect(err).toContain('a queue is checked for exactly-once, at-least-once, at-most-once, not for serializable');
+  expect(err).toContain(
+    'the model queue cannot be checked for serializable: it supports exactly-once, at-least-once, at-most-once',
+  );
 });
 
 test('--initial and --nil', async () => {

@@ -157,7 +157,7 @@ test('a cluster grows by a node that lost its data, and shrinks by its leader, u
   await vi.waitFor(() => expect(leaderOf(cluster.out())).not.toBe(leader), PATIENCE);
   over.abort();
   await load;
-  expect((await refusal('remove', 'n9')).err).toContain('there is no node n9; there are n1, n2, n3, n4');
+  expect((await refusal('remove', 'n9')).err).toContain('there is no node n9; the nodes are n1, n2, n3, n4');
   expect(await rows('select count(*) from t')).toEqual([[written]]);
 }, 240_000);
 

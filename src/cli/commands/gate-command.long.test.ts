@@ -74,9 +74,9 @@ test('reads {output}, pairs names that hold the folder, and judges only what the
 });
 
 test.each([
-  ['fails in HEAD', FINE, `${FINE}; echo boom >&2; exit 3`, 1, /in head: it ended with exit code 3: [^]*boom/],
+  ['fails in HEAD', FINE, `${FINE}; echo boom >&2; exit 3`, 1, /in head: the command ended with exit code 3: [^]*boom/],
   ['fails in BASE', 'exit 3', FINE, 96, /BASE cannot run it/],
-  ['prints nothing', FINE, '', 1, /it printed nothing/],
+  ['prints nothing', FINE, '', 1, /the command printed nothing/],
   ['prints a table', FINE, "echo '---- benchmark: 1 tests ----'", 1, /add --benchmark-json \{output\}/],
   [
     'loses a benchmark',

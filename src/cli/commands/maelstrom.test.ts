@@ -43,5 +43,5 @@ test('a program that does not speak the protocol is named, with its last words',
   writeFileSync(program, `console.error('no disk'); process.exit(3)`);
   await expect(run('ends', '--', process.execPath, program)).rejects.toThrow(/^n\d ended during the test: exit code 3\nno disk$/);
   expect(readFileSync(join(folder, 'ends', 'n1.log'), 'utf8')).toBe('no disk\n');
-  await expect(run('none', '--', 'no-such-program')).rejects.toThrow('there is no program no-such-program');
+  await expect(run('none', '--', 'no-such-program')).rejects.toThrow('cannot find the program no-such-program');
 });

@@ -71,7 +71,7 @@ test("a second write keeps folder and ports, and a user's own folder is refused"
   writeFileSync(join(folder, 'project', 'compose.yaml'), 'mine');
   expect(await stack('write', join(folder, 'project'))).toMatchObject({
     code: 1,
-    err: expect.stringContaining('not those of a stack'),
+    err: expect.stringContaining('already has files that windtunnel stack did not write'),
   });
   expect(readFileSync(join(folder, 'project', 'compose.yaml'), 'utf8')).toBe('mine');
 });

@@ -188,7 +188,7 @@ test.each([
   ['0 add 1; 1 read -> [{:value 1 :time 100}]', /fit no model: add \(number\), read \(nil -> list\)/],
   [
     '0 write 5; 1 read 5 -> [5 ["5_1" "5_0"]]',
-    /reads are given a value that is not a key: write \(number\), read \(number -> list\)/,
+    /reads have an argument that is not a key: write \(number\), read \(number -> list\)/,
   ],
   ['0 read -> {:a "x"}', /say which it is: --model register or /],
   ['0 txn [[:w 1 1] [:append 2 2]]', /append/],

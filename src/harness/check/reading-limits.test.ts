@@ -39,7 +39,7 @@ test('the time limit ends the wait for a pipe that nobody writes to', async () =
   expect(await checking).toMatchObject({
     verdict: 'unknown',
     format: 'unread',
-    reason: 'the time limit of 2.0s ended while reading',
+    reason: 'the time limit of 2.0s ended while reading the history',
   });
 });
 
@@ -65,7 +65,10 @@ test('a pipe is read again from its start when its beginning was misleading', as
 
 test('a history that fills the heap is unknown', async () => {
   const checked = await checkFile(file(HEADER + WRITE), { mostHeapBytes: 1024 * 1024 });
-  expect(checked).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('it fills more than 1 MiB of the heap') });
+  expect(checked).toMatchObject({
+    verdict: 'unknown',
+    reason: expect.stringContaining('its operations fill more than 1 MiB of the heap'),
+  });
 });
 
 test('compressed bytes that grow without measure are refused', async () => {
@@ -75,7 +78,7 @@ test('compressed bytes that grow without measure are refused', async () => {
     for await (const chunk of sourceOf(file(Buffer.concat(Array.from({ length: 1_000 }, () => member)))).chunks())
       bytes += chunk.length;
   };
-  await expect(reading()).rejects.toThrow('it grows to more than 200 times its size when decompressed');
+  await expect(reading()).rejects.toThrow('the file grows to more than 200 times its size when decompressed');
   expect(bytes).toBeLessThanOrEqual(32 * 1024 * 1024);
 });
 

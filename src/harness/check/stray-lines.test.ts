@@ -131,7 +131,7 @@ test('two histories with indexes are refused, since one could explain the other'
   const indexed = (all: readonly object[]) => json(all.map((event, index) => ({ index, ...event })));
   const readsOnly = indexed(events(1).slice(2));
   expect(await check(readsOnly)).toMatchObject({ verdict: 'violated' });
-  await expect(check(indexed(events(1)) + readsOnly)).rejects.toThrow('the index of process 1 begins again');
+  await expect(check(indexed(events(1)) + readsOnly)).rejects.toThrow('the event index of process 1 begins again');
 });
 
 test.each(['index', 'time'])('a line of another process does not cancel the order by %s', async (field) => {
@@ -150,5 +150,5 @@ test('compressed bytes that are cut off, or followed by others, are refused', as
   const [good, last] = [gzipSync(HEADER + json(events(1))), json(events(2).slice(4))];
   await expect(check(good.subarray(0, -4))).rejects.toThrow('unexpected end of file');
   await expect(check(Buffer.concat([good, Buffer.from(last)]))).rejects.toThrow('incorrect header check');
-  await expect(check(Buffer.concat([good, Buffer.alloc(9), gzipSync(last)]))).rejects.toThrow('other bytes follow');
+  await expect(check(Buffer.concat([good, Buffer.alloc(9), gzipSync(last)]))).rejects.toThrow('extra bytes after its gzip data');
 });

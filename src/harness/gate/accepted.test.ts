@@ -52,7 +52,7 @@ describe('the file', () => {
   test.each([
     ['not JSON', '[,]', /accepted\.json is not JSON/],
     ['half a file', '[', /accepted\.json is cut off/],
-    ['no list', '{}', /accepted\.json is not a valid list: the whole: /],
+    ['no list', '{}', /accepted\.json is not a valid list: the top level: /],
     [
       'without a reason',
       JSON.stringify([ENTRY, { ...ENTRY, reason: '' }]),

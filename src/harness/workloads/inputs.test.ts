@@ -168,7 +168,7 @@ test('all loads of a bank agree on what is in it', () => {
   const loads = (b: object, c: object) => () => validateScenario(scenario({ kind: 'set' }, { b: bank(b), c: bank(c) }), 'test');
   expect(loads({ accounts: 5 }, { accounts: 5, mix: { read: 1 } })).not.toThrow();
   expect(loads({ accounts: 5 }, { accounts: 6 })).toThrow(
-    'test: loads.c.workload.accounts must be that of loads.b (5), not 6: there is one bank',
+    'test: loads.c.workload.accounts must be that of loads.b (5), not 6: all bank loads share their data',
   );
   expect(loads({}, { initialBalance: 7 })).toThrow('loads.c.workload.initialBalance must be that of loads.b (100), not 7');
 });
