@@ -40,8 +40,9 @@ export const bandwidth = defineNetworkFault({
 
 function withinLimit(readings: readonly DirectionReading[], bytesPerSecond: number): Evidence {
   const rates = readings.map(({ direction, inForce, last }) => {
-    // Only bytes after the first counter reading count, so a link keeps the limit exactly. The kernel needs two allowances: it
-    // lets one burst pass after a pause, and reading its counters takes time.
+    // Only bytes forwarded after the limit took effect are counted, so a link (a user-space proxy) needs no allowance. A limit in
+    // the kernel needs two allowances: one for the burst that may pass after a pause, and one for the time that reading the
+    // counters takes.
     const bytes = Math.max(0, last.bytesForwarded - inForce.bytesForwarded - (last.packets?.burstBytes ?? 0));
     const ms = Math.max(1, last.atMs - inForce.atMs + (inForce.packets?.readingMs ?? 0));
     return { name: directionKey(direction), perSecond: (bytes / ms) * 1_000 };

@@ -23,7 +23,7 @@ export interface ActiveFault {
   readonly members: readonly string[];
   /** Undoes the fault. Resolves when the system is restored. */
   end(): Promise<void>;
-  /** Says whether the fault had its effect. Call it after `end`. */
+  /** Returns the proof, which says whether the fault's effect was observed. Call this after `end`. */
   proof(): Promise<FaultProof>;
 }
 
@@ -90,7 +90,7 @@ function loadedBefore(operations: number): Evidence {
   );
 }
 
-/** Names the target as in the scenario: 'leader', 'n2', 'halves', 'api-1 and postgres'. */
+/** Returns the fault's target as the scenario names it: 'leader', 'n2', 'halves', 'api-1 and postgres'. */
 export function subjectOf(fault: UntimedFault): string {
   const kind = faultKind(fault.kind);
   const victims = fault.between?.join(' and ') ?? fault.target ?? 'the system';

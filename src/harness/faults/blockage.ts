@@ -1,5 +1,6 @@
-// Blocks traffic in some directions, for the faults `partition` and `hold`. The proof requires traffic before the fault, none
-// during it, attempts to send, no socket that bypasses the block, and a new leader if the old one lost its majority.
+// Blocks traffic between members, or between members and the load, for the faults `partition` and `hold`. The fault counts as
+// proven only if all of this was observed: traffic before the fault, none during the fault, attempts to send, no socket that
+// bypasses the block, and a new leader if the old leader lost its majority.
 
 import { plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';

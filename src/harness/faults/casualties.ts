@@ -12,7 +12,9 @@ type Cause = Pick<FaultWindow, 'kind' | 'nodes' | 'startMs' | 'endMs'> & {
   readonly restarts?: boolean;
 };
 
-/** Another program of this machine may take the port of a member that is down. */
+/**
+ * Matches the error of a member whose port is in use. Another program on this machine may take the port while the member is down.
+ */
 const PORT_TAKEN = /EADDRINUSE|address already in use/i;
 
 /** Picks the casualties (unexpected exits and failed restarts) from a system's events. `others` has all other events. */
@@ -60,7 +62,8 @@ function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs
   const { member, failedStart, outputTail } = exit;
   const what = failedStart === undefined ? 'ended' : 'not-started';
   const own = earlier.filter(({ nodes }) => nodes.includes(member));
-  // A fault that damaged the member's data can still excuse an exit after later faults, until the data is wiped.
+  // A fault that damaged the member's data may allow the member to exit. That permission outlasts later faults, and ends only
+  // when the data is wiped.
   const excuse = own.findLast(({ excuses, startMs }) => excuses !== undefined && startMs > wipedMs);
   const excused = excuse?.excuses?.includes(what) === true;
   const starter = failedStart === undefined ? undefined : own.findLast(({ restarts }) => restarts === true);
@@ -70,14 +73,20 @@ function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs
   return { member, what, atMs, reason: reasonOf(exit, atMs, cause), lastLines: outputTail?.split('\n') ?? [], excused };
 }
 
-/** Returns a fault that was active at `atMs`, preferably one on the member itself, or else the fault that ended last. */
+/**
+ * Returns a fault that was active at `atMs`, preferably a fault on the member itself. If no fault was active, returns the fault
+ * that ended last.
+ */
 function nearestFault(earlier: readonly Cause[], member: string, atMs: number): Cause | undefined {
   const inForce = earlier.filter(({ endMs }) => atMs <= endMs);
   const byEnd = earlier.toSorted((a, b) => a.endMs - b.endMs);
   return inForce.findLast(({ nodes }) => nodes.includes(member)) ?? inForce.at(-1) ?? byEnd.at(-1);
 }
 
-/** Whether another fault overlapped `cause`. A healthy member may then have waited for peers that it could not reach. */
+/**
+ * Whether another fault overlapped `cause`. If so, a healthy member may have started slowly because it waited for unreachable
+ * peers.
+ */
 function mayHaveWaited(cause: Cause | undefined, earlier: readonly Cause[]): boolean {
   return cause !== undefined && earlier.some((other) => other !== cause && other.endMs > cause.startMs);
 }

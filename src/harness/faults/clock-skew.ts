@@ -30,7 +30,7 @@ export const clockSkew = defineFault({
   options: {
     /** How far the clock jumps: '+500ms', '-2s'. Give this, `drift` or both. Default 0. */
     offset: signedDuration(MAX_OFFSET_MS).default(0),
-    /** Speed of the clock, as a multiple of the right one, 0.01 to 2. Default 1. */
+    /** Speed of the clock, as a multiple of real time, 0.01 to 2. Default 1. */
     drift: between(0.01, 2).default(1),
   },
   problems: (path, { offset, drift }) =>

@@ -12,8 +12,8 @@ const OUTCOME_TEXTS = {
 } as const;
 
 /**
- * Restarts members in parallel after a fault, and records the outcome of each restart. If a member does not become ready, that is
- * a finding about the system, and the fault is still proven.
+ * Restarts members in parallel after a fault, and records the outcome of each restart. A member that does not become ready is a
+ * finding about the system. The fault still counts as having had its effect.
  */
 export class Comeback {
   readonly #processes: ProcessControl;
@@ -24,7 +24,10 @@ export class Comeback {
     this.#processes = processes;
   }
 
-  /** Restarts the members. Rejects only if a member's program could not be run at all, not if it failed to become ready. */
+  /**
+   * Restarts the members. Rejects only if a member's program could not be run at all. A member that runs but does not become
+   * ready causes no rejection.
+   */
   start(members: readonly string[]): Promise<void> {
     return forAll(members, async (member) => {
       try {
@@ -44,7 +47,10 @@ export class Comeback {
     return this.#outcomes.get(member) === 'ready';
   }
 
-  /** Says for each member whether it came back. The evidence holds only if the start was seen to succeed or fail. */
+  /**
+   * Returns evidence for each member that says whether it restarted. The evidence holds if the restart was seen to succeed or to
+   * fail. It does not hold if the outcome is unknown.
+   */
   evidence(members: readonly string[]): Evidence[] {
     return members.map((member) => {
       const outcome = this.#outcomes.get(member);

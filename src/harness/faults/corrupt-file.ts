@@ -19,15 +19,19 @@ export const corruptFile = defineFault({
   needs: ['processes', 'files'],
   impact: 'out',
   options: {
-    /** Pattern of paths in the data folder, such as 'wal/*.log'. One without '/' matches names in every folder. Default '*'. */
+    /**
+     * Pattern of paths in the data folder, such as 'wal/*.log'. A pattern without '/' matches names in every folder. Default '*'.
+     */
     files: text("a pattern such as '*.wal'").default('*'),
     /** Number of files to damage in each member. The seed chooses among those that match. Default 1. */
     count: integer(1, 1_000).default(1),
-    /** `flip` inverts one bit in each of some bytes that are not zero. `cut` removes the end of the data. Default 'flip'. */
+    /** `flip` chooses non-zero bytes, and inverts one bit in each. `cut` removes the end of the data. Default 'flip'. */
     damage: oneOf('flip', 'cut').default('flip'),
     /** Bytes to flip or to cut in each file, 1 to 65,536. Default 1. */
     bytes: integer(1, 65_536).default(1),
-    /** Whether a member may refuse to start, or end by itself, as many do when they notice damage. Default false. */
+    /**
+     * Whether a member may refuse to start, or end by itself, as many programs do when they find a corrupt file. Default false.
+     */
     mayStop: mayStop(),
   },
   problems: (path, { files }) =>

@@ -1,5 +1,5 @@
-// Damages files of a folder, at places that hold data. Logs are often preallocated with zeros,
-// where damage would do nothing.
+// Corrupts files in a folder, only at offsets that hold data. Logs are often preallocated with zeros, and corrupting those zeros
+// would have no effect.
 
 import { constants, type FileHandle, open, readdir } from 'node:fs/promises';
 import { basename, join, matchesGlob } from 'node:path';
@@ -7,7 +7,7 @@ import { plural } from '../../runtime/numbers.ts';
 import type { Random } from '../../runtime/random.ts';
 
 export interface Damage {
-  /** Pattern of paths, or of names if it has no '/'. */
+  /** Pattern that selects files by path. A pattern without '/' selects them by file name. */
   readonly files: string;
   readonly count: number;
   readonly damage: 'flip' | 'cut';
@@ -17,7 +17,7 @@ export interface Damage {
 const BLOCK_BYTES = 4_096;
 const READ_BYTES = 256 * BLOCK_BYTES;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
-/** Maximum number of offsets that a description of the damage lists. */
+/** Maximum number of offsets that are listed in the description of a corrupted file. */
 const MAX_OFFSETS = 5;
 
 /**
@@ -41,7 +41,7 @@ export async function damageFiles(
     if (blocks.length === 0) continue;
     const what =
       wanted.damage === 'flip' ? await flip(file, blocks, wanted.bytes, random) : await cut(file, blocks, wanted.bytes);
-    // Syncs, so that a later power failure does not undo the damage.
+    // Sync the file, so that a later simulated power failure does not undo the corruption.
     await file.sync();
     done.push(`${path} ${what}`);
   }
@@ -78,7 +78,9 @@ async function blockAt(file: FileHandle, position: number): Promise<Buffer> {
   return buffer.subarray(0, bytesRead);
 }
 
-/** Flips one bit in each of up to `bytes` non-zero bytes. No byte is chosen twice, because that could undo the damage. */
+/**
+ * Flips one bit in each of up to `bytes` non-zero bytes. No byte is chosen twice, because a second flip could restore the byte.
+ */
 async function flip(file: FileHandle, blocks: readonly number[], bytes: number, random: Random): Promise<string> {
   const offsets: number[] = [];
   const chosen = random.shuffle(blocks).slice(0, bytes);

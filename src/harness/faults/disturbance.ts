@@ -12,7 +12,10 @@ import {
 import { type Evidence, evidence } from './evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
-/** Traffic counters of one direction, read three times: before the fault, once its rules took effect, and at its end. */
+/**
+ * Traffic counters of one direction (from one sender to one receiver). They are read three times: before the fault, when the
+ * fault's rules have taken effect, and when the fault ends.
+ */
 export interface DirectionReading {
   readonly direction: Direction;
   readonly before: DirectionCounters;
@@ -66,7 +69,7 @@ export function demandBefore(readings: readonly DirectionReading[]): Evidence {
   );
 }
 
-/** Keeps one direction of each pair, because a connection carries both. */
+/** Keeps only one of the directions A to B and B to A, because the same connection carries both. */
 export function oneOfEachPair(directions: readonly Direction[]): Direction[] {
   return directions.filter(({ from, to }, at) => !directions.slice(0, at).some((each) => each.from === to && each.to === from));
 }

@@ -46,7 +46,7 @@ export async function disturbDisks(
   };
 }
 
-/** Explains why a fault had no effect. @param otherwise the explanation for a member that does use its disk */
+/** Explains why a disk fault had no effect on a member. @param otherwise the explanation for a member that does use its disk */
 export function idleDisk(member: string, disturbed: DisturbedDisks, otherwise: string): string {
   return disturbed.wasEverWritten(member) ? otherwise : keepsDataElsewhere(member);
 }

@@ -10,7 +10,7 @@ export function evidence(holds: boolean, seen: string, missing: string): Evidenc
   return { holds, text: holds ? seen : missing };
 }
 
-/** Returns an observation that the proof does not depend on. */
+/** Returns evidence that always holds. It adds an observation to the proof without affecting whether the fault is proven. */
 export function remark(text: string): Evidence {
   return { holds: true, text };
 }

@@ -11,7 +11,10 @@ export const failingFsync = defineFault({
   needs: ['processes', 'simulatedDisks'],
   impact: 'out',
   options: {
-    /** Whether a member may end by itself, if it starts again. Many databases do so on purpose. Default false. */
+    /**
+     * Whether a member may exit, provided that it can be restarted. Many databases exit on purpose when an fsync fails. Default
+     * false.
+     */
     mayStop: mayStop(),
   },
   excuses: (options) => (options.mayStop ? ['ended'] : []),

@@ -24,7 +24,10 @@ export type Befalls =
   | 'links';
 
 type Needs = readonly (Part | keyof typeof OLD_NEEDS)[];
-/** The system parts that a literal `needs` list names. If the list's length is unknown, no part is guaranteed to exist. */
+/**
+ * The parts of a system that a fault lists in `needs`, as a type. If the list's length is unknown, no part is guaranteed to
+ * exist.
+ */
 type Needed<N extends Needs> = number extends N['length'] ? never : N[number] & Part;
 
 export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has extends Part = never> extends Omit<
@@ -39,7 +42,7 @@ export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has e
   readonly members: readonly string[];
   /** Returns a member's direct host:port, which bypasses network faults. `port` selects one of its named ports. */
   readonly address: (member: string, port?: string) => string;
-  /** The traffic that a link fault affects, with both directions of each pair. */
+  /** The traffic that a network fault affects, as pairs of sender and receiver. Both directions of each pair are listed. */
   readonly directions: readonly Direction[];
   /** Display names of the two sides of the traffic in `directions`. */
   readonly sides: readonly [string, string];
@@ -49,7 +52,10 @@ export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has e
 export interface BegunFault {
   /** Undoes the fault, if there is anything to undo. Resolves when the system is restored. */
   end?(): Promise<unknown>;
-  /** Called after `end`. The run is INVALID unless there is evidence and all of it holds. */
+  /**
+   * Returns the evidence that the fault had its effect. Called after `end`. The run is INVALID if the list is empty, or if any
+   * evidence does not hold.
+   */
   proof(): readonly Evidence[] | Promise<readonly Evidence[]>;
   /** The members that the fault acts on, if `begin` chose them. */
   readonly members?: readonly string[];
@@ -63,7 +69,10 @@ export interface Hunted {
   options?(everybody: readonly Member[]): readonly Readonly<Record<string, unknown>>[];
   /** How often the hunt chooses this kind, relative to other kinds. Default 1. */
   readonly weight?: number;
-  /** Whether the fault may break a correct system. If so, the hunt uses it only when --faults names it. Default false. */
+  /**
+   * Whether the fault may break a correct system. If so, `windtunnel hunt` uses the fault only when --faults names it. Default
+   * false.
+   */
   readonly isHarsh?: boolean;
 }
 
@@ -77,7 +86,7 @@ export interface FaultDefinition<
   readonly kind: Kind;
   /** One line that says what happens. */
   readonly summary: string;
-  /** A few words that describe the evidence. */
+  /** A few words that say how the fault's effect is observed. */
   readonly provenBy: string;
   readonly befalls?: B;
   /** A zod schema for each option of this kind. Default: none. */
@@ -93,7 +102,7 @@ export interface FaultDefinition<
   readonly links?: LinkScope;
   /** Returns error messages for conflicting options. `path` is for example 'faults[0]'. */
   problems?(path: string, options: z.output<z.ZodObject<Shape>>, everybody: readonly Member[]): string[];
-  /** Names the target, as in the scenario. Default: `target`, or both sides of `between`. */
+  /** Returns the name of the fault's target, as the scenario writes it. Default: `target`, or both sides of `between`. */
   subject?(options: z.output<z.ZodObject<Shape>>): string;
   /** Returns the member selectors, such as 'leader', that `begin` uses. Default: `target`, or both sides of `between`. */
   selectors?(options: z.output<z.ZodObject<Shape>>): readonly string[];
@@ -101,11 +110,13 @@ export interface FaultDefinition<
    * Returns what a member may do after this fault without failing the run: exit by itself, or fail to restart. Default: neither.
    */
   excuses?(options: z.output<z.ZodObject<Shape>>): readonly Casualty['what'][];
-  /** How `windtunnel hunt` uses this kind. Default: only if the scenario's nemesis names it. */
+  /** How `windtunnel hunt` uses this kind. Default: the kind is used only if the scenario's `nemesis` option names it. */
   readonly hunted?: Hunted;
-  /** Says why the fault cannot begin at this moment. A nemesis then skips it. */
+  /**
+   * Returns a reason if the fault cannot begin at this moment. The nemesis (the schedule of random faults) then skips the fault.
+   */
   obstacle?(options: z.output<z.ZodObject<Shape>>, surroundings: FaultSurroundings): string | undefined;
-  /** Resolves when the fault is in effect. If it rejects, it must have undone everything. */
+  /** Resolves when the fault is in effect. Before rejecting, this function must undo all its changes. */
   begin(context: FaultContext<z.output<z.ZodObject<Shape>>, Needed<N>>): Promise<BegunFault>;
 }
 

@@ -13,7 +13,7 @@ export const fault = anyKind(TIMES).transform(
   ({ at: atMs, duration: durationMs, ...same }) => ({ ...same, atMs, durationMs }) as ValidFault,
 );
 
-/** A fault that a nemesis may choose. */
+/** Schema of a fault that the nemesis (the schedule of random faults) may choose. */
 export const faultTemplate = anyKind(WEIGHT).transform((input) => input as UntimedFault & { readonly weight: number });
 
 /** Returns a schema that accepts a fault of any registered kind. @param common options that all kinds have */

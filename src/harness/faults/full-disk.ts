@@ -9,7 +9,7 @@ import { without } from './leaders.ts';
 /** Matches the exit code and reason of a member that ran out of space for its log. */
 const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
 
-/** On a full disk, a Windtunnel node must exit. It removes the unfinished write at its next start. */
+/** On a full disk, a Windtunnel node must exit. The node removes the unfinished write at its next start. */
 export const fullDisk = defineFault({
   kind: 'full-disk',
   summary: 'writes that need more room fail with ENOSPC. A member that ends is started again afterwards, with room on its disk',
@@ -18,7 +18,7 @@ export const fullDisk = defineFault({
   needs: ['processes', 'disks'],
   impact: 'out',
   options: {
-    /** Whether a member may end by itself, if it starts again. Windtunnel nodes always may. Default false. */
+    /** Whether a member may exit, provided that it can be restarted. Windtunnel nodes always may. Default false. */
     mayStop: mayStop(),
   },
   excuses: (options) => (options.mayStop ? ['ended'] : []),
@@ -44,7 +44,7 @@ export const fullDisk = defineFault({
         // Watch for the member's exit before filling its disk, because the member may write and exit at once.
         void processes.ended(member).then((how) => endings.set(member, how));
         await disks.inject(member, { inject: 'full-disk' }).catch((error: unknown) => {
-          // The member may exit before it responds.
+          // Ignore the error if the member has exited: the full disk may make it exit before it responds.
           if (!endings.has(member)) throw error;
         });
       },

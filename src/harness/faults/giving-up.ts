@@ -1,4 +1,4 @@
-// After Ctrl-C, a run does not wait long for a member that it is about to stop anyway.
+// Limits the wait for a restarting member after Ctrl-C, because the run is about to stop that member anyway.
 
 import { once } from 'node:events';
 import { type Clock, sleep } from '../../runtime/clock.ts';

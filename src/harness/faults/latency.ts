@@ -36,7 +36,7 @@ export const latency = defineNetworkFault({
     const joined = directions.filter((direction) => system.network.joins?.(direction) ?? true);
     const before = await fastest(system.network, joined, PROBE_PATIENCE_MS);
     const disturbance = await disturb(system.network, withRule(directions, { delayMs, jitterMs }));
-    // Probes run during the fault, because messages that are in transit when it ends are still delayed.
+    // Start the latency probes while the fault is active. `end` waits for them before it removes the delay.
     const probing = fastest(system.network, joined, PROBE_PATIENCE_MS + (delayMs + jitterMs) * (PROBES + 1));
     probing.catch(() => {});
     let during: readonly (number | undefined)[] = [];
@@ -99,7 +99,10 @@ function delayedChunks(readings: readonly DirectionReading[]): Evidence {
   );
 }
 
-/** Sends a few probe messages in each direction, and returns the shortest transit time. Slower probes are noise. */
+/**
+ * Sends a few probe messages in each direction, and returns the shortest transit time. Longer times are treated as measurement
+ * noise.
+ */
 function fastest(network: NetworkControl, directions: readonly Direction[], timeoutMs: number): Promise<(number | undefined)[]> {
   return Promise.all(
     directions.map(async (direction) => {

@@ -12,8 +12,8 @@ export interface Leaders {
   /** Returns the member's name, followed by ", the leader," if it was leader. */
   title(member: string): string;
   /**
-   * Evidence of a leader in a higher term. Empty unless the system elects leaders, the old one lost
-   * its majority, and other members still have one.
+   * Returns evidence that a new leader was elected in a higher term. Such evidence is required only if the system elects leaders,
+   * the old leader lost its majority, and other members still form a majority. Otherwise the list is empty.
    */
   replacement(isCut: IsCut): readonly Evidence[];
 }
@@ -45,8 +45,8 @@ export function leadersBefore(surroundings: FaultSurroundings): Leaders {
 
 /**
  * Finds the members that may become leader because of a fault. Call this before the fault begins. The returned function takes the
- * members that the fault hit. It returns all members of each service whose leader was hit or lost its majority. `everybody`
- * includes the members that may still join.
+ * members that the fault hit. That function returns all members of each service whose leader was hit or lost its majority.
+ * `everybody` includes the members that may still join.
  */
 export function successorsBefore(present: FaultSurroundings, { everybody } = present): (hit: readonly string[]) => string[] {
   const led = ledServices(present);
@@ -76,7 +76,7 @@ export function along(blocked: readonly Direction[]): IsCut {
   return (from, to) => blocked.some((each) => each.from === from && each.to === to);
 }
 
-/** Whether a member can talk, in both directions, with enough others to lead. */
+/** Whether a member can talk, in both directions, with enough other members to form a majority. */
 export function reachesMajority(member: string, members: readonly string[], isCut: IsCut): boolean {
   const reached = members.filter((other) => other === member || (!isCut(member, other) && !isCut(other, member)));
   return reached.length >= majorityOf(members.length);

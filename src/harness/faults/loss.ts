@@ -9,7 +9,7 @@ import { without } from './leaders.ts';
 import { applyInMembers, defineAlias, defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, lostPackets } from './packet-evidence.ts';
 
-/** Links imitate TCP: a lost packet arrives late, and so does everything after it. */
+/** Links (user-space proxies) imitate packet loss as TCP shows it: a lost packet arrives late, and so does all data after it. */
 export const loss = defineNetworkFault({
   kind: 'loss',
   summary: 'packets are lost and sent again: they come late, and what follows them waits',
@@ -20,8 +20,8 @@ export const loss = defineNetworkFault({
     /** Share of the packets that are lost. */
     probability: fraction(),
     /**
-     * Time until a lost packet is sent again, doubled for each further loss. Only for links: on
-     * packets, TCP decides. Default '200ms'.
+     * Time until a lost packet is sent again, doubled for each further loss. Only for links (proxies). Where faults act on real
+     * packets, TCP chooses this time. Default '200ms'.
      */
     retransmit: duration({ zero: 'refused' }).default(DEFAULT_RETRANSMIT_MS),
   },

@@ -1,5 +1,6 @@
 // Types and helpers that define the built-in network faults. A fault's `begin` applies the same rules whether traffic passes
-// through links (user-space proxies) or is filtered as packets in the kernel. `onPackets` describes what the second case needs.
+// through links (user-space proxies) or is filtered as packets in the kernel. `onPackets` describes what the fault needs in order
+// to filter packets.
 
 import type { z } from 'zod';
 import { known } from '../../runtime/assert.ts';
@@ -42,8 +43,8 @@ export function isNetworkFault(kind: FaultKind): kind is NetworkFaultKind {
 }
 
 /**
- * Defines an alias of a network fault that acts inside its target members, with a tool of their
- * platform, and not on links or a switch. Results and thresholds use the name that the scenario used.
+ * Defines an alias of a network fault. The alias acts inside its target members, with a tool of their platform. It uses neither
+ * links (proxies) nor the switch container. Results and thresholds use the name that the scenario used.
  */
 export function defineAlias<
   const Kind extends string,

@@ -1,4 +1,4 @@
-// Old names of parts in `needs`. Faults that users wrote for earlier releases still use them.
+// Supports the old names of system parts in `needs`, because faults that users wrote for earlier releases still use those names.
 
 import type { ClockInjection, ClockState, DisconnectControl, DiskInjection, DiskState } from '../systems/parts.ts';
 import { type DataControl, type Part, PARTS, type Parts, type PauseControl, type ProcessControl } from '../systems/parts.ts';

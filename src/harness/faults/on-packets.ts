@@ -7,7 +7,7 @@ import type { UntimedFault } from './fault-kind.ts';
 import { isNetworkFault } from './network-fault.ts';
 import { faultKind } from './registry.ts';
 
-/** Returns the kernel features that a fault uses. A scenario's own fault may apply any rule, so it needs all. */
+/** Returns the kernel features that a fault uses. A user-defined fault may apply any network rule, so it needs all features. */
 export function packetMechanismsOf(fault: UntimedFault): readonly Mechanism[] {
   const kind = faultKind(fault.kind);
   if (isNetworkFault(kind)) return kind.onPackets.mechanisms(fault);

@@ -1,4 +1,4 @@
-// Turns samples of the members' sockets into evidence that no connection bypassed a partition or a hold.
+// Turns samples of the members' sockets into evidence that no connection bypassed the fault `partition` or `hold`.
 
 import { plural } from '../../runtime/numbers.ts';
 import type { SocketFindings } from '../systems/parts.ts';

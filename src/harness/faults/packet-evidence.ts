@@ -6,9 +6,15 @@ import { CLIENT, type PacketCounters } from '../systems/links/rule.ts';
 import { type DirectionReading, rise, totalBefore } from './disturbance.ts';
 import { type Evidence, evidence } from './evidence.ts';
 
-/** Number of directions that a proof lists. If several more remain, it only counts them. */
+/**
+ * Number of directions (sender and receiver) that a proof lists by name. If several more remain, the proof gives only their
+ * number.
+ */
 const MAX_NAMED = 4;
-/** Largest share of packets that a delay may lose. Beyond it, the fault is packet loss and is not proven. */
+/**
+ * Largest share of packets that may be lost during a delay fault. With more loss, the fault was not a pure delay, and counts as
+ * not proven.
+ */
 const MAX_OVERFLOW = 0.01;
 
 export function isOnPackets(readings: readonly DirectionReading[]): boolean {
@@ -30,7 +36,7 @@ export function blockedPackets(readings: readonly DirectionReading[], mode: 'hol
           `${dropped} ${where(met, stopped)}, and passed none`,
           `${plural(passed, 'packet')} passed during it`,
         ),
-    // UDP has no connections to break.
+    // Mention broken connections only if there were any. Members that use only UDP have no connections to break.
     ...(mode === 'cut' && totalBefore(readings, 'connectionsOpen') + broken > 0
       ? [{ holds: true, text: `${plural(broken, 'connection')} broke` }]
       : []),

@@ -24,7 +24,7 @@ export interface PartitionRequest {
   readonly leader: string | undefined;
   /** The member whose messages are lost in a one-way partition. */
   readonly target: string | undefined;
-  /** Whether clients cannot reach the side without a majority either. */
+  /** Whether the side without a majority is also cut off from the load's clients. */
   readonly clients: boolean;
   readonly random: Random;
 }

@@ -100,7 +100,10 @@ export const partition = defineNetworkFault({
   },
 });
 
-/** Returns the options for a hunt: each shape within each service, and each leader or member cut off from all others. */
+/**
+ * Returns the option sets that `windtunnel hunt` chooses from: each partition shape within each service, and each leader or
+ * member cut off from all others.
+ */
 function everyPartition(everybody: readonly Member[]): Record<string, unknown>[] {
   const services = servicesOf(everybody);
   const shapes = services.flatMap((service) =>

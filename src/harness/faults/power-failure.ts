@@ -28,8 +28,8 @@ export const powerFailure = defineFault({
   async begin({ options: { torn }, members, everybody, system, leaders, random }) {
     const victims = members.map((member) => ({ member, tornSeed: torn ? random.uint32() : undefined }));
     let endSilence: (() => Promise<void>) | undefined;
-    // `cutPower` calls this after the disks have stopped. In the opposite order, a member that receives no more requests would
-    // have time to sync everything.
+    // `cutPower` calls this to block the members' traffic after the disks are frozen. If traffic were blocked first, an idle
+    // member would have time to sync everything, and would lose no data.
     const goSilent = async (): Promise<void> => {
       endSilence = await silence(members, [...everybody.map(({ id }) => id), CLIENT], system);
     };
@@ -76,7 +76,7 @@ async function silence(
   const directions = bothWays(members, everybody);
   const held = await network.apply(withRule(directions, { block: 'hold' }));
   return async () => {
-    // A machine that has booted again knows none of its old connections.
+    // Reset the old connections, because a rebooted machine would not know them.
     await network.reset(directions);
     await held.lift();
   };

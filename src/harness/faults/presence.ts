@@ -22,7 +22,8 @@ export function obstacleTo(fault: UntimedFault, surroundings: FaultSurroundings)
   const selectors = [fault.target ?? [], fault.between ?? []].flat().filter((selector) => selector !== LOAD);
   const named = selectors.find((selector) => absent.includes(selector));
   if (named !== undefined) return `${named} has not joined, or has left`;
-  // Validation assumed that all members are present. Those present now may be too few for a partition shape or a role.
+  // Check the selectors again, because validation assumed that all members are present. The members that are present now may be
+  // too few for a partition shape or a role.
   const ofSelectors =
     kind.befalls === undefined ? [] : selectors.flatMap((each) => selectorProblems('its target', each, present.everybody));
   const [problem] = [...ofSelectors, ...(kind.problems?.(fault.kind, fault, present.everybody) ?? [])];

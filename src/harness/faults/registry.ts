@@ -53,7 +53,7 @@ const BUILT_IN = [
 type BuiltIn = FaultInput<(typeof BUILT_IN)[number]>;
 type OwnKind<Kind extends string> = Kind extends BuiltIn['kind'] ? never : Kind;
 
-/** A fault of a kind that the scenario's file exports. Options are checked on loading. */
+/** A user-defined fault, whose kind the scenario's file exports. Its options are checked when the file is loaded. */
 type Own<Kind extends string> =
   OwnKind<Kind> extends never ? never : { readonly kind: OwnKind<Kind>; readonly [option: string]: unknown };
 

@@ -36,7 +36,10 @@ export const restart = defineFault({
   },
 });
 
-/** Some programs shut down cleanly and then exit by the signal. Their launcher reports that as 'in good order'. */
+/**
+ * Whether `how` describes a clean shutdown. Some programs shut down cleanly and then exit by the stop signal. Their launcher
+ * reports such an exit as 'in good order'.
+ */
 function isOrderly(how: string | undefined): boolean {
   return how === 'exit code 0' || how?.startsWith('in good order') === true;
 }

@@ -24,18 +24,21 @@ export interface FaultScheduleOptions {
   readonly impossible: (fault: ValidFault) => string | undefined;
   /** Returns the members that are down although no active fault stopped them. Default: none. */
   readonly fallen?: () => readonly string[];
-  /** The context that faults run in. Each fault forks its own random stream, so skipping one does not change the others. */
+  /**
+   * The context that faults run in. Each fault forks its own random stream, so skipping a fault does not change the random
+   * choices of other faults.
+   */
   readonly surroundings: Omit<FaultSurroundings, 'signal'>;
   readonly clock: Clock;
   /** `clock.now()` at the start of the scenario. */
   readonly originMs: number;
   /** Called just before a fault begins. In all callbacks, `atMs` counts from the start of the scenario. */
   readonly onStart: (atMs: number, fault: ScheduledFault) => void;
-  /** Called with the object that `onStart` received, when the fault is in effect, unless it failed. */
+  /** Called when the fault is in effect, with the same `fault` object as `onStart`. Not called if the fault failed to begin. */
   readonly onCarriedOut: (atMs: number, fault: ScheduledFault, threat: ThreatToLeaders) => void;
-  /** Called with the object that `onStart` received, when the fault has ended. */
+  /** Called when the fault has ended, with the same `fault` object as `onStart`. */
   readonly onEnd: (atMs: number, fault: ScheduledFault) => void;
-  /** When aborted, no further fault begins, and running ones end at once. */
+  /** When aborted, no further fault begins, and active faults end at once. */
   readonly signal: AbortSignal;
 }
 
@@ -50,7 +53,7 @@ export interface ScheduledFault {
 export interface ThreatToLeaders {
   /** All members of the services whose leader the fault may have removed. See `successorsBefore`. */
   readonly successors: readonly string[];
-  /** Rank of the fault's `impact`, 0 to 2. If faults overlap, an election is attributed to those with the highest rank. */
+  /** Rank of the fault's `impact`, 0 to 2. If faults overlap, an election is attributed to the faults with the highest rank. */
   readonly force: number;
 }
 
@@ -81,7 +84,8 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
       if (!(await waitUntil(fault.atMs, options))) return undefined;
       const { surroundings, signal } = options;
       const own = { ...surroundings, signal, random: surroundings.random.fork(String(at)) };
-      // Predict the fault's members. An identical fork of the random stream makes the same choice when the fault begins.
+      // Predict the fault's members. The prediction is exact, because the fault later chooses its members with an identical fork
+      // of the random stream.
       const victims = victimsOf(fault, { ...own, random: surroundings.random.fork(String(at)) });
       const fallen = options.fallen?.() ?? [];
       const reason =
@@ -118,8 +122,8 @@ function victimsOf(fault: ValidFault, surroundings: FaultSurroundings): readonly
 }
 
 /**
- * Returns a reason to skip a fault that conflicts with an active one. Nemesis faults never overlap. Optional faults may overlap,
- * but not on the same member.
+ * Returns a reason to skip a fault that conflicts with an active fault. Nemesis faults never overlap. Optional faults may
+ * overlap, but not on the same member.
  */
 function inTheWay(
   { fault, by }: PlannedFault,
@@ -135,13 +139,19 @@ function inTheWay(
   return other && `the ${other.kind} of ${subjectOf(other)} had not ended yet`;
 }
 
-/** Returns a reason to skip a fault whose members are all down permanently. A wipe still runs, because it may revive them. */
+/**
+ * Returns a reason to skip a fault whose members are all down permanently. A wipe is not skipped, because the members may be able
+ * to start once their data is deleted.
+ */
 function goneAlready(fault: ValidFault, victims: readonly string[], fallen: readonly string[]): string | undefined {
   const isGone = victims.length > 0 && victims.every((member) => fallen.includes(member));
   return isGone && !deletesData(fault) ? `${victims.join(', ')} had not come back` : undefined;
 }
 
-/** Returns a reason to skip an optional fault. Roles are known only at the time when the fault begins. */
+/**
+ * Returns a reason to skip an optional fault. This is decided only when the fault begins, because the members' roles are not
+ * known earlier.
+ */
 function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen: readonly string[]): string | undefined {
   if (fallen.length > 0) return `${fallen.join(', ')} had not come back`;
   return lacksLeader(fault, surroundings) ? 'there was no leader at that moment' : obstacleTo(fault, surroundings);
@@ -154,7 +164,7 @@ const SLOW_BEGINNING_MS = 1_000;
 async function runFault(fault: ValidFault, surroundings: FaultSurroundings, options: FaultScheduleOptions): Promise<FaultRecord> {
   const { clock, originMs, signal } = options;
   const startMs = clock.now() - originMs;
-  // The start is reported first, because effects on the load belong to the fault from its first moment.
+  // Report the start before the fault is in effect, so that even its earliest effects on the load are attributed to it.
   const scheduled = { kind: fault.kind, target: subjectOf(fault) };
   options.onStart(startMs, scheduled);
   let active: ActiveFault | undefined;
@@ -199,7 +209,8 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
 }
 
 /**
- * Returns a warning if a network fault was slow to begin, because its proof covers only the time after its rules took effect.
+ * Returns a warning if a network fault was slow to begin. The fault's effect is observed only after its rules are applied, so the
+ * proof then covers only a part of the planned duration.
  * @param beginningMs counts from the planned start, because a fault that starts late still ends on time
  */
 function doubtAbout({ kind, durationMs }: ValidFault, beginningMs: number): string | undefined {

@@ -136,7 +136,7 @@ export interface Choice {
 
 /**
  * Returns the current members for a selector, at least one. 'majority' is the leader plus enough others for a bare majority.
- * 'minority' is the largest group whose loss still leaves a majority. Throws AssertionError if there are none.
+ * 'minority' is the largest group whose loss still leaves a majority. Throws AssertionError if no member matches.
  */
 export function chooseMembers(selector: string, { system, everybody, random }: Choice): string[] {
   const parsed = known(parse(selector, everybody), `no such member: ${selector}`);

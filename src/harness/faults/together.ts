@@ -6,7 +6,10 @@ import { mayMeet } from './selector.ts';
 import { slowDisk } from './slow-disk.ts';
 import type { Member } from '../systems/running-system.ts';
 
-/** Whether the active fault `lasting` only slows the system down, so that `fault` can still be proven at the same time. */
+/**
+ * Whether the active fault `lasting` only slows the system down, so that the effect of `fault` can still be observed at the same
+ * time.
+ */
 export function isBearable(lasting: UntimedFault, fault: UntimedFault): boolean {
   return (faultKind(lasting.kind).impact === 'slower' && lasting.kind !== fault.kind) || isSlowDiskUnder(lasting, fault);
 }
@@ -16,12 +19,14 @@ function isSlowDiskUnder(lasting: UntimedFault, fault: UntimedFault): boolean {
   return lasting.kind === slowDisk.kind && fault.kind === powerFailure.kind;
 }
 
-/** Whether a fault deletes a member's data. A system survives only one such fault until the member has caught up. */
+/**
+ * Whether a fault deletes a member's data. A system may not survive a second such fault before the first member has caught up.
+ */
 export function deletesData({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.includes('data');
 }
 
-/** Whether a fault may destroy even synced data. No system survives that repeatedly. */
+/** Whether a fault may destroy even synced data. No system survives repeated loss of synced data. */
 export function harmsSyncedData(fault: UntimedFault): boolean {
   return deletesData(fault) || fault.kind === corruptFile.kind;
 }
@@ -45,8 +50,8 @@ export function excludeEachOther(one: UntimedFault, other: UntimedFault): boolea
 }
 
 /**
- * Whether two faults could hit one process at the same time, so that the second proves nothing.
- * Links can have several faults.
+ * Whether two faults could hit one process at the same time, so that the second fault would have no observable effect. Faults on
+ * traffic may overlap.
  */
 export function collide(one: ValidFault, other: ValidFault, everybody: readonly Member[]): boolean {
   return (

@@ -2,7 +2,7 @@ import { assert } from '../../runtime/assert.ts';
 import { CLIENT, type Direction } from '../systems/links/rule.ts';
 import { type Choice, chooseMembers } from './selector.ts';
 
-/** Links of a member to other members, to the load, or both. */
+/** Which traffic of a member a fault affects: with other members ('peers'), with the load ('clients'), or both ('all'). */
 export type LinkScope = 'peers' | 'clients' | 'all';
 
 export const LOAD = 'load';
@@ -29,7 +29,7 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: Choice
  * means the leader and all other members.
  */
 export function trafficBetween([one, other]: readonly [string, string], surroundings: Choice): Traffic {
-  // As a side, 'all' means every member. Elsewhere, that selector leaves out members marked `isBystander`.
+  // In the option `between`, 'all' means every member. In other options, 'all' leaves out members marked `isBystander`.
   const everybody = surroundings.everybody.map(({ id }) => id);
   const membersOf = (side: string) => (side === LOAD ? [CLIENT] : side === 'all' ? everybody : chooseMembers(side, surroundings));
   const first = membersOf(one);

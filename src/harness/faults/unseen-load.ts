@@ -1,5 +1,5 @@
 // If a service has one address, the run cannot see which member gets a request. When no request fails during a fault, the
-// affected member may simply have received none.
+// affected member may simply have received no requests.
 
 import type { FaultWindow } from '../result/schema.ts';
 import type { SystemFacts } from '../systems/system-kind.ts';

@@ -11,7 +11,7 @@ export const wipe = defineFault({
   kind: 'wipe',
   summary: 'SIGKILL, and the data is deleted. The member restarts with no data afterwards',
   provenBy: 'how the process ended, and its restart; a Windtunnel node must also catch up',
-  // A system would not recover if several members lost their data.
+  // Only one member is wiped, because a system would not recover if several members lost their data.
   befalls: 'member',
   needs: ['processes', 'data'],
   impact: 'out',
