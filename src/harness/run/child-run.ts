@@ -39,9 +39,9 @@ export interface ChildRunOptions<Result> {
   readonly env?: Readonly<Record<string, string>>;
   readonly stdout: OutputUse;
   readonly stderr: OutputUse;
-  /** Keeps Ctrl-C in a terminal from reaching the child, so that the parent decides when to interrupt it. */
+  /** Keeps Ctrl-C in a terminal from reaching the child, so that the parent decides when to interrupt the child. */
   readonly detached?: boolean;
-  /** Aborting sends SIGINT to the child, even if the signal was aborted before the start. */
+  /** Aborting sends SIGINT to the child. A signal that was aborted before the start has the same effect. */
   readonly signal?: AbortSignal | undefined;
   /** A child that still runs after `afterMs` gets SIGINT, and SIGKILL a minute later. Default: no limit. */
   readonly timeout?: { readonly clock: Clock; readonly afterMs: number };
@@ -51,7 +51,8 @@ export interface ChildRunOptions<Result> {
    */
   readonly killOnExit?: boolean;
   /**
-   * Receives the child's IPC messages. Setting it opens the channel, which only works if the child does not re-execute itself.
+   * Receives the child's IPC messages. Setting this option opens the IPC channel. The channel works only if the child does not
+   * re-execute itself.
    */
   readonly onMessage?: (message: unknown) => void;
 }
@@ -63,7 +64,7 @@ export type ChildOutcome<Result> = {
   readonly timedOut: boolean;
 } & (
   | { readonly result: Result; readonly problem?: undefined }
-  /** `problem` says why there is no result. Known secrets are hidden in it. */
+  /** `problem` says why there is no result. Known secrets are hidden in that text. */
   | { readonly result?: undefined; readonly problem: string }
 );
 

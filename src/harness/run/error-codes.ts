@@ -10,8 +10,8 @@ import { factsOf } from '../systems/registry.ts';
 import { workloadKind } from '../workloads/registry.ts';
 
 /**
- * Reports thresholds on an error code that their operations can never have, because these would always pass. Any code is allowed
- * for a user's functions and clients, which define their own.
+ * Reports thresholds that name an error code that their operations can never produce. Such thresholds would always pass. Any code
+ * is allowed for a user's functions and clients, because they define their own codes.
  */
 export async function codeProblems(scenario: ScenarioData): Promise<string[]> {
   const problems = await Promise.all(scenario.thresholds.map((threshold) => problemOf(threshold, scenario)));

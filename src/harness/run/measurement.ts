@@ -70,7 +70,7 @@ export interface MeasurementOptions {
   readonly requests?: RequestLog | undefined;
 }
 
-/** The running system, and the parts that load it, inject faults and observe it. */
+/** The running system, and the components that generate load, inject faults and observe the system. */
 export interface MeasuredParts {
   readonly system: RunningSystem;
   /** Endpoints of the system's metrics. */
@@ -188,7 +188,10 @@ class Measurement {
     }
   }
 
-  /** Awaits both promises. If one rejects, aborts the other and waits for it, or a fault's timer would keep the process alive. */
+  /**
+   * Awaits both promises. If one promise rejects, aborts the other task and waits for it. Otherwise a fault's timer would keep
+   * the process alive.
+   */
   async #together<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
     try {
       return await Promise.all([first, second]);
@@ -360,7 +363,7 @@ class Measurement {
     };
   }
 
-  /** Returns the reasons why the measurement is invalid, except late generators. */
+  /** Returns the reasons why the measurement is invalid. Generators that fell behind their schedule are checked elsewhere. */
   #problems(load: GenerateReport, { faults, skipped }: FaultsOutcome): string[] {
     const [scenario, recorder] = [this.#scenario, this.#recorder];
     const isAborted = this.#stop.aborted;

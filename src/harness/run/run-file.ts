@@ -1,5 +1,5 @@
-// Runs a scenario file with `windtunnel run` in a child process, for commands that make many tries. Each
-// try gets fresh namespaces and leaks nothing into the next one, and a user can repeat it from its file.
+// Runs a scenario file with `windtunnel run` in a child process, for commands that make many tries. Each try gets fresh
+// namespaces and leaks nothing into the next one, and a user can repeat a try from its scenario file.
 
 import { readdir, rename, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ export function runScenarioFile(file: string, options: RunFileOptions): Promise<
   return startChildRun({
     command: [process.execPath, ...process.execArgv, windtunnelProgram(), ...args],
     readResult: () => collectResult(folder),
-    // Disable the job summary, or each of hundreds of tries would add its own to the CI job.
+    // Disable GitHub's job summary. Otherwise each of hundreds of tries would add its own summary to the CI job.
     env: { GITHUB_STEP_SUMMARY: '' },
     stdout: 'ignore',
     stderr: 'capture',
@@ -37,7 +37,7 @@ export function runScenarioFile(file: string, options: RunFileOptions): Promise<
   }).outcome;
 }
 
-/** The run writes into a new subfolder. Moves its files up into `folder`, and reads run.json. */
+/** Moves the run's files up into `folder` from the subfolder that the run created, and reads run.json. */
 async function collectResult(folder: string): Promise<Run> {
   const inner = (await readdir(folder, { withFileTypes: true })).find((entry) => entry.isDirectory());
   if (inner !== undefined) {

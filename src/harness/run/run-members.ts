@@ -130,7 +130,8 @@ export class RunMembers {
     const fromWallMs = this.#warmWallMs ?? this.#load?.startedWallMs ?? toWallMs;
     if (this.#profiler !== undefined) this.#profiles = this.#profiler.finish({ fromWallMs, toWallMs });
     if (!askedFor(this.#scenario).metrics) return;
-    // Wait for each process to send metrics from after the last request. A threshold on a counter needs the final value.
+    // Wait for each process to send metrics that it recorded after the last request. A threshold on a counter needs the final
+    // value.
     const timeoutMs = toWallMs + LAST_METRICS_MS - clock.wallTime();
     await poll(
       clock,
@@ -194,7 +195,7 @@ export class RunMembers {
     return resourcesOf(this.#resources?.series ?? new Map(), reported, this.#serviceOf, times);
   }
 
-  /** Pushed metrics get a job name of their own, because the member may also be scraped. */
+  /** Pushed metrics get a job name of their own, so that they stay apart from metrics scraped from the same member. */
   #targetOf(member: string): TargetName {
     return { job: `${this.#serviceOf(member)}/otlp`, instance: member };
   }

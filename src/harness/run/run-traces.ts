@@ -140,7 +140,7 @@ export class RunTraces {
   #sources = new SpanSources([], () => {});
   #schedule: FetchSchedule | undefined;
   #cancel: Cancel = () => {};
-  /** Each generator's source of trace IDs. It tells whether a trace belongs to a sampled operation. */
+  /** Each generator's source of trace IDs. The source tells whether a trace belongs to a sampled operation. */
   #ids: readonly OperationIds[] = [];
   #hasForeignSpans = false;
 
@@ -175,7 +175,7 @@ export class RunTraces {
 
   /**
    * Tracing options for the generators. Requests are marked as sampled only if the service's spans can reach the harness or the
-   * user's destination, so that other services do no needless work.
+   * user's destination. Otherwise the service would record spans that nobody receives.
    */
   get generatorTracing(): Omit<GeneratorTracing, 'seed'> {
     const { scenario, destination, sample, resource, receive = [], readFrom } = this.#options;
@@ -306,7 +306,7 @@ export class RunTraces {
     this.#export?.addOutgoing(outgoingSpans(withoutSecrets(spans.filter(({ traceId }) => this.#isSampled(traceId)))));
   }
 
-  /** Exports those spans of a kept trace that the destination does not have yet. */
+  /** Exports a kept trace's spans, except those that the destination already has. */
   #exportKept(spans: readonly ReceivedSpan[]): void {
     const jaeger = this.#jaeger;
     this.#hasForeignSpans ||= spans.some(isForeign);
@@ -344,13 +344,13 @@ function sameForLoopback(host: string): string {
   return /^(127\..*|\[?::1\]?)$/.test(host) ? 'localhost' : host;
 }
 
-/** Returns how many datagrams the receiver has dropped. Returns 0 unless it uses UDP on this machine. */
+/** Returns how many datagrams the receiver has dropped. Returns 0 unless the receiver uses UDP on this machine. */
 async function dropsAt(destination: TraceDestination | undefined): Promise<number> {
   if (destination?.kind !== 'jaeger-udp' || hostOf(destination) !== 'localhost') return 0;
   return droppedDatagrams(destination.port);
 }
 
-/** Adds the number of lost spans and the reason. */
+/** Returns `traces` with the number of spans that were dropped during export, and the reason. */
 export function withLosses(
   traces: ScenarioTraces,
   counts: readonly TraceCounts[],

@@ -115,7 +115,8 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const memberSpans = (traces && askedFor(scenario).protocol ? await system.spans?.() : undefined) ?? [];
   cleanup.defer(() => memberSpans.forEach((member) => member.close()));
 
-  // Skip the warm-up if the scenario measures a cold start, or if the system already runs and must get no extra tables.
+  // Skip the warm-up if the scenario measures a cold start, or if the system was already running. The warm-up creates extra
+  // tables, which such a system must not get.
   const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
   const isWarmedUp = facts.store?.warmUp === true && wantsWarmUp && scenario.warmupLimitMs > 0;
   if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
@@ -131,7 +132,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   // Gather the traces now, while every process that holds spans is still running.
   const notKept = (error: unknown): undefined => void notes.push(`the traces could not be kept: ${errorMessage(error)}`);
   await traces?.gather({ statistics: measured.recorder.statistics(), isAborted: signal.aborted }).catch(notKept);
-  // Ctrl-C skips the final reads. They still run if a threshold ended the load.
+  // Ctrl-C skips the final reads. The final reads still run if a threshold ended the load.
   if (!signal.aborted && generators.failures.length === 0) {
     onStep('reading everything back');
     const isGone = facts.isLaunched && system.members.every(({ id }) => watch.fallen.includes(id));
@@ -273,12 +274,13 @@ async function startGenerators(
   { addresses, watch }: StartedSystem,
 ): Promise<Generators> {
   checkReach(agents, addresses);
-  // No tracing with agents: their clocks differ, and they may be unable to reach the address of --traces.
+  // Tracing is off if agents (remote load generators) are used. Their clocks differ from this machine's, and they may be unable
+  // to reach the address of --traces.
   const tracing = agents.length > 0 ? undefined : traces?.generatorTracing;
   try {
     return await Generators.start({ agents, scenario, addresses, folder, seed, clock, tracing });
   } catch (error) {
-    // If a member ended by itself, report that. The client's error is only a consequence.
+    // If a member exited by itself, report the exit. The client's error is only a consequence of that exit.
     if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });
     throw error;
   }

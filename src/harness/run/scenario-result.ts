@@ -60,7 +60,7 @@ export interface Measured {
   readonly loadSummaries: readonly LoadSummary[];
   /** Whether a threshold with abortOnFail ended the run. */
   readonly aborted: boolean;
-  /** Report of the warm-up. Undefined if there was none, or if the run did not try to detect its end. */
+  /** Report of the warm-up. Undefined if there was no warm-up, or if the run did not try to detect when the warm-up ended. */
   readonly warmUp: WarmUp | undefined;
   readonly medians: ResponseMedians;
   readonly recorder: Recorder;
@@ -193,7 +193,9 @@ function countedOf(
   };
 }
 
-/** Adds the generators' reports on how a load ended. The load's data rows have run out only if they did in all generators. */
+/**
+ * Adds the generators' reports on how a load ended. The load's data rows have run out only if they ran out in every generator.
+ */
 function withEnding(result: LoadResult, summaries: readonly LoadSummary[]): LoadResult {
   const own = summaries.filter(({ name }) => name === result.load);
   const cutOffInPause = sum(own, (each) => each.cutOffInPause);
@@ -206,7 +208,10 @@ function withEnding(result: LoadResult, summaries: readonly LoadSummary[]): Load
   };
 }
 
-/** Evaluates the thresholds. `own` has the results of the scenario's own; `thresholds` also includes the default ones. */
+/**
+ * Evaluates the thresholds. In the result, `own` covers the thresholds that the scenario defines, and `thresholds` also includes
+ * the default thresholds.
+ */
 function judgeThresholds(
   scenario: ValidScenario,
   parts: ResultParts,
@@ -256,7 +261,10 @@ function kneeOf({ outcome, knee = 0 }: Saturation): Knee | undefined {
   return { rate: knee, exact: outcome === 'found' || outcome === 'below-first-step' };
 }
 
-/** Returns the verdict `fast`. Passing only thresholds on failures gives 'unchecked', because few failures do not prove speed. */
+/**
+ * Returns the verdict `fast`. The verdict is 'unchecked' if the only thresholds that passed are limits on failures, because few
+ * failures do not prove speed.
+ */
 function speed(thresholds: readonly ThresholdResult[]): 'passed' | 'failed' | 'unknown' | 'unchecked' {
   if (thresholds.some(({ passed, undecided }) => !passed && undecided !== true)) return 'failed';
   if (thresholds.some(({ undecided }) => undecided)) return 'unknown';
@@ -285,7 +293,7 @@ function faultWords(atMs: number, faults: Parameters<typeof withFault>[1]): stri
   const name = `${kind} of ${target}`;
   const away = distance(nearest);
   if (away === 0) return [`during ${name}`];
-  // A violation can precede its fault: a lost write has the time at which it was written.
+  // A violation can precede the fault that caused it, because a lost write is dated by when it was written.
   return [atMs < startMs ? `${formatDuration(away)} before ${name}` : `${formatDuration(away)} after the end of ${name}`];
 }
 
@@ -343,7 +351,8 @@ export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): S
     durationMs: elapsedMs,
     phases,
     ...countedOf(scenario, known, phases),
-    // Omit the last seconds, which some generators have not reported yet. They would look like a drop in throughput.
+    // Omit the last seconds, which some generators have not reported yet. Those incomplete seconds would look like a drop in
+    // throughput.
     timeline: seconds.slice(0, seconds.length - recorder.unfinishedSeconds),
     faults: recorder.faults.all().map(({ kind, target, startMs, endMs = elapsedMs }) => ({
       kind,

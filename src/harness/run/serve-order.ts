@@ -15,14 +15,14 @@ export interface ReceivedOrder {
 }
 
 /**
- * Reads the parent's order. From now on, this process sends itself SIGINT when its parent is gone.
+ * Reads the order (this child's input) from the parent. From now on, this process sends itself SIGINT when its parent is gone.
  * Watching the parent keeps the event loop alive, so the caller must end with `process.exit`.
  */
 export function receiveOrder(): ReceivedOrder {
   const folder = known(process.argv.at(-1), 'the last argument is the temporary folder');
   const order: unknown = deserialize(readFileSync(join(folder, CHILD_FILES.order)));
   process.stdin.resume().once('end', () => {
-    // The parent can no longer remove the folder.
+    // Remove the temporary folder here, because the parent is gone and cannot remove it.
     process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
     process.kill(process.pid, 'SIGINT');
   });

@@ -8,7 +8,7 @@ const BEFORE_SETUP_MS = 2_000;
 
 /**
  * Calls `connect`, which runs the clients' `setup`, and resolves when the system also has a leader. If `connect` fails while
- * there is no leader, it is called again once there is one.
+ * there is no leader, `connect` is called again once a leader exists.
  * @throws LaunchError if no leader appears in time
  */
 export async function withLeader<T>(roles: Roles | undefined, connect: () => Promise<T>): Promise<T> {
@@ -25,7 +25,7 @@ export async function withLeader<T>(roles: Roles | undefined, connect: () => Pro
     connected = await connect();
   } catch (error) {
     if (await leadsWithin(LEADER_TIMEOUT_MS)) return connect();
-    // There is still no leader. The setup may be what creates it, so report the setup's error.
+    // There is still no leader. A leader may appear only after a successful `setup`, so report the setup's error.
     throw error;
   }
   await roles.waitForLeader(LEADER_TIMEOUT_MS);
