@@ -1,5 +1,5 @@
-// Warns of durations such as `duration: 60`. They are milliseconds, but seconds in k6's `sleep`,
-// Artillery and Locust.
+// Warns of durations such as `duration: 60`. A bare number means milliseconds here, but users may expect seconds, as in k6's
+// `sleep`, Artillery and Locust.
 
 import { secondsAdvice } from '../../runtime/duration.ts';
 

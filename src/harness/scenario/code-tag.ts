@@ -13,7 +13,7 @@ export function codesMeantBy(tag: string): (code: string) => boolean {
 
 function spelling(code: string): string {
   const name = /^\d\d?$/.test(code) ? (GRPC_STATUSES[Number(code)] ?? code) : code;
-  // Go and grpcurl spell 'Canceled'.
+  // Go and grpcurl spell the status 'Canceled' with one 'l', so accept that spelling too.
   const letters = name
     .toLowerCase()
     .replaceAll(/[-_\s]/g, '')

@@ -99,7 +99,7 @@ function timeProblems(fault: ValidFault, path: string, scenario: ScenarioData): 
     const [end, total] = [formatDuration(endMs), formatDuration(scenario.totalDurationMs)];
     problems.push(`${path} must end within the scenario, which lasts ${total}, not after ${end} (at + duration)`);
   }
-  // Without a baseline there is nothing to compare the fault with.
+  // A fault must not begin in the warm-up, because there would be no baseline to compare the fault's effects with.
   if (fault.atMs < scenario.warmupMs) {
     const [at, warmup] = [formatDuration(fault.atMs), formatDuration(scenario.warmupMs)];
     problems.push(`${path}.at must be after the warmup (${warmup}), so that there is a baseline to compare with, not at ${at}`);
@@ -127,8 +127,8 @@ function overlapProblems(scenario: ScenarioData): string[] {
 }
 
 /**
- * Reports a second fault that deletes data, because a system survives only one wiped member at a time. The nemesis limits the
- * wipes that it chooses, but does not count those in `faults`.
+ * Reports a second fault that deletes data, because a system survives only one wiped member at a time. The nemesis (the schedule
+ * of random faults) limits its own wipes, but does not count the wipes in `faults`.
  */
 function secondWipeProblems({ faults, nemesis }: ScenarioData): string[] {
   const paths = (all: readonly UntimedFault[], name: string) =>
@@ -138,7 +138,7 @@ function secondWipeProblems({ faults, nemesis }: ScenarioData): string[] {
   return [...others, ...drawn].map((path) => `${path} must not be a second wipe: a system survives one loss at a time`);
 }
 
-/** Minimum interval between faults. With a shorter one, the report of a day-long run would be unreadable. */
+/** Minimum interval between faults. With a shorter interval, the report of a day-long run would be unreadable. */
 const SHORTEST_EVERY_MS = 1_000;
 
 function nemesisProblems(scenario: ScenarioData): string[] {

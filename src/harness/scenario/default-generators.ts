@@ -10,8 +10,8 @@ const MAX_DEFAULT_GENERATORS = 8;
 
 /**
  * Default number of generator threads: at most half of the cores, because the service may need the others. A scenario that stores
- * data through a built-in client gets one thread, because its operations depend on the thread count, and a seed must reproduce
- * them on any machine. `cores` is this machine's core count, >= 1.
+ * data through a built-in client always gets one thread. Its operations depend on the thread count, so a count that varied by
+ * machine would keep a seed from reproducing them. `cores` is this machine's core count, >= 1.
  */
 export function defaultGenerators(loads: readonly ValidLoad[], cores: number): number {
   if (loads.some(({ workload }) => keepsData(workload))) return 1;

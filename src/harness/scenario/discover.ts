@@ -189,7 +189,7 @@ async function importDefault(path: string, origin: string): Promise<unknown> {
 
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  // Node has file and line of a syntax error only in the first line of the stack.
+  // Node reports the file and line of a syntax error only in the first line of the stack trace.
   const line = error instanceof SyntaxError ? /^.*:(\d+)\n/.exec(error.stack ?? '')?.[1] : undefined;
   return line === undefined ? error.message : `${error.message}, in line ${line}`;
 }

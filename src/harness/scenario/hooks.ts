@@ -81,7 +81,7 @@ export async function runHook(
 
 /**
  * Catches unhandled errors from `setup` and `teardown` until the drivers close. If such an error occurs after its hook has ended,
- * a load that runs user functions counts it as a failure. If there is no such load, the error ends the run.
+ * a load that runs user functions counts the error as a failure. If there is no such load, the error ends the run.
  */
 function catchErrorsOfHooks(): Closable {
   const rethrow = (error: unknown) => {

@@ -19,7 +19,10 @@ interface LoadBase {
 
 type OwnExecutor<Executor extends string> = Executor extends BuiltInExecutor ? never : Executor;
 
-/** A load with an executor that the scenario's file exports. Its options are checked on loading. */
+/**
+ * A load with a user-defined executor, which the scenario's file exports. The executor's options are checked when the file is
+ * loaded.
+ */
 type Own<Executor extends string> =
   OwnExecutor<Executor> extends never
     ? never
@@ -31,7 +34,7 @@ export type Load<Executor extends string = never> = (ExecutorLoad<Workload> | Ow
 export interface StepsOptions {
   /** Rate of the first step, > 0. */
   readonly from: number;
-  /** Highest rate. It is reached only if a step lands on it. */
+  /** Highest rate. This rate is used only if `to - from` is a multiple of `by`. */
   readonly to: number;
   /** Difference between steps, > 0. */
   readonly by: number;

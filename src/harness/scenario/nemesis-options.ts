@@ -9,14 +9,14 @@ import type { ValidNemesis } from './valid-scenario.ts';
 export type DurationRange = Duration | readonly [shortest: Duration, longest: Duration];
 
 /**
- * Faults at random times, one after another. The seed decides them before the run. None begins in
- * the warm-up, and all end at least `recovery` before the end. One that is impossible at its time
- * (there is no leader, or the previous fault is still active) is skipped, and the result says why.
+ * Faults at random times, one after another. The seed decides the faults before the run. No fault begins in the warm-up, and all
+ * end at least `recovery` before the scenario ends. A fault that is impossible at its time (there is no leader, or the previous
+ * fault is still active) is skipped, and the result says why.
  */
 export interface Nemesis<Kind extends string = never> {
   /** One or more faults to choose from, without `at` and `duration`. */
   readonly mix: readonly FaultTemplate<Kind>[];
-  /** Time between the beginnings of faults, and from `from` to the first. At least '1s'. */
+  /** Time between the starts of two faults, and also between `from` and the first fault. At least '1s'. */
   readonly every: DurationRange;
   /** Duration of each fault, shorter than `every`, so that the system is restored before the next fault. */
   readonly lasts: DurationRange;

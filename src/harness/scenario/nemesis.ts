@@ -34,8 +34,8 @@ function draw(scenario: Planned, nemesis: ValidNemesis, random: Random): ValidFa
     const times = { atMs, durationMs: within(nemesis.lasts, random) };
     if (atMs + times.durationMs > untilMs) return drawn;
     const fits = nemesis.mix.filter((template) => hasRoom(template, times, scenario, drawn));
-    // `chosen` is undefined if the scenario's own faults leave no room. A random number is used anyway, so later choices stay the
-    // same.
+    // `chosen` is undefined if the scenario's own faults leave no room for a random fault. A random number is consumed anyway, so
+    // that later choices stay the same.
     const chosen = weighted(fits, random);
     if (chosen === undefined) continue;
     const { weight: _, ...fault } = chosen;
@@ -49,8 +49,9 @@ interface Times {
 }
 
 /**
- * Whether the nemesis may choose `template` for these times. It may choose only one fault that deletes or damages data. The fault
- * must not overlap a scenario's own fault or its recovery, unless that one only slows the system down.
+ * Whether the nemesis may choose the fault `template` for these times. The nemesis may choose only one fault that deletes or
+ * corrupts data. A chosen fault must not overlap a fault from `faults` or its recovery. The exception is a fault from `faults`
+ * that only slows the system down.
  */
 function hasRoom(template: UntimedFault, times: Times, { faults, recoveryMs }: Planned, drawn: readonly ValidFault[]): boolean {
   if (harmsSyncedData(template) && drawn.some(harmsSyncedData)) return false;
@@ -67,7 +68,7 @@ function within({ shortestMs, longestMs }: ValidRange, random: Random): number {
   return shortestMs + random.float() * (longestMs - shortestMs);
 }
 
-/** Chooses an item by weight. Uses one random number even if there is no item. */
+/** Chooses an item by weight. Always consumes one random number, even for an empty list, so that later choices stay the same. */
 export function weighted<T extends { readonly weight: number }>(items: readonly T[], random: Random): T | undefined {
   let rest = random.float() * sum(items, ({ weight }) => weight);
   if (items.length === 0) return undefined;

@@ -1,4 +1,4 @@
-// Divides a run into phases. They depend only on when faults began and ended, so a past phase never changes.
+// Divides a run into phases. The phases depend only on when faults began and ended, so a past phase never changes.
 
 /** Phase names, in the order in which they occur. */
 export const PHASE_NAMES = ['warmup', 'baseline', 'fault', 'recovery', 'after'] as const;
@@ -29,9 +29,9 @@ interface Segment {
 }
 
 /**
- * Returns the phases of [0, untilMs), without gaps and empty ones. The first rule that applies
- * decides: `fault` while any fault lasts, `recovery` for `recoveryMs` after one, `warmup` for the
- * first `warmupMs`, `baseline` until the first fault, and otherwise `after`.
+ * Returns the phases of [0, untilMs), without gaps and without empty phases. The first rule that applies decides: `fault` while
+ * any fault lasts, `recovery` for `recoveryMs` after a fault, `warmup` for the first `warmupMs`, `baseline` until the first
+ * fault, and otherwise `after`.
  */
 export function phasesOf(lengths: PhaseLengths, faults: readonly FaultInterval[], untilMs: number): PhaseInterval[] {
   const segments = segmentsOf(lengths, faults).filter((segment) => segment.startMs < untilMs);
@@ -62,7 +62,7 @@ export class PhaseTracker {
     return this.#lengths.warmupMs;
   }
 
-  /** Extends the warm-up. It must not have ended yet, because reported phases do not change. */
+  /** Extends the warm-up. The warm-up must not have ended yet, because phases that were already reported must not change. */
   extendWarmUp(untilMs: number): void {
     this.#lengths = { ...this.#lengths, warmupMs: untilMs };
     this.#segments = segmentsOf(this.#lengths, this.#faults);
@@ -73,7 +73,10 @@ export class PhaseTracker {
     this.#segments = segmentsOf(this.#lengths, this.#faults);
   }
 
-  /** Ends any one of the current faults. Which one does not matter to phases. */
+  /**
+   * Records that a fault has ended. If several faults are active, any of them is marked as ended: the phases are the same either
+   * way.
+   */
   faultEnded(atMs: number): void {
     const lasting = this.#faults.find((fault) => fault.endMs === undefined);
     if (lasting === undefined) return;

@@ -44,7 +44,7 @@ export { reference, type ReferenceOptions, type ContainerOptions } from '../syst
 export type { System } from '../systems/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';
-// Exported by name, so that they override the types with the same names below.
+// These types are exported by name, so that they override the types of the same names in the `export *` statements below.
 export type {
   ComposeMember,
   ComposeService,
@@ -123,16 +123,15 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** Deadline of an operation with all its retries. Default '2s'. */
   readonly operationTimeout?: Duration;
   /**
-   * First part of the load, with separate statistics. '0s' turns off all warm-ups, to measure a
-   * cold start. Only times and rates leave it out: its failures count. Default '2s', or less, to
-   * measure half of every load, and all of a load with a number of iterations.
+   * First part of the load, with separate statistics. '0s' turns off all warm-ups, to measure a cold start. Times and rates
+   * exclude the warm-up, but its failures count. Default '2s'. The default is shortened so that at least half of every load is
+   * measured, and all of a load with a number of iterations.
    */
   readonly warmup?: Duration;
   /**
-   * Maximum time to wait for response times to stop falling, while programs compile what they run.
-   * A cluster that is started for the run warms up before its load, on tables of its own. For a
-   * running system the phase `warmup` is extended instead, up to a third of the scenario. Default
-   * '15s'.
+   * Maximum time to wait for response times to stop falling, while JIT compilers optimize the programs. A cluster that is started
+   * for the run warms up before its load, on tables of its own. For a running system the phase `warmup` is extended instead, up
+   * to a third of the scenario. Default '15s'.
    */
   readonly warmupLimit?: Duration;
   /** Duration of the phase `recovery` after a fault. Default '3s'. */
@@ -140,8 +139,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** One or more loads by name, like k6's `scenarios`. See docs/reference/executors.md. */
   readonly loads: Readonly<Record<string, Load<Executor>>>;
   /**
-   * Runs once before all loads, however many generators and agents there are. Their functions get
-   * a copy of its result, which must be plain data, in `setup`. If it throws, no load begins.
+   * Runs once before all loads, however many generators and agents there are. The result must be plain data. The loads' functions
+   * get a copy of the result in `setup`. If this function throws, no load begins.
    */
   readonly setup?: (context: SetupContext) => unknown;
   /** Runs once after all loads, also after Ctrl-C, unless `setup` failed. If it throws, the run fails. */
@@ -178,7 +177,7 @@ interface FaultLike extends Times {
 export interface Variant<Kind extends string = never> extends Partial<
   Omit<Scenario, 'system' | 'target' | 'cluster' | 'loads' | 'faults' | 'nemesis'>
 > {
-  /** Path of the other scenario's module, from this one's folder. Its system is used as it is. */
+  /** Path of the base scenario's module, relative to this file's folder. The base scenario's system is used unchanged. */
   readonly basedOn: string;
   /** The loads to keep, with the options that change. Undefined removes an option. Default: all. */
   readonly loads?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;

@@ -12,7 +12,10 @@ export function impossibleOn(system: SystemData, kind: string): string | undefin
     .find((offer) => offer !== true);
 }
 
-/** Reports the faults that the system does not support. A nemesis is reported only if none of its faults is supported. */
+/**
+ * Reports the faults that the system does not support. The option `nemesis` is reported only if the system supports none of the
+ * faults in its `mix`.
+ */
 export function systemProblems({ system, faults, nemesis }: ScenarioData): string[] {
   const problems = [...faults.entries()].flatMap(([at, { kind }]) => {
     const reason = impossibleOn(system, kind);

@@ -47,7 +47,7 @@ type Tag = keyof typeof TAG_VALUES;
 export interface ThresholdTags {
   /** The phase in which an operation was due, or a member's metric was read. */
   readonly phase?: PhaseName;
-  /** Leaves out the warm-up from counts too. Only default thresholds have it. */
+  /** Excludes the warm-up from counts, as well as from times and rates. Only default thresholds have this tag. */
   readonly afterWarmup?: true;
   /** Name of an operation, such as `read` or `GET`, or of a step of a user flow. */
   readonly operation?: string;
@@ -61,7 +61,7 @@ export interface ThresholdTags {
   readonly code?: string;
   /** Name of a metric that members of the system report, or of a check or metric of a flow. */
   readonly name?: string;
-  /** Name of the member that reports it, such as `api-1`. For resources, also a service. */
+  /** Name of the member that reports the metric, such as `api-1`. For resource metrics, a service name is allowed too. */
   readonly member?: string;
   /** Labels that a metric reported by a member must have. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -122,7 +122,7 @@ export const METRICS = {
   first_write: OF_FAULTS,
   /** Longest time in milliseconds without a successful write, until the end of recovery. */
   write_gap: OF_FAULTS,
-  /** Milliseconds, until recovery ends, of long periods in which no due operation succeeded. */
+  /** Total milliseconds of long periods in which no due operation succeeded, counted until the end of recovery. */
   unavailable: OF_FAULTS,
   /** Milliseconds from a fault's end until p99 was within 20 % of the baseline again. */
   recovered: OF_FAULTS,
@@ -301,7 +301,7 @@ export function percentileWarning({ aggregation }: ThresholdExpression): string 
   return `p(${percentile}) judges only the lowest ${percentile}% of the values; did you mean p(${Number(`${percentile}e2`)})?`;
 }
 
-/** Returns a reason if a threshold can be judged only after the run, so that it cannot have `abortOnFail`. */
+/** Returns a reason if a threshold cannot have `abortOnFail` because it can be evaluated only after the run. */
 export function liveProblem({ name }: MetricSelector, { aggregation, operator }: ThresholdExpression): string | undefined {
   if (name === 'operations_lost') return 'what was lost is known only when the run is over';
   if (name === 'metric' || isResourceMetric(name)) return 'the metrics of members are judged only after the run';

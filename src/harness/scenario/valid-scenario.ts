@@ -19,7 +19,10 @@ export function folderOf(module: string | undefined): string {
   return module === undefined ? process.cwd() : dirname(module);
 }
 
-/** Whether a workload has functions. Functions cannot be serialized, so their callers load the scenario's module. */
+/**
+ * Whether a workload has functions. Functions cannot be serialized, so each thread that calls them must load the scenario's
+ * module itself.
+ */
 export function hasFunctions(workload: ValidWorkload): boolean {
   return workloadKind(workload.kind).hasFunctions(workload);
 }
@@ -81,7 +84,7 @@ export interface ValidSaturation {
   readonly operation?: string | undefined;
 }
 
-/** Whether a fault acts on the network, which needs links. */
+/** Whether a fault acts on the network, so that traffic must pass through links (proxies that can apply faults). */
 export function needsLinks({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.includes('network');
 }
@@ -102,15 +105,18 @@ export function needsSimulatedDisks({ system, faults, nemesis }: Pick<ScenarioDa
 export interface ScenarioData {
   readonly name: string;
   readonly description: string;
-  /** The file of the scenario. Undefined for one that was made in this process. */
+  /** The file of the scenario. Undefined for a scenario that was built in code, without a file. */
   readonly module: string | undefined;
-  /** The base scenario's file, if `module` is a variant. The system's paths are relative to it. */
+  /** The base scenario's file, if `module` is a variant. The system's paths are relative to the base scenario's file. */
   readonly basedOn?: string | undefined;
   readonly system: SystemData;
   readonly generators: number;
   readonly operationTimeoutMs: number;
   readonly warmupMs: number;
-  /** Set if the default warm-up was reduced to 0 for a load with a number of iterations. A launched system still warms up. */
+  /**
+   * Set if the default warm-up was reduced to 0 because a load has a fixed number of iterations. A system that the run starts is
+   * still warmed up before the load.
+   */
   readonly skipsWarmupPhase?: true;
   /** Maximum time to wait for response times to stop falling. */
   readonly warmupLimitMs: number;

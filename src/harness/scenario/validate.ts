@@ -293,7 +293,7 @@ function validSaturation(
   loads: Readonly<Record<string, ValidLoad>>,
 ): ValidSaturation {
   const names = Object.keys(loads);
-  // If no load ramps, choosing the first load gives the clearest error message.
+  // If no load ramps its arrival rate, take the first load. Validation then rejects that load with a clear message.
   const ramp = names.find((name) => loads[name]?.executor === rampingArrivalRate.kind) ?? names[0] ?? '';
   return { p99Ms, load: load ?? ramp, operation };
 }

@@ -1,4 +1,4 @@
-// A variant is a scenario module that names another one, and says what is different.
+// A variant is a scenario module that names a base scenario, and lists the options that differ from it.
 
 import type { Fault, FaultTemplate } from '../faults/registry.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';

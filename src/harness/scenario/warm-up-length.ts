@@ -5,8 +5,8 @@ import { usesUpRows } from '../workloads/users/options.ts';
 import type { ValidLoad } from './valid-scenario.ts';
 
 /**
- * Returns the latest end of a warm-up that leaves half of every load to be measured, in
- * milliseconds. A load with a number of iterations may end at any time, so all of it is measured.
+ * Returns the latest end of a warm-up that leaves half of every load to be measured, in milliseconds. A load with a number of
+ * iterations may end at any time, so such a load allows no warm-up.
  */
 export function latestWarmupEndMs(loads: readonly ValidLoad[]): number {
   return Math.min(...loads.map((load) => (isCounted(load) ? load.startTimeMs : middleMs(load))));
