@@ -55,15 +55,15 @@ export interface ProcessControl {
   crash(member: string): Promise<string>;
   /** Asks a member to end. Resolves with 'exit code 0', 'in good order, ...' or the failure. */
   shutDown(member: string): Promise<string>;
-  /** Starts a member on the data that it left. Resolves when it is ready. */
+  /** Starts a member again with its existing data. Resolves when the member is ready. */
   restart(member: string): Promise<void>;
   /** Resolves with how the member's process ended, when it does. */
   ended(member: string): Promise<string>;
   /** Returns observations of the latest exit that a fault caused, beyond its signal or exit code. */
   seenOfEnd?(member: string): readonly string[];
   /**
-   * Describes a member's restart, in a system where it may lose its data. The text follows the member's name. Default: 'came back
-   * on its data'.
+   * Describes a member's restart, in a system where the member may lose its data. The text follows the member's name. Default:
+   * 'came back on its data'.
    */
   seenOfReturn?(member: string): string;
 }
@@ -90,10 +90,10 @@ export interface DataControl {
 export interface NetworkControl {
   /** Adds rules to those of other faults. Resolves when they take effect. */
   apply(rules: readonly DirectedRule[]): Promise<AppliedRules>;
-  /** Resets every connection that carries one of the directions. Returns their number. */
+  /** Resets every connection between the given senders and receivers. Returns the number of connections. */
   reset(directions: readonly Direction[]): Promise<number>;
   counters(): Promise<readonly DirectionCounters[]>;
-  /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
+  /** Sends probe messages one after another. Returns the latency in ms of each message that arrived in time. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]>;
   /** Whether traffic can flow in this direction at all. False, for example, between containers that share no network. */
   joins?(direction: Direction): boolean;
@@ -102,8 +102,8 @@ export interface NetworkControl {
 /** The sockets of the members' processes, and of the load. */
 export interface Sockets {
   /**
-   * Starts to look for open connections that would let the `blocked` traffic pass anyway, because they do not go through the
-   * links or the switch that `network` controls.
+   * Starts to look for open connections that bypass a fault. Such a connection lets the `blocked` traffic pass, because it does
+   * not go through the links (proxies) or the switch that the part `network` controls.
    */
   watch(blocked: readonly Direction[]): SocketWatch;
 }
@@ -129,7 +129,8 @@ export interface Membership {
   /** Spare members, and those that have left. */
   absent(): readonly { readonly id: string; readonly service: string }[];
   /**
-   * Starts an absent member, and runs its service's `join`. Resolves with a sentence that says what `join` did, if there is one.
+   * Starts an absent member, and runs its service's `join`. Resolves with a sentence that says what `join` did, or with undefined
+   * if the service has no `join`.
    */
   join(member: string): Promise<string | undefined>;
   /** Runs the `leave` function of the member's service, stops the member and deletes its data. */
@@ -145,7 +146,7 @@ export interface Departure {
 export interface Roles {
   /** Whether the system must elect a new leader when it loses one. */
   readonly elects: boolean;
-  /** The running leader of the highest term. @param service default: the only one with leaders */
+  /** The running leader of the highest term. @param service default: the only service that has a leader */
   leader(service?: string): string | undefined;
   /** Resolves with the first leader. Rejects with LaunchError after `timeoutMs`. */
   waitForLeader(timeoutMs: number): Promise<string>;
@@ -181,7 +182,7 @@ export interface DiskState {
   readonly longestSyncMs: number;
 }
 
-/** A simulated disk under each member's data folder. They exist only if a fault needs them. */
+/** A simulated disk under each member's data folder. The disks exist only if a fault needs them. */
 export interface SimulatedDisks {
   readonly model: DiskModel;
   /** Members that have a simulated disk. Empty if no fault of the scenario needs one. */

@@ -41,7 +41,7 @@ interface Downfall {
   readonly outputTail?: string;
   /** Set if the member never became ready: it `ended` first, or was killed because it was `late`. */
   readonly failedStart?: 'ended' | 'late';
-  /** Set if the member may have finished its work, as a job does. Its exit is a finding only after a fault. */
+  /** Set if the member may have finished its work, as a job does. Its exit is a finding only if it follows a fault. */
   readonly mayBeDone?: true;
   /** Set if the process that exited belongs to the harness, such as the link proxy, and not to the system under test. */
   readonly isOurs?: true;

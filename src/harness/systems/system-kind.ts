@@ -49,9 +49,15 @@ export interface SystemFacts {
   /** Services that requests can address. Empty if all members are alike. */
   readonly services: readonly string[];
   readonly offers: Offers;
-  /** Whether a fault that takes the leader away is proven only by a new leader. Default false. */
+  /**
+   * Whether the system must elect a new leader when a fault removes the old one. If so, the fault counts as proven only when a
+   * new leader is observed. Default false.
+   */
   readonly elects?: boolean;
-  /** Whether the system routes requests to a service's members without the run seeing which. Default false. */
+  /**
+   * Whether the system routes requests to a service's members itself, so that the run cannot see which member gets a request.
+   * Default false.
+   */
   readonly hidesRouting?: boolean;
   /** The kind of network between the members, for systems that have a choice. */
   readonly network?: 'links' | 'private' | undefined;
@@ -113,7 +119,7 @@ export interface LaunchContext {
   readonly faultControl: boolean;
   /** Whether the data folders must lie on simulated disks. Default false. */
   readonly simulatesDisks?: boolean;
-  /** Present if a fault acts on the network. Without it, a system may leave that part out. */
+  /** Present if a fault acts on the network. Without it, a system may omit the part `network`. */
   readonly packetFaults?: PacketFaults | undefined;
   /** Returns extra environment variables for a Windtunnel node. Used to start deliberately faulty variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
@@ -127,7 +133,7 @@ export interface LaunchContext {
   readonly faults?: readonly IntendedFault[];
   /** Aborted by Ctrl-C. */
   readonly signal?: AbortSignal | undefined;
-  /** Receives slow steps, such as the build of an image. */
+  /** Called with a description of each slow step, such as the build of an image. */
   readonly onStep?: (step: string) => void;
 }
 

@@ -40,7 +40,7 @@ export class SystemWatch {
     );
   }
 
-  /** Changes of roles, in ms since `originWallMs`. Negative before it. */
+  /** Changes of roles, in ms since `originWallMs`. Earlier changes have negative times. */
   roles(originWallMs: number): RoleChange[] {
     const down = new Set<string>();
     return this.#events.flatMap((event): RoleChange[] => {
@@ -51,7 +51,7 @@ export class SystemWatch {
         return [{ atMs, node: member, role: 'down', term: 0 }];
       }
       // Besides 'role', use 'started' to show that a member is up again: many members never report a role. A member that does
-      // report one may do so before 'started'.
+      // report a role may report it before 'started'.
       if (type !== 'role' && type !== 'started') return [];
       const isBack = down.delete(member);
       if (type === 'role') return [{ atMs, node: member, role: event.role, term: event.term }];

@@ -59,7 +59,7 @@ export async function arrange(
 function networkTowardsUs(model: ComposeModel, member: string, project: string, { kind }: EnginePlace): string | undefined {
   const { networks = { default: null }, network_mode: mode } = networkOwner(model, member);
   if (mode === 'none') return undefined;
-  // Otherwise use the default network, 'bridge'. Every network can reach the Docker host's address in it.
+  // Otherwise use the default network, 'bridge'. Every network can reach the Docker host's address in the default network.
   return kind === 'around' && mode === undefined ? `${project}_${Object.keys(networks)[0]}` : 'bridge';
 }
 

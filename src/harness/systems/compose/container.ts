@@ -71,8 +71,8 @@ export class ServiceContainer {
   }
 
   /**
-   * Returns a handle of the running container. The first call waits until Compose has started the container. Later calls start it
-   * again.
+   * Returns a handle of the running container. The first call waits until Compose has started the container. Later calls start
+   * the container again.
    * @throws LaunchError
    */
   async run(signal: AbortSignal): Promise<ContainerHandle> {
@@ -88,9 +88,9 @@ export class ServiceContainer {
   }
 
   /**
-   * Returns how the container really ended. Call this when the handle from `run` or `restarted` has ended. The
-   * engine may have started the container again by then, and Docker 20.10 reports exit code 0. Only the engine's
-   * events have the true exit code.
+   * Returns how the container really ended. Call this when the handle from `run` or `restarted` has ended. The handle's exit code
+   * may be wrong: if the engine has already restarted the container, Docker 20.10 reports exit code 0. Only the engine's events
+   * have the true exit code.
    */
   async endOf(told: ProcessEnd): Promise<ProcessEnd> {
     if (!this.hasRestartPolicy) return told;
@@ -106,15 +106,16 @@ export class ServiceContainer {
   }
 
   /**
-   * Waits for the engine to restart the container. Returns undefined if it does not, or if `signal` is aborted.
-   * Call this after `endOf`.
+   * Waits for the engine to restart the container. Returns undefined if the engine does not restart it, or if `signal` is
+   * aborted. Call this after `endOf`.
    */
   async restarted(signal: AbortSignal): Promise<ContainerHandle | undefined> {
     let followed: { readonly handle: ContainerHandle; readonly startedAt: string } | undefined;
     while (this.hasRestartPolicy) {
       const facts = await this.inspect().catch(() => undefined);
       const isUp = facts?.State.Running === true && !facts.State.Restarting;
-      // If the container had restarted meanwhile, the handle could mix the output of one start with the exit of another.
+      // Use the handle only if the container has not restarted again meanwhile. Otherwise the handle could mix the output of one
+      // start with the exit of another.
       if (followed !== undefined && isUp && facts.State.StartedAt === followed.startedAt) {
         this.#startedMs = Date.parse(followed.startedAt);
         return followed.handle;

@@ -1,4 +1,4 @@
-// Chooses the front service: the one that receives requests that name only a path and no service.
+// Chooses the front service. Requests that name only a path, and no service, go to the front service.
 
 import { longRunning, type ServiceOutline } from './outline.ts';
 

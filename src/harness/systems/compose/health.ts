@@ -17,7 +17,7 @@ export function healthBudgetMs(facts: ContainerFacts): number {
   if (!hasHealthCheck(facts)) return 0;
   const { Interval = 0, Timeout = 0, Retries = 0, StartPeriod = 0 } = facts.Config.Healthcheck ?? {};
   const roundMs = (Interval / NS_PER_MS || USUAL.intervalMs) + (Timeout / NS_PER_MS || USUAL.timeoutMs);
-  // The cap is needed because a timer with a longer delay would fire at once.
+  // Cap the time, because Node fires a timer at once if its delay is too long.
   return Math.min(StartPeriod / NS_PER_MS + (Retries || USUAL.retries) * roundMs, 2 ** 30);
 }
 
@@ -29,7 +29,7 @@ export interface Health {
 }
 
 export function healthOf({ State: state }: ContainerFacts): Health {
-  // The engine keeps the status and the check results from before a container's restart.
+  // Check that the container is up, because the engine keeps the health status and check results from before a restart.
   const isUp = state.Running && !state.Restarting;
   const check = state.Health?.Log?.findLast(({ Start }) => Date.parse(Start) >= Date.parse(state.StartedAt));
   const output = check?.Output.trim().replaceAll(/\s+/g, ' ').slice(-LONGEST_OUTPUT);

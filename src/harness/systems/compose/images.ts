@@ -18,7 +18,10 @@ export class BuiltImages {
     this.#project = project;
   }
 
-  /** Builds the images of an isolated model, and then removes `build` from the model. @throws LaunchError */
+  /**
+   * Builds the images of a compose model that `isolate` has rewritten, and then removes `build` from the model.
+   * @throws LaunchError
+   */
   async build(model: ComposeModel, onStep: (step: string) => void): Promise<void> {
     const built = Object.entries(model.services ?? {}).filter(([, { build }]) => build !== undefined);
     if (built.length === 0) return;
@@ -35,8 +38,8 @@ export class BuiltImages {
       .toReversed();
     if (problem !== undefined) {
       const lastStep = output.split(/^(?=Step \d+\/)/m).at(-1) ?? '';
-      // Remove the failed step's container. Newer Compose versions ignore --force-rm, and the container blocks removing its
-      // image.
+      // Remove the failed step's container. Newer Compose versions ignore --force-rm, and an image cannot be removed while its
+      // container exists.
       const [, container] = /^ ---> Running in ([\da-f]{12})\r?$/m.exec(lastStep) ?? [];
       if (container !== undefined)
         await dockerode
@@ -67,7 +70,7 @@ export class BuiltImages {
       const kept: string[] = [];
       for (const id of left) {
         const facts = await imageFacts(this.#project.engine, id);
-        // Remove only unnamed images. A named one is a base image that the build pulled.
+        // Remove only unnamed images. A named image is a base image that the build pulled.
         const isStep = facts !== undefined && (facts.RepoTags ?? []).length + (facts.RepoDigests ?? []).length === 0;
         if (isStep && (await remove(id)) === undefined) kept.push(id);
       }
@@ -109,7 +112,10 @@ export async function withImagePorts(
   );
 }
 
-/** Whether a service runs its image's server. A worker often reuses a server's image, with its EXPOSE, but another command. */
+/**
+ * Whether a service runs the server that its image was built for. A worker often reuses a server's image with another command,
+ * and then does not listen on the image's EXPOSE ports.
+ */
 function runsTheImagesServer({ command, entrypoint }: ModelService, program: string | undefined, port: number): boolean {
   const [first] = (Array.isArray(command) ? command : (command?.trim().split(/\s+/) ?? [])) as (string | undefined)[];
   return !entrypoint && (first === undefined || first.startsWith('-') || (first === program && isStorePort(port)));

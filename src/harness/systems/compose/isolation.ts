@@ -1,5 +1,5 @@
 // Rewrites the model of a compose file, so that a run neither changes nor removes existing resources. A unique project name is
-// not enough: fixed names, external resources and mounts ignore it.
+// not enough: fixed names, external resources and mounts do not depend on the project name.
 
 import { existsSync } from 'node:fs';
 import { LaunchError } from '../running-system.ts';
@@ -38,7 +38,7 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
     throw new LaunchError(`the compose file could change resources that the run did not create:\n  ${problems.join('\n  ')}`);
 
   const { copies, labels } = isolation;
-  // Missing files are left for Compose to report. Copying one would create an empty folder.
+  // Skip missing files, so that Compose reports them. Copying a missing file would create an empty folder instead.
   const files = [model.secrets, model.configs]
     .flatMap((some) => Object.values(some ?? {}))
     .filter((each): each is { file: string } => each?.file !== undefined && existsSync(unescaped(each.file)));
@@ -92,7 +92,9 @@ function boundFolderOf({ driver_opts: { o = '', device } = {} }: ComposeResource
   return device !== undefined && /(^|,)r?bind(,|$)/.test(o) ? [unescaped(device)] : [];
 }
 
-/** Drops a volume's fixed name, so that Compose derives one from the project name. External volumes stay: they are only read. */
+/**
+ * Drops a volume's fixed name, so that Compose derives a name from the project name. External volumes stay: they are only read.
+ */
 function ownVolume(volume: ComposeResource, { copies, labels }: Isolation): ComposeResource {
   if (volume.external) return volume;
   const { name: _fixed, ...rest } = volume;
@@ -104,7 +106,10 @@ function ownVolume(volume: ComposeResource, { copies, labels }: Isolation): Comp
   };
 }
 
-/** Gives the run its own network. In a shared one, a service name could resolve to a container that ran before. */
+/**
+ * Gives the run its own network. In a shared network, a service name could resolve to a container that does not belong to the
+ * run.
+ */
 function ownNetwork(key: string, network: ComposeResource, { labels, onNote }: Isolation): ComposeResource {
   const { name = key, external, driver_opts: options = {}, ...rest } = network;
   if (external) onNote(`the run has a network of its own in place of the external network '${name}'`);

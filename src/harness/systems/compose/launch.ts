@@ -155,8 +155,9 @@ function chosenFront(
 }
 
 /**
- * Rethrows the error, with advice if a port that the compose file publishes is in use. A port that the run chose
- * is retried elsewhere. A published port cannot move, because clients that name it would reach the other program.
+ * Rethrows the error, with advice if a port that the compose file publishes is in use. If the run chose the port, the launch is
+ * retried on another port. A port from the compose file cannot be replaced, because clients that use that port would reach the
+ * other program.
  */
 function explainTakenPort(error: Error, ours: readonly number[]): never {
   const [, port] =

@@ -38,7 +38,7 @@ export function becomeUnready(state: MemberState): MemberState {
 
 /**
  * Returns the state of a member whose wait for readiness is over.
- * @param outcome the outcome of this start. Only that of the first start is kept.
+ * @param outcome the outcome of this start. Only the outcome of the member's first start is kept.
  */
 export function becomeServing(state: MemberState, outcome: LaunchOutcome): MemberState {
   return { ...state, phase: 'serving', launch: launchOutcome(state) ?? outcome };

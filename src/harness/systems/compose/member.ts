@@ -28,7 +28,7 @@ import { ownVolumes } from './wiping.ts';
 
 export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFile' | 'clock' | 'onEvent'> {
   readonly member: Member;
-  /** `service.ready` is ignored, because `outline` has the scenario's readiness check. */
+  /** The service's options. `service.ready` is ignored, because `outline` has the scenario's readiness check. */
   readonly service: CommonDefinition;
   readonly outline: ServiceOutline;
   /** Whether requests that name only a path go to this member. */
@@ -73,7 +73,9 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     return this.#container;
   }
 
-  /** Starts the member. If it exits like a job before it is ready, that counts as a successful start. */
+  /**
+   * Starts the member. A member may exit before it is ready, as a one-off job does. Such an exit counts as a successful start.
+   */
   override async start(): Promise<void> {
     try {
       await (this.#comeback ?? super.start());
@@ -82,13 +84,13 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     }
   }
 
-  /** Throws LaunchError if the member was already broken, so that the fault is not blamed. */
+  /** Throws LaunchError if the member was already broken, so that the fault that is about to begin is not blamed. */
   assertWasSound(): void {
     if (launchOutcome(this.#state) === 'given-up') throw new LaunchError(`${this.id} was not ready at the launch`);
     if (isFinished(this.#state) && !this.isRunning) throw new LaunchError(`${this.id} had already ended by itself`);
   }
 
-  /** Deletes the member's data. If some of it cannot be deleted, throws before the member is killed. */
+  /** Deletes the member's data. If some of the data cannot be deleted, throws before the member is killed. */
   override async wipe(): Promise<string> {
     this.assertWasSound();
     await ownVolumes(this.#options.project.engine, this.#container);
@@ -123,7 +125,8 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const ready = Promise.race([super.serves(signal), unhealthy]);
     const isReady = await (this.#isBystander && !this.#isLaunched ? this.#withoutFailing(ready, signal) : ready.then(() => true));
     if (signal.aborted) return;
-    // From now on, treat an exit as the member's end. If it never became ready, further exits still count as part of its start.
+    // Once the member is ready, treat an exit as the member's end. If the member never became ready, further exits still count as
+    // part of its start.
     if (isReady) this.#handle?.settle();
     this.#state = becomeServing(this.#state, isReady ? 'ready' : 'given-up');
   }
@@ -159,7 +162,10 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       : '';
   }
 
-  /** Whether readiness requires an open port. A health check may pass too early, so the load's ports are also checked. */
+  /**
+   * Whether readiness requires an open port. A health check may pass too early, so the ports that the load connects to are also
+   * checked.
+   */
   get #awaitsPort(): boolean {
     const { outline, member, isFront } = this.#options;
     if (member.endpoint === '') return false;
@@ -213,14 +219,14 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const { failedStart: _, ...event } = exit;
     const isFirst = this.#state.excusedExits === 1;
     if (isFirst) this.#options.onNote(`${this.id} has ended with ${event.how}. ${excuse}`);
-    // Only the first exit may be blamed on a fault, because a service may keep exiting regardless of faults.
+    // Only the first exit may be blamed on a fault. Later exits are not, because a service may keep exiting regardless of faults.
     return { ...event, expected: true, ...(isFirst && { mayBeDone: true }) };
   }
 
   /** Returns the reason why an unexpected exit does not fail the run, if there is one. */
   #excuseFor({ how, failedStart }: ExitEvent): string | undefined {
     const { outline, isFront } = this.#options;
-    // A compose file may not mark a service as a job, such as one that fills a database.
+    // A service may be a one-off job, such as one that fills a database, although the compose file does not mark it as a job.
     const looksLikeJob =
       outline.settings.job === undefined && !isFront && outline.portsFrom !== 'scenario' && outline.portsFrom !== 'ports';
     const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');

@@ -71,7 +71,8 @@ export function parseComposeModel(printed: string): ComposeModel {
   const document = parseDocument(printed);
   visit(document, {
     Scalar(_key, node) {
-      // Compose v1 prints YAML 1.1, in which the text 1e3 needs no quotes.
+      // Compose v1 prints YAML 1.1, in which a string such as 1e3 needs no quotes. This parser reads it as a number, so restore
+      // the string.
       if (typeof node.value === 'number' && String(node.value) !== node.source) node.value = node.source;
     },
   });

@@ -53,8 +53,8 @@ export interface ComposeFiles {
   /** Options of services, or only the port inside the container. The file's other services run too. */
   readonly services?: Readonly<Record<string, number | CallableService<ComposeService>>>;
   /**
-   * The service that gets requests that name only a path. Default: the last one that is given with a port and nothing else, or
-   * else the one that looks like the system's entry point.
+   * The service that gets requests that name only a path. Default: the last service that is given as only a port, or else the
+   * service that looks like the system's entry point.
    */
   readonly requestsTo?: string;
   /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */

@@ -15,7 +15,10 @@ export interface ServiceOutline {
   readonly members: readonly string[];
   /** Whether the service runs once and exits. Faults cannot target a job. */
   readonly isJob: boolean;
-  /** Whether the scenario lists services only by port, and leaves this one out. Such a service runs, but is not under test. */
+  /**
+   * Whether this service runs without being under test. That is so if the scenario lists services only by port, and leaves this
+   * service out.
+   */
   readonly isBystander: boolean;
   /** TCP ports inside the container, the main one first. */
   readonly ports: readonly number[];

@@ -45,7 +45,7 @@ export function exposedTcp(entries: readonly (string | number)[] = []): number[]
   return entries.map(String).flatMap((entry) => (/^[\d-]+(\/tcp)?$/.test(entry) ? [Number.parseInt(entry, 10)] : []));
 }
 
-/** Ports of SSH, DNS, TLS and debuggers. They are a service's main port only if it has no other. */
+/** Ports of SSH, DNS, TLS and debuggers. Such a port is chosen as a service's main port only if the service has no other port. */
 const ON_THE_SIDE = new Set([22, 53, 443, 2345, 4369, 5005, 5671, 5678, 5858, 8443, 9229, 9230, 35_729, 40_000]);
 
 /** Removes duplicates, and puts the likely main port first. */

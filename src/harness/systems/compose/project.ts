@@ -51,7 +51,8 @@ export class ComposeProject {
   async create(given: ComposeModel): Promise<void> {
     const model = structuredClone(given);
     const left = new Map(Object.entries(model.services ?? {}));
-    // Compose v1 silently drops 'service:NAME' unless that service runs. So the model names the container instead.
+    // Compose v1 silently drops a reference 'service:NAME' unless that service is running. So create the referenced service
+    // first, and refer to its container instead.
     while (left.size > 0) {
       const free = [...left].filter(([, service]) => sharedWith(service).every(({ other }) => !left.has(other)));
       if (free.length === 0)
@@ -108,7 +109,8 @@ export class ComposeProject {
 
   async #create(model: ComposeModel, services: string[]): Promise<void> {
     const unordered = structuredClone(model);
-    // Replace the `depends_on` conditions. Nothing starts in this step, so Compose v1 would wait for them forever.
+    // Replace the `depends_on` conditions. No container starts in this step, so Compose v1 would wait forever for a dependency to
+    // become healthy or to complete.
     for (const { depends_on: needs = {} } of Object.values(unordered.services ?? {}))
       for (const how of Object.values(needs)) how.condition = 'service_started';
     await this.write(unordered);
@@ -127,7 +129,7 @@ export class ComposeProject {
 
   async #up(what: string, commandOptions: string[], services?: string[]): Promise<void> {
     this.#refuseIfCancelled();
-    // Disable `down`. After a failure Testcontainers would call it and remove the containers, whose logs show the reason.
+    // Disable `down`. After a failure Testcontainers would call `down` and remove the containers, whose logs show the reason.
     const client = Object.assign(Object.create(this.engine.compose) as ContainerRuntimeClient['compose'], {
       down: () => Promise.resolve(),
     });

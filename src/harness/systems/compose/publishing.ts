@@ -7,8 +7,8 @@ import type { ComposeModel, ModelService } from './model.ts';
 import { isFixed, publishedTcp, shortForm } from './ports.ts';
 
 /**
- * Publishes the port `target` of a member in `model`, and returns the port that reaches it at `place.host`. Returns undefined if
- * the member has no network.
+ * Publishes the port `target` of a member in `model`, and returns the published port, which the harness reaches at `place.host`.
+ * Returns undefined if the member has no network.
  * @param freePorts unused ports; the chosen one is removed from the list
  */
 export function publish(
@@ -41,8 +41,8 @@ export function networkOwner({ services = {} }: ComposeModel, member: string): M
 }
 
 /**
- * Adds a network without NAT to each service that has only internal networks, because the engine would publish none of its ports.
- * Changes `model`.
+ * Gives an extra network, without NAT, to each service that has only internal networks. Without that network, the engine would
+ * publish none of the service's ports. Changes `model`.
  */
 export function openInternalNetworks({ services = {}, networks = {} }: ComposeModel): void {
   for (const service of Object.values(services)) {
@@ -54,7 +54,7 @@ export function openInternalNetworks({ services = {}, networks = {} }: ComposeMo
       labels: networks[keys[0] ?? '']?.labels ?? {},
     };
     service.networks = { ...(service.networks ?? { default: null }), [twin]: null };
-    // The file's published ports had no effect on internal networks, and must not gain one now.
+    // Drop the compose file's published ports. They had no effect on internal networks, and the new network must not open them.
     delete service.ports;
   }
 }

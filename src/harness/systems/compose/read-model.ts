@@ -58,7 +58,10 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
   return { model, program, directory, args, env };
 }
 
-/** Returns an override file that Compose will ignore. Compose reads one only if no file is named explicitly. */
+/**
+ * Returns the path of an override file, such as compose.override.yaml, that exists but that Compose will ignore. Compose reads an
+ * override file only if no file is named explicitly.
+ */
 export function unusedOverride({ file }: ComposeSource, folder: string): string | undefined {
   if (typeof file !== 'string' || !/(^|\/)(docker-)?compose\.ya?ml$/.test(file)) return undefined;
   return ['yaml', 'yml']

@@ -1,5 +1,5 @@
-// Gives each member a service of its own in the model, so that it can have its own ports and
-// variables. The others still reach all replicas by the name of their service.
+// Gives each member a service of its own in the model, so that the member can have its own ports and variables. Other services
+// still reach all replicas by the name of their service.
 
 import { type ComposeModel, type ModelService, sharedWith } from './model.ts';
 import type { ServiceOutline } from './outline.ts';

@@ -35,7 +35,10 @@ export class ServiceHandle implements ProcessHandle {
     this.#settled.abort();
   }
 
-  /** Replaces any signal but SIGKILL with the container's own stop signal. Otherwise the engine would restart the container. */
+  /**
+   * Replaces any signal but SIGKILL with the container's own stop signal. After any other signal, the engine would restart the
+   * container.
+   */
   kill(signal: StopSignal | 'SIGKILL'): void {
     const { StopSignal: own } = this.#container.created.Config as { StopSignal?: string };
     this.settle();

@@ -84,7 +84,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       ...places.map(({ definition }) => definition.readyWithin),
       ...created.filter(({ outline }) => outline.isJob).map(({ outline }) => outline.settings.readyWithin ?? JOB_WITHIN_MS),
     ];
-    // The cap is needed because a timer with a longer delay would fire at once.
+    // Cap the time, because Node fires a timer at once if its delay is too long.
     this.#upWithinMs = Math.min(COMPOSE_WITHIN_MS + sum(waitsMs), 2 ** 30);
     this.#jobs = created
       .filter(({ outline }) => outline.isJob)
@@ -153,7 +153,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   /**
-   * Starts the project with a time limit, because a member that has not started has no limit of its own.
+   * Starts the project with a time limit, because a member that has not started has no running timeout of its own.
    * @throws LaunchError
    */
   async #up(): Promise<void> {

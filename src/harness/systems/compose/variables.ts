@@ -24,7 +24,8 @@ export function setVariables(
   const elsewhere = own.find(([variable]) => ENDPOINT.test(variable))?.[0];
   service.environment = Object.fromEntries(own);
   if (receiver === undefined) return undefined;
-  // Adds no tracing variables, because the harness's protocol and sampler may not suit another collector.
+  // If the service sends spans to another collector, add no tracing variables. The harness's protocol and sampler may not suit
+  // that collector.
   if (elsewhere !== undefined) return elsewhere;
   const ours = Object.entries(tracingEnvironment(name, receiver)).map(([variable, value]) => [variable, escaped(value)]);
   service.environment = withMemberName({ ...Object.fromEntries(ours), ...service.environment } as Record<string, string>, member);

@@ -6,7 +6,8 @@ import { LaunchError } from '../running-system.ts';
 import type { ServiceContainer } from './container.ts';
 
 /**
- * Returns the names of the volumes that a container writes to. They belong to this run: see `isolate`.
+ * Returns the names of the volumes that a container writes to. The volumes are safe to delete, because `isolate` has given this
+ * run its own.
  * @throws LaunchError if the container also writes to a place that a wipe cannot empty
  */
 export async function ownVolumes(engine: ContainerRuntimeClient, { member, created }: ServiceContainer): Promise<string[]> {

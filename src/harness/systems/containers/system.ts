@@ -1,5 +1,5 @@
-// A system of containers on its own network. Network faults act on its packets. If that is not possible, they act on links, which
-// run in a process on this machine that the containers connect to.
+// A system of containers on its own network. Network faults act on its packets. If that is not possible, the faults act on links
+// (proxies) instead. The links run in a process on this machine, and the containers connect to that process.
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';

@@ -85,7 +85,8 @@ async function unmount(): Promise<void> {
   mounted = undefined;
   replies.close();
   tell({ kind: 'stop' });
-  // Send a FUSE request to wake the serving thread. It sees the 'stop' message only at its next request, and does not reply.
+  // Send a FUSE request to wake the serving thread. The thread sees the 'stop' message only when it gets its next request, and
+  // then leaves that request unanswered.
   const knocked = knockAt(settings.folder).catch(() => {});
   if ((await Promise.race([threadIsDone(), knocked.then(() => 'answered')])) === 'answered')
     throw new Error('the mount point was moved, or covered by another mount');
@@ -110,8 +111,8 @@ function threadIsDone(): Promise<DiskLoss | undefined> {
 }
 
 /**
- * Reports a failure to the run before any program can notice, then kills this process. A normal exit would wait for the blocked
- * thread.
+ * Reports a failure to the run before any program that uses the disk can notice it, then kills this process. A normal exit would
+ * wait for the blocked thread.
  */
 function fail(error: unknown): Promise<never> {
   const end = (): void => void process.kill(process.pid, 'SIGKILL');

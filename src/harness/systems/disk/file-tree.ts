@@ -128,7 +128,7 @@ export class FileTree {
     return { mode: Number(mode), uid: Number(uid), gid: Number(gid), target };
   }
 
-  /** Undoes the removal of a name. The inode must have been kept alive with `holds` since then. */
+  /** Undoes the removal of a name. The inode must have been kept alive with `holds` since the removal. */
   restore(inode: Inode, place: Place, recipe: NewFile): void {
     if (this.isNamed(inode)) return this.link(inode, place);
     this.#make(place, recipe);
@@ -146,8 +146,8 @@ export class FileTree {
   }
 
   /**
-   * Closes the inode's descriptor and forgets the inode, once they are unused. An inode without a name keeps its descriptor while
-   * it has `holds`, because the file could not be opened again.
+   * Closes the inode's descriptor and forgets the inode, once nothing uses the inode. An inode without a name keeps its
+   * descriptor while it has `holds`, because the file could not be opened again.
    */
   tidy(inode: Inode): void {
     if (inode.opens > 0) return;
@@ -172,7 +172,7 @@ export class FileTree {
     for (const inode of this.#standIns) while (inode.places[0] !== undefined) this.remove(inode, inode.places[0]);
   }
 
-  /** Reads the whole tree at once, because a file must know all its hard links. */
+  /** Reads the whole tree at once, because all hard links to a file must be known from the start. */
   #findAll(folder: Inode, byRealNumber = new Map<bigint, Inode>()): void {
     for (const name of fs.readdirSync(this.realPath(folder), 'latin1')) {
       const stats = fs.lstatSync(this.#realPathAt({ folder, name }), { bigint: true });

@@ -25,7 +25,7 @@ const BODY = REQUEST.body;
 /** Returned by a handler if the request gets no reply, or if its reply is postponed. */
 const NO_REPLY = Symbol('no reply');
 
-/** Opcodes that make a durable change on disk. They must not succeed after a power failure. */
+/** Opcodes that make a durable change on disk. These requests must not succeed after a power failure. */
 const DURABLE: ReadonlySet<number> = new Set(
   (
     [
@@ -172,7 +172,8 @@ export class FuseServer {
       case OPCODE.init:
         return reply.init(this.#uint32(BODY + 12), this.#uint32(BODY + 8));
       default:
-        // After ENOSYS, the kernel stops sending this request. It handles locks, seeking, copying and polling by itself.
+        // After ENOSYS, the kernel stops sending this kind of request. The kernel then handles locks, seeking, copying and
+        // polling by itself.
         throw new Refusal('ENOSYS');
     }
   }
@@ -181,7 +182,8 @@ export class FuseServer {
     const file = this.#file();
     const bytes = this.request.subarray(BODY + 40, BODY + 40 + this.#uint32(BODY + 16));
     const written = this.#volume.write(file, bytes, this.#position(BODY + 8));
-    // On a real disk, writes of mapped pages and O_DIRECT writes would already have left the page cache.
+    // Write such data back now: on a real disk, writes of mapped pages and O_DIRECT writes would already have left the page
+    // cache.
     if ((this.#uint32(BODY + 20) & WRITE_FROM_CACHE) !== 0 || this.#isDirect()) this.#volume.writeBack(file.inode);
     this.#options.count('writes', 1);
     this.#options.count('writtenBytes', written);
@@ -227,7 +229,7 @@ export class FuseServer {
     const from = this.#place(namesAt);
     const to = { folder: this.#inode(BODY), name: this.#text(namesAt + from.name.length + 1) };
     if (flags === RENAME.exchange) return this.#volume.exchange(from, to);
-    // The kernel has already checked `noReplace`.
+    // The flag `noReplace` needs no handling, because the kernel has already checked it. All other flags are refused.
     if ((flags & ~RENAME.noReplace) !== 0) throw new Refusal('EINVAL');
     this.#volume.rename(from, to);
   }

@@ -47,7 +47,10 @@ export const REPLY_HEADER_BYTES = 16;
 
 const INIT_FLAGS = { asyncRead: 1, bigWrites: 1 << 5, maxPages: 1 << 22 } as const;
 const KEEP_CACHE = 2;
-/** How long the kernel may cache names and attributes. It can be long, because every change passes through the kernel. */
+/**
+ * How long the kernel may cache names and attributes. The time can be long: every change passes through the kernel, so its cache
+ * never becomes stale.
+ */
 const CACHE_SECONDS = 86_400;
 const BILLION = 1_000_000_000n;
 

@@ -20,7 +20,10 @@ export class MemberDisk {
   #disk: SimulatedDisk | undefined;
   /** Disk use during the member's starts, excluding a start in progress. */
   #ofStarts = UNUSED;
-  /** Disk use outside of starts, as it was when the current start began. Undefined while no start is in progress. */
+  /**
+   * The disk use of the running member (without its starts), saved when the current start began. Undefined while no start is in
+   * progress.
+   */
   #beforeStart: Use | undefined = UNUSED;
   #recovery: Promise<unknown> = Promise.resolve();
 
@@ -53,7 +56,7 @@ export class MemberDisk {
 
   /**
    * Call this when the member is ready. Makes the writes of its startup durable, unless the model is 'strict': many correct
-   * programs never sync them, and ext4 happens to save them.
+   * programs never sync those writes, and ext4 happens to save them anyway.
    */
   async ready(): Promise<void> {
     if (this.#model !== 'strict') await this.settle();
@@ -67,7 +70,9 @@ export class MemberDisk {
     await this.#disk?.settle();
   }
 
-  /** Waits until the disk has recovered from a power failure. Until then it is unmounted, and the real folder is exposed. */
+  /**
+   * Waits until the disk has recovered from a power failure. Until then the disk is unmounted, and the real folder is exposed.
+   */
   async recovered(): Promise<void> {
     await this.#recovery;
   }
@@ -128,7 +133,7 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
   }
 
   async #cut(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<PowerLoss[]> {
-    // Freezes all disks first, so that no member can sync after it has seen another one die.
+    // Freezes all disks first, so that no member can sync after it has seen another member die.
     await Promise.all(victims.map(({ member }) => this.#disk(member).mounted.freeze()));
     // Even if `beforeKill` fails, continue, because the disks must be unfrozen.
     const [before] = await Promise.allSettled([beforeKill?.()]);
@@ -156,7 +161,7 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
     return this.#disk(member).inService();
   }
 
-  /** Applies a disk fault. The sync times that it reports are the delay that the disk added, not measurements. */
+  /** Applies a disk fault. The sync times in the result are not measured: they are the delay that the disk added. */
   async inject(member: string, injection: DiskInjection): Promise<{ before: DiskState; after: DiskState }> {
     const before = await this.#state(member);
     if (injection.inject === 'full-disk' || (injection.inject === 'none' && injection.of === 'full-disk')) {

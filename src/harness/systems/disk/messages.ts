@@ -1,4 +1,5 @@
-// Messages between the run, the disk's process, and that process's thread that serves the kernel.
+// Messages between three parties: the run, the simulated disk's process, and the thread in that process that serves the kernel's
+// FUSE requests.
 
 import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from './vocabulary.ts';
 

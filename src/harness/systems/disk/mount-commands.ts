@@ -1,4 +1,4 @@
-// Node cannot call mount(2), so the programs of util-linux do it.
+// Mounts and unmounts simulated disks with the programs of util-linux, because Node cannot call mount(2).
 
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 
@@ -16,8 +16,8 @@ export function detachMount(folder: string): Promise<void> {
 }
 
 /**
- * Causes a FUSE request that bypasses all caches. Another process must send it, because a process that is killed
- * while it waits for its own reply never exits.
+ * Causes a FUSE request that bypasses all caches. Another process must send the request, because a process that is killed while
+ * it waits for its own reply never exits.
  */
 export function knockAt(folder: string): Promise<void> {
   return run('stat', ['-f', folder]);

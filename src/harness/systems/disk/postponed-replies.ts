@@ -43,7 +43,10 @@ export class PostponedReplies {
     this.#stopPolling?.();
   }
 
-  /** Replies to the requests of killed threads. Even after SIGKILL, a thread waits for a request that the server has read. */
+  /**
+   * Replies to the requests of killed threads. Once the FUSE server has read a request, the requesting thread cannot exit before
+   * the reply, even after SIGKILL.
+   */
   #answerKilled(): void {
     for (const request of this.#waiting.keys()) if (isKilled(request.thread) ?? this.#frozen) this.#answer(request);
     if (this.#waiting.size > 0) return;
@@ -60,8 +63,8 @@ export class PostponedReplies {
 }
 
 /**
- * Whether SIGKILL is pending for a thread. The kernel sets it whenever the thread's process is terminated. Undefined if /proc
- * does not tell.
+ * Whether SIGKILL is pending for a thread. The kernel sets SIGKILL whenever the thread's process is terminated. Undefined if
+ * /proc does not tell.
  */
 function isKilled(thread: number): boolean | undefined {
   const pending = attempt(() => /^SigPnd:\s*(\w+)/m.exec(readFileSync(`/proc/${thread}/status`, 'latin1'))?.[1]);

@@ -1,4 +1,5 @@
-// Separates file system errors for the program that uses a simulated disk from failures of the simulated disk itself.
+// Tells two kinds of errors apart: file system errors that are passed to the program that uses a simulated disk, and failures of
+// the simulated disk itself.
 
 import { constants } from 'node:os';
 
@@ -14,7 +15,10 @@ export class Refusal extends Error {
   }
 }
 
-/** Errors that the request itself causes, and that the program receives. A full or broken real disk is not among them. */
+/**
+ * Errors that the request itself causes, and that the program receives. Errors of a full or broken real disk are not listed,
+ * because they are failures of the simulated disk.
+ */
 const PASSED_ON: ReadonlySet<unknown> = new Set<Code>([
   'ENOENT',
   'EEXIST',

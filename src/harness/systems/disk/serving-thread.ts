@@ -1,5 +1,6 @@
 // The worker thread that serves the kernel's FUSE requests. It uses blocking calls, which are the fastest in Node, so it cannot
-// wait for messages. It reads them before each request instead. No program can tell the difference.
+// wait for messages. Instead, it reads pending messages before it handles each request. Programs that use the disk cannot tell
+// the difference.
 
 import { readSync } from 'node:fs';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';

@@ -60,7 +60,7 @@ export class SimulatedDisk {
   private constructor(settings: DiskSettings) {
     this.#folder = settings.folder;
     const program = fileURLToPath(entryPoint(new URL('./disk-program.ts', import.meta.url), import.meta.url));
-    // Detached, so that Ctrl-C does not take the disk from programs that are still stopping.
+    // Detached, so that Ctrl-C does not kill the disk's process while programs that use the disk are still stopping.
     const { child, ended } = startProgram([process.execPath, program, JSON.stringify(settings)], {
       detached: true,
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
@@ -123,7 +123,10 @@ export class SimulatedDisk {
     if (this.#mounted && this.#process.exitCode !== 0) await detachMount(this.#folder).catch(() => {});
   }
 
-  /** Stats the mount point. Until then the kernel assumes that root owns it, and a user namespace may not map root. */
+  /**
+   * Calls stat on the mount point, so that the kernel learns its real owner. Until then the kernel assumes that root owns the
+   * mount point, and a user namespace may have no mapping for root.
+   */
   async #meetRoot(): Promise<void> {
     await stat(this.#folder).catch((error: unknown) => this.#fail(errorMessage(error)));
     if (this.#failure !== undefined) throw this.#failure;

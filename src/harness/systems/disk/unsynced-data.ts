@@ -8,7 +8,10 @@ export const PAGE_BYTES = 4096;
 export const SECTOR_BYTES = 512;
 /** Shared by all pages of zeros, so that writing into a preallocated file needs little memory. */
 const ZEROS = Buffer.alloc(PAGE_BYTES);
-/** Largest unsynced end of a file that is tracked page by page. A longer one is mostly a hole, and is treated as durable. */
+/**
+ * Maximum size of a file's unsynced appended part that is tracked page by page. A larger part is mostly a hole (sparse), and is
+ * treated as durable.
+ */
 const LONGEST_LISTED_END_BYTES = 2 ** 30;
 
 export interface Tearing {
@@ -126,7 +129,7 @@ export class UnsyncedData {
     return 0;
   }
 
-  /** Makes the size durable, but not the appended data. */
+  /** Makes the file's new size durable, but not the appended data. */
   #growDurable(fd: number, size: number, newSize: number): void {
     if (size > this.#durableSize && size - this.#durableSize <= LONGEST_LISTED_END_BYTES)
       for (let page = Math.floor(this.#durableSize / PAGE_BYTES); page * PAGE_BYTES < size; page++) this.#save(fd, page);

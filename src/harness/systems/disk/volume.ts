@@ -19,7 +19,7 @@ const ZEROS = Buffer.alloc(16 * PAGE_BYTES);
 export interface OpenFile {
   readonly inode: Inode;
   readonly state: FileState;
-  /** How many of the file's failed fsyncs this descriptor has reported. */
+  /** Number of the file's failed fsyncs that have already been reported through this descriptor. */
   seenFailures: number;
 }
 
@@ -79,7 +79,8 @@ export class Volume {
   /** Sets the time of the next operations, and makes changes durable that are older than WRITE_BACK_AFTER_MS. */
   advance(nowMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, nowMs);
-    // Checking for old changes once a second is enough, because `freeze` checks again.
+    // Write back old changes only once a second. That is enough, because `freeze` checks for old changes again at a power
+    // failure.
     if (this.#nowMs >= this.#nextWriteBackMs) this.#writeBackOld();
   }
 
@@ -102,7 +103,7 @@ export class Volume {
     const replaced = this.tree.find(to);
     if (replaced === inode) return;
     this.#names.move(inode, from, to, this.#nowMs);
-    // ext4's auto_da_alloc: a file that replaces another one is written first.
+    // Imitates ext4's auto_da_alloc: when a rename replaces another file, the renamed file's data is written to disk first.
     if (replaced !== undefined) this.writeBack(inode);
   }
 
@@ -127,14 +128,15 @@ export class Volume {
 
   /** Called when a program closes a descriptor. Duplicates of the descriptor may still be open. */
   flush({ inode, state }: OpenFile): void {
-    // ext4's auto_da_alloc again: a file that was emptied and filled is written when it is closed.
+    // Imitates ext4's auto_da_alloc: a file that was truncated to zero and rewritten is written to disk when it is closed.
     if (state.emptied) this.writeBack(inode);
   }
 
   /** Called when the last duplicate of a descriptor is closed. */
   release(file: OpenFile): void {
     this.flush(file);
-    // Unlike in ext4, a reader that opens and closes the file does not cancel the write-back on close.
+    // Clear `emptied` only at the last close. So, unlike in ext4, a reader that opens and closes the file does not cancel the
+    // write-back that happens when the writer closes it.
     if (--file.inode.opens === 0) file.state.emptied = false;
     this.tree.tidy(file.inode);
   }
@@ -165,7 +167,10 @@ export class Volume {
     return bytes.length;
   }
 
-  /** Makes a file durable where the kernel or ext4 would write it without an fsync. Does nothing in the model 'strict'. */
+  /**
+   * Makes a file durable. Called in the cases in which the kernel or ext4 would write the file to disk without an fsync. Does
+   * nothing in the model 'strict'.
+   */
   writeBack(inode: Inode): void {
     if (this.#lenient && !this.#frozen) this.#persist(inode);
   }
@@ -317,7 +322,8 @@ function endsInsidePage(size: number): boolean {
 }
 
 /**
- * Returns a file's size in whole pages. Holes count too, because Node cannot find them, so a full disk accepts a little too much.
+ * Returns a file's size in whole pages. Holes count as allocated, because Node cannot find them. As a result, a full disk wrongly
+ * accepts writes into holes.
  */
 function allocatedBytes(inode: Inode): number {
   return Math.ceil(inode.size / PAGE_BYTES) * PAGE_BYTES;

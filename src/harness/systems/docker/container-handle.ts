@@ -87,13 +87,14 @@ export class ContainerHandle implements ProcessHandle {
       made.resolve(await ContainerHandle.#attach(engine, id, afterwards));
     };
     const started = Object.assign(container, { containerCreated }).start();
-    // A container that exits at once gets no ports, and Testcontainers fails. Prefer the exit: its output explains more.
+    // A container that exits at once gets no ports, and Testcontainers fails. Report the container's exit instead of that
+    // failure, because the container's output explains more.
     const gone = made.promise.then((handle) => handle.ended);
     gone.catch(() => {});
     try {
       await Promise.race([started, gone]);
     } catch (error) {
-      // Containers are removed when they exit, so a container that never ran must be removed here.
+      // The engine removes a container only when it exits. A container that never ran must therefore be removed here.
       if (created !== undefined && afterwards === 'is removed')
         await engine.container
           .getById(created)
@@ -135,7 +136,7 @@ export class ContainerHandle implements ProcessHandle {
     const what = { stdout: true, stderr: true };
     const output = (await container
       .logs({ ...what, follow: true, since: sinceMs / 1_000 })
-      // Some logging drivers cannot return logs. Then attach to the live output instead.
+      // Some logging drivers cannot return logs. In that case, attach to the live output instead.
       .catch(() => container.attach({ ...what, stream: true }))) as Readable;
     const stream = new PassThrough();
     pipeline(output, stream).catch(() => {});
@@ -149,7 +150,8 @@ export class ContainerHandle implements ProcessHandle {
     { hasInput = true, hasTerminal = false } = {},
   ): Promise<ContainerHandle> {
     const { modem } = engine.container.dockerode;
-    // Dockerode's `attach` repeats its options in the body, which Podman passes on as input.
+    // Call the API directly, because Dockerode's `attach` repeats its options in the request body, and Podman passes that body to
+    // the container's stdin.
     const stream = await promisify(modem.dial.bind(modem))({
       method: 'POST',
       path: `/containers/${encodeURIComponent(id)}/attach?`,
@@ -189,7 +191,8 @@ export class ContainerHandle implements ProcessHandle {
   kill(signal: string): void {
     this.#wasSignalled = true;
     const container = this.#engine.container.getById(this.#id);
-    // If the kill fails, unpause and retry, because a paused container cannot be killed. If the container is gone, ignore it.
+    // If the kill fails, unpause and retry, because a paused container cannot be killed. If the container is gone, ignore the
+    // error.
     void container
       .kill({ signal })
       .catch(() => container.unpause().then(() => container.kill({ signal })))
@@ -220,7 +223,7 @@ export class ContainerHandle implements ProcessHandle {
     return facts?.State.Paused ?? false;
   }
 
-  /** Detaches from the container, which continues. After that, `ended` never settles. */
+  /** Detaches from the container, which keeps running. After that, `ended` never settles. */
   leave(): void {
     this.#left.abort();
     this.stdin.destroy();
@@ -250,7 +253,8 @@ export class ContainerHandle implements ProcessHandle {
       const end = endOfExitCode(code);
       const remark = 'out of memory: its limit is too low';
       if (facts?.State.OOMKilled === true) return { ...end, remark };
-      // The engine can miss the kernel's out-of-memory event if the container exits at the same moment, so infer it.
+      // The engine can miss the kernel's out-of-memory event if the container exits at the same moment, so infer an out-of-memory
+      // kill from an unexpected SIGKILL under a memory limit.
       const isSuspect = end.signal === 'SIGKILL' && !this.#wasSignalled && (facts?.HostConfig.Memory ?? 0) > 0;
       return isSuspect ? { ...end, remark: `probably ${remark}` } : end;
     } catch (error) {
@@ -295,9 +299,9 @@ class OwnContainer extends GenericContainer {
       // The engine closes the container's stdin when the harness disconnects for any reason. The server then exits.
       OpenStdin: true,
       StdinOnce: true,
-      // The image's health check would take CPU time from what is measured.
+      // Disable the image's health check, because it would take CPU time from the system that is measured.
       Healthcheck: { Test: ['NONE'] },
-      // withNetworkAliases would also leave the container in the default network.
+      // Set the alias directly, because `withNetworkAliases` would also leave the container in the default network.
       NetworkingConfig: { EndpointsConfig: { [plan.network]: { Aliases: [plan.alias] } } },
       ExposedPorts: Object.fromEntries(plan.ports.map(({ inside }) => [`${inside}/tcp`, {}])),
     });
@@ -307,7 +311,7 @@ class OwnContainer extends GenericContainer {
       PortBindings: portBindings(plan.ports, plan.bindAddress),
       ...(plan.volume !== undefined && { Mounts: [{ Type: 'volume', Source: plan.volume, Target: '/data' }] }),
       ...(cpus !== undefined && { NanoCpus: Math.round(cpus * 1e9) }),
-      // No swap, because it would hide the effect of the limit.
+      // No swap, because swapping would hide the effect of the memory limit.
       ...(memory !== undefined && { Memory: memory, MemorySwap: memory }),
     });
   }

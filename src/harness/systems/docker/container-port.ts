@@ -1,5 +1,5 @@
 // Checks whether a container listens on a port. The published port alone cannot tell: the engine's proxy accepts connections even
-// if nothing listens behind it, and on a busy machine may close them too late.
+// if nothing listens behind it, and on a busy machine may close those connections too late for the check to notice.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
@@ -10,7 +10,10 @@ import { enginePlace } from './engine-place.ts';
 /** Added to the pause between two attempts, because each attempt sends a request to the engine. */
 const ENGINE_PAUSE_MS = 100;
 
-/** Resolves if the container listens at `endpoint`, and also at its own address if the harness can reach that. */
+/**
+ * Resolves if the container listens at `endpoint`. If the harness can reach the container's own IP address, the container must
+ * listen there too.
+ */
 export async function checkContainerPort(
   engine: ContainerRuntimeClient,
   id: string,

@@ -1,5 +1,5 @@
 // The `network` part of a system of containers. The switch is a program in a helper container, through which the members' packets
-// are routed. It applies network faults to them, and reconnects members after a restart.
+// are routed. The switch applies network faults to those packets, and reconnects members after a restart.
 
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -47,7 +47,10 @@ export interface ContainerSwitchOptions {
 const FIRST_ENTRANCE = 20_000;
 /** Time limit for the start of the switch, including the installation of its tools. */
 const START_TIMEOUT_MS = 180_000;
-/** Attempts to connect the containers to the switch. One may fail because a container exited, which the engine reports late. */
+/**
+ * Maximum number of attempts to connect the containers to the switch. An attempt may fail because a container has exited, and the
+ * engine has not reported the exit yet.
+ */
 const MAX_TRIES = 5;
 const TRY_AGAIN_MS = 200;
 const LAST_LINES = 5;
@@ -103,7 +106,9 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     );
   }
 
-  /** Returns the host:port at which the load reaches a member through the switch. Undefined if the switch cannot reach it. */
+  /**
+   * Returns the host:port at which the load reaches a member through the switch. Undefined if the switch cannot reach the member.
+   */
   endpointOf(member: string, port: number): string | undefined {
     if (this.#wiring?.beyond.has(member)) return undefined;
     return this.#published[this.#entrances.findIndex((each) => each.member === member && each.port === port)];
@@ -224,7 +229,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   }
 
   /**
-   * Checks that the switch carries these directions.
+   * Checks that the traffic between these senders and receivers passes through the switch.
    * @throws LaunchError if a direction includes a member whose packets no fault can reach
    */
   async #assertWithin(directions: readonly Direction[]): Promise<void> {

@@ -36,7 +36,7 @@ export function containerUsage(engine: ContainerRuntimeClient, id: string): Usag
         if (usage !== undefined) onUsage(usage);
       });
     } catch {
-      // The container is gone. The member reports that, so the error can be ignored here.
+      // The container is gone. The member's exit is reported separately, so the error can be ignored here.
     }
   };
 }
@@ -48,7 +48,8 @@ export function usageOf(stats: EngineStats, limits: UsageLimits): Usage | undefi
   const { cpu_stats: cpu, memory_stats: { usage, stats: memory = {} } = {}, blkio_stats: disk } = stats;
   const nanoseconds = cpu?.cpu_usage?.total_usage;
   if (!nanoseconds) return undefined;
-  // `usage` includes the page cache, so a member that writes files would seem to leak.
+  // Read the anonymous memory instead of `usage`. `usage` includes the page cache, so a member that writes files would seem to
+  // leak.
   const own = memory['anon'] ?? memory['total_rss'];
   const transfers = disk?.io_service_bytes_recursive;
   const bytes = (kind: string): number | undefined =>

@@ -30,8 +30,8 @@ const BUILT_HERE = /^windtunnel:[0-9a-f]{12}$/;
 const RYUK = 'testcontainers/ryuk:0.14.0';
 
 /**
- * Connects to the engine that `docker` would use, or else to one that Testcontainers finds. Records it in the environment, so
- * that child processes use it too.
+ * Connects to the engine that `docker` would use, or else to an engine that Testcontainers finds. Records the choice in the
+ * environment, so that child processes use the same engine.
  * @throws LaunchError if the engine does not respond
  */
 export async function dockerEngine(): Promise<ContainerRuntimeClient> {
@@ -57,10 +57,10 @@ export async function dockerEngine(): Promise<ContainerRuntimeClient> {
 /**
  * Returns the parent cgroup for the harness's containers. Undefined leaves the choice to the engine.
  *
- * The driver "cgroupfs" puts all containers into one group with the CPU share of a single process, so all members together
- * would get as much as the harness alone. On two busy cores that meant a median of 89 ms and 11 to 29 % failed operations,
- * against 33 ms and none with a group for each container. The driver "systemd" weighs all containers against all user processes,
- * and does not accept a path as the parent group.
+ * The driver "cgroupfs" puts all containers into one group with the CPU share of a single process, so all members together would
+ * get as much as the harness alone. On two busy cores that meant a median of 89 ms and 11 to 29 % failed operations, against 33
+ * ms and no failures with a group for each container. The driver "systemd" weighs all containers against all user processes, and
+ * does not accept a path as the parent group.
  */
 export async function controlGroupOf({ container: { dockerode } }: ContainerRuntimeClient): Promise<string | undefined> {
   const { CgroupDriver: driver } = (await dockerode.info()) as { CgroupDriver?: string };
@@ -82,8 +82,8 @@ export interface Leftover {
 }
 
 /**
- * Images of other versions of this checkout, except any that a running build may need. Remove the
- * containers among `leftovers` first, because their images are listed too.
+ * Returns the images of other versions of this checkout, except any that a running build may need. The list includes the images
+ * of leftover containers, so remove those containers (see `leftovers`) first.
  */
 export async function oldImages(
   { container: { dockerode } }: ContainerRuntimeClient,
@@ -154,7 +154,8 @@ async function labelled(
     ...volumes
       .filter(({ Labels: labels }) => isMeant(labels))
       .map(({ Name: name }) => ({ kind: 'volume' as const, name, remove: () => dockerode.getVolume(name).remove() })),
-    // Removes by name, because the user's image may have the same ID. The layers stay as cache for later builds.
+    // Remove the image by name, not by ID, because one of the user's images may have the same ID. The layers stay as cache for
+    // later builds.
     ...[...built].map((name) => ({
       kind: 'image' as const,
       name,
@@ -195,7 +196,10 @@ export function thisHarness(): string {
   return [hostname(), process.pid, startTimeOf(process.pid) ?? 0, processNamespace()].join('/');
 }
 
-/** Whether a harness process has exited. One on another host or in another PID namespace is unknown, and counts as running. */
+/**
+ * Whether a harness process has exited. A process on another host or in another PID namespace cannot be checked, and counts as
+ * running.
+ */
 function isGone(harness: string): boolean {
   const [host, pid, start, namespace = processNamespace()] = harness.split('/');
   return host === hostname() && namespace === processNamespace() && !isRunning(Number(pid), Number(start));

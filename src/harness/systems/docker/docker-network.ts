@@ -16,7 +16,10 @@ const CHAINS = [
   { chain: 'OUTPUT', others: ['!', '-o', 'lo'] },
 ] as const;
 
-/** Returns a network name, which also prefixes container names. It is random, because runs with one seed may share an engine. */
+/**
+ * Returns a network name, which also prefixes container names. The name does not depend on the run's seed, because two runs with
+ * the same seed may share an engine.
+ */
 export function uniqueName(systemId: string): string {
   return `windtunnel-${systemId}-${randomBytes(4).toString('hex')}`;
 }

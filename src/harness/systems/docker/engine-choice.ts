@@ -1,5 +1,5 @@
 // Chooses the Docker engine of a run. Testcontainers ignores Docker contexts, and silently takes the local engine if the chosen
-// one does not respond. Compose and the guard process, which cleans up if the harness dies, must use the same engine as the
+// engine does not respond. Compose and the guard process, which cleans up if the harness dies, must use the same engine as the
 // harness.
 
 import { existsSync } from 'node:fs';
@@ -60,7 +60,7 @@ export function passEngineOn({ container: { dockerode } }: ContainerRuntimeClien
   else if (typeof socketPath === 'string' && process.platform !== 'win32') process.env['DOCKER_HOST'] = `unix://${socketPath}`;
 }
 
-/** Returns the folder of the TLS certificates, if TLS is on. For `docker`, any non-empty DOCKER_TLS_VERIFY turns it on. */
+/** Returns the folder of the TLS certificates, if TLS is on. For `docker`, any non-empty DOCKER_TLS_VERIFY turns TLS on. */
 function certificatesOf(env: NodeJS.ProcessEnv): string | undefined {
   return env['DOCKER_TLS_VERIFY'] ? env['DOCKER_CERT_PATH'] || env['DOCKER_CONFIG'] || join(homedir(), '.docker') : undefined;
 }

@@ -24,7 +24,8 @@ const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
 /**
  * Returns access to the files of the engine's machine.
- * @param labels labels for the volume, container and image that `send` creates. The labels' owner removes them.
+ * @param labels labels for the volume, container and image that `send` creates. The system that owns the labels removes those
+ *   resources.
  */
 export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Record<string, string>>): EngineFiles {
   const { dockerode } = engine.container;
@@ -44,9 +45,10 @@ export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Rec
     mayBeOurs: async () => ['here', 'forwarded'].includes((await enginePlace(engine)).kind),
     async send(folder, name) {
       const { container, path } = await (store ??= makeStore(engine, labels));
-      // Without the variable, the tar of macOS adds a file of attributes beside each file.
+      // Without COPYFILE_DISABLE, macOS's tar adds an extra file of attributes for each file.
       const env = { ...process.env, COPYFILE_DISABLE: '1' };
-      // Not `startProgram`, which closes the pipes 2 s after the exit. A slow upload reads them for longer.
+      // Do not use `startProgram`, which closes the pipes 2 s after the program exits. A slow upload may need longer to read
+      // tar's output.
       const tar = spawn('tar', ['--numeric-owner', '-C', folder, '-cf', '-', name], { env, stdio: ['ignore', 'pipe', 'pipe'] });
       try {
         const [[code], problem] = await Promise.all([

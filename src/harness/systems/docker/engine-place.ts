@@ -68,7 +68,7 @@ export function hostOfPublished({ kind, host }: EnginePlace, hostIp: string): st
 
 /**
  * Finds how the containers of a network reach this process. If this process runs in a container of the engine, that container
- * joins the network, because the engine keeps networks apart. `removeNetwork` undoes that.
+ * joins the network, because the engine keeps networks apart. `removeNetwork` disconnects that container again.
  * @param network name or ID of an existing network
  */
 export async function wayBack(engine: ContainerRuntimeClient, network: string): Promise<WayBack> {
@@ -83,8 +83,8 @@ export async function wayBack(engine: ContainerRuntimeClient, network: string): 
   }
   const gateway = gatewayOf(await inspectNetwork(engine, network));
   if (gateway !== undefined && (await isOurs(gateway))) return at(gateway);
-  // The gateway is not a local address: Podman creates the bridge only with the first container, and a rootless engine hides it.
-  // Use another address of this machine instead.
+  // The gateway is not a local address: Podman creates the bridge only with the first container, and a rootless engine hides the
+  // bridge. Use another address of this machine instead.
   const outer = ownInterfaces().find(({ internal, family }) => !internal && family === 'IPv4');
   if (outer !== undefined && (await factsOf(engine)).isOnThisMachine) return at(outer.address);
   return { listen: LOOPBACK, host: HOST_ALIAS };
@@ -107,8 +107,8 @@ export async function removeNetwork(engine: ContainerRuntimeClient, id: string):
 }
 
 /**
- * Tells Testcontainers the host of published ports, for its wait strategies. Inside any container, it would otherwise use the
- * gateway of the default bridge, even if the engine runs in the same container.
+ * Tells Testcontainers the host of published ports, for its wait strategies. Inside any container, Testcontainers would otherwise
+ * use the gateway of the default bridge. That host is wrong if the engine runs in the same container.
  */
 function shareWithTestcontainers(engine: ContainerRuntimeClient, place: EnginePlace): EnginePlace {
   const address = bare(place.host);
@@ -143,8 +143,8 @@ async function factsOf(engine: ContainerRuntimeClient): Promise<{ isOnThisMachin
 }
 
 /**
- * Returns the host and bind address for an engine at `address`. If the address is outside the local subnets, it may be translated
- * by NAT, and the engine could not bind it. Ports are then bound to all addresses.
+ * Returns the host and bind address for an engine at `address`. An address outside the local subnets may be a NAT address, which
+ * the engine cannot bind. Ports are then bound to all addresses.
  */
 async function reachedAt(address: string): Promise<Pick<EnginePlace, 'host' | 'bindAddress'>> {
   const neighbours = new BlockList();

@@ -45,7 +45,7 @@ export class MountCopies {
     }));
   }
 
-  /** Returns the path to mount in place of `source`: its copy, a part of a copy, or else itself. */
+  /** Returns the path to mount in place of `source`: its copy, a part of a copy, or else `source` itself. */
   placeOf(source: string): string {
     return this.#copyOf(realPath(source)) ?? source;
   }
@@ -82,7 +82,8 @@ export class MountCopies {
   }
 
   /**
-   * Whether a mount needs a copy. A missing source does, because the engine would create it as an empty folder.
+   * Whether a mount needs a copy. A source that does not exist gets a stand-in copy too, because the engine would otherwise
+   * create an empty folder at the original path.
    * @throws LaunchError
    */
   async #needsCopy({ source, isReadOnly }: HostMount): Promise<boolean> {
@@ -121,7 +122,8 @@ export class MountCopies {
       if (existsSync(source)) {
         const problem = whyTooLarge(source);
         if (problem !== undefined) throw new RangeError(problem);
-        // Unlike `fs.cp`, `cp -a` keeps owners where it is allowed to. Databases check them.
+        // Unlike `fs.cp`, `cp -a` keeps file owners if it has the permission. That matters because databases check who owns their
+        // files.
         await runProgram(['cp', '-a', source, copy]);
       } else mkdirSync(copy);
       if (!(await this.#seesFolder())) copy = await this.#engine.send(dirname(copy), basename(copy));

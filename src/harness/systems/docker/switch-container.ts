@@ -40,7 +40,7 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
     return await ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
   } catch (error) {
     // Remove the image here, because the later cleanup finds images only through their containers. If the container was created
-    // after all, the engine refuses, and the cleanup removes both.
+    // after all, the engine refuses to remove the image, and the cleanup removes both container and image.
     if (tools !== undefined)
       await dockerode
         .getImage(image)

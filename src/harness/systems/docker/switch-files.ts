@@ -48,7 +48,8 @@ export async function toolFiles(architecture: string): Promise<CopiedFile[] | un
   if (libraries.size === 0) return undefined;
   return [
     ...programs.map(([name, path]) => [path, `/bin/${name}`] as const),
-    // The dynamic loader keeps its fixed path. It finds the other libraries in /lib, wherever this machine has them.
+    // The dynamic loader keeps its fixed path. The loader finds the other libraries in /lib, so they are copied there from
+    // wherever this machine has them.
     ...[...libraries].map((path) => [path, /\/ld[-.\d][^/]*$/.test(path) ? path : `/lib/${posix.basename(path)}`] as const),
   ].map(([source, target]) => ({ source: realpathSync(source), target, mode: 0o755 }));
 }

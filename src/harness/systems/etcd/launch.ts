@@ -1,9 +1,9 @@
 // Starts a cluster of etcd servers as processes on loopback, with the defaults of etcd.
 //
-// All peers of an etcd server dial the same URL, so links cannot have one address per pair. But etcd uses the proxy in
-// HTTP_PROXY, which may be a SOCKS 5 proxy. Each server gets its own proxy, which thereby knows the caller, and the request names
-// the target. Go uses no proxy for loopback, so the peer URLs contain addresses reserved for documentation (RFC 5737), which need
-// not exist.
+// All peers of an etcd server dial the same URL, so the harness cannot give each pair of servers its own link (proxy) address.
+// But etcd uses the proxy in HTTP_PROXY, which may be a SOCKS 5 proxy. Each server gets its own proxy, so the proxy knows the
+// caller, and the SOCKS request names the target. Go uses no proxy for loopback, so the peer URLs contain addresses reserved for
+// documentation (RFC 5737), which need not exist.
 
 import { join } from 'node:path';
 import { EtcdEndpoint } from './api/etcd-api.ts';
@@ -105,7 +105,7 @@ export class EtcdSystem extends LocalSystem<EtcdProcess> {
     for (const endpoint of this.#endpoints.values()) endpoint.close();
   }
 
-  /** Gives each server a link from the clients and a proxy for its outgoing connections. */
+  /** Gives each server a link (proxy) for the clients' connections, and a SOCKS proxy for its own outgoing connections. */
   async #waysThroughLinks(seed: number): Promise<{ readonly client: string; readonly proxy: string }[]> {
     const clients = this.#direct.map(({ id, client }): LinkPlan => ({
       from: CLIENT,

@@ -17,8 +17,9 @@ export interface EtcdProcessOptions extends ServerProcessOptions {
 }
 
 /**
- * Shell script that runs etcd, and kills it, even if paused, when standard input closes. etcd itself ignores that event. The
- * shell replaces itself with etcd and watches from a child, so process id, signals and exit code are etcd's own.
+ * Shell script that runs etcd, and kills etcd when standard input closes. This also works while etcd is paused. etcd itself
+ * ignores a closed input. The shell replaces itself with etcd and watches from a child, so process id, signals and exit code are
+ * etcd's own.
  */
 const WITH_GUARD = 'exec 3<&0; (exec >/dev/null 2>&1; cat <&3; kill -KILL $$) & exec "$0" "$@" 3<&- </dev/null';
 

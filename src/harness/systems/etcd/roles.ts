@@ -66,9 +66,9 @@ export class EtcdRoles {
   }
 
   /**
-   * Converts a server's status to a role event. Returns undefined if it claims to lead a term that had another leader. That
-   * happens because etcd reports the current leader with the term of the last applied entry, which is still the old term until
-   * the new leader's first entry is applied.
+   * Converts a server's status to a role event. Returns undefined if the server claims to lead a term that had another leader.
+   * That happens because etcd reports the current leader with the term of the last applied entry, which is still the old term
+   * until the new leader's first entry is applied.
    */
   #eventOf(member: string, { header, leader = '0', raftTerm = '0' }: StatusResponse): Omit<RoleEvent, 'wallMs'> | undefined {
     const memberId = header?.memberId ?? '0';

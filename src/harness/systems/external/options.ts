@@ -20,8 +20,8 @@ export interface ExternalOptions {
   /** Members that faults may kill and pause, as a map from member name to container name or id. */
   readonly containers?: Readonly<Record<string, string>>;
   /**
-   * Restart commands, by member name. A command may run the member in the foreground, or
-   * exit as `systemctl start` does. Default: something else restarts it and updates the PID file.
+   * Restart commands, by member name. A command may run the member in the foreground, or exit as `systemctl start` does. Default:
+   * something else restarts the member and updates the PID file.
    */
   readonly start?: Readonly<Record<string, readonly string[]>>;
   /** host:port of gRPC servers. Default: the last service. */
@@ -58,7 +58,7 @@ export function external(system: ExternalOptions = {}): External {
   return { ...system, kind: 'external' };
 }
 
-/** Key for data that only the launching thread needs. Results and generators skip symbol keys. */
+/** Symbol key for data that only the launching thread needs. Results and generators skip symbol keys. */
 export const says: unique symbol = Symbol('says');
 
 export interface ValidExternal {
@@ -69,7 +69,10 @@ export interface ValidExternal {
   readonly protocol: 'windtunnel' | 'etcd';
   /** Whether the scenario itself specified `protocol` and `httpEndpoints`, or left them to their defaults. */
   readonly [says]?: {
-    /** 'named': the scenario set it. 'assumed': the servers may be Windtunnel nodes, but only the workload can confirm that. */
+    /**
+     * 'named': the scenario set `protocol`. 'assumed': the servers may be Windtunnel nodes, but only the workload can confirm
+     * that.
+     */
     readonly protocol: 'named' | 'assumed' | 'unknown';
     readonly httpEndpoints: boolean;
   };

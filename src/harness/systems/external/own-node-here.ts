@@ -1,4 +1,4 @@
-// Recognises a Windtunnel node of this machine by its process, so that nothing has to be sent to it.
+// Recognises a Windtunnel node on this machine by inspecting its process, so that no request has to be sent to the node.
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';

@@ -78,7 +78,8 @@ export class FoundMember extends ServerProcess {
   }
 
   /**
-   * Waits until a restarted member accepts connections. The first attach does not wait: if the member is down, the load shows it.
+   * Waits until a restarted member accepts connections. The first attach does not wait: if the member is down, the load's
+   * requests fail and show that.
    */
   protected async serves(signal: AbortSignal): Promise<void> {
     if (this.#handles.length === 1) return;

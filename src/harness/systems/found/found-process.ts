@@ -15,7 +15,10 @@ import { type Family, killFamily, membersOfFamily } from '../members/process-fam
 import { isStopped, type PausedProcess, pauseProcess } from '../members/process-pause.ts';
 import type { ProcessEnd, ProcessHandle, StopSignal } from '../members/process-handle.ts';
 
-/** Interval at which the process is checked for an exit. Polling is needed, because only its parent is notified. */
+/**
+ * Interval at which the process is checked for an exit. Polling is needed, because the kernel reports an exit only to the
+ * process's parent.
+ */
 const POLL_INTERVAL_MS = 10;
 
 export class FoundProcess implements ProcessHandle {
@@ -94,7 +97,10 @@ const SLACK_MS = 5_000;
 /** Linux reports start times in hundredths of a second. */
 const TICK_MS = 10;
 
-/** Whether a process began after its PID file was written. Then its id was reused. Linux only. */
+/**
+ * Whether a process began after its PID file was written. If so, the PID was reused, and the file refers to an earlier process.
+ * Linux only.
+ */
 export function isNewerThan(file: string, pid: number, clock: Clock): boolean {
   const [theirs, ours] = [startTimeOf(pid), startTimeOf(process.pid)];
   if (theirs === undefined || ours === undefined) return false;

@@ -53,7 +53,7 @@ export function metricsAt({ members, httpEndpoints, metrics }: Scraped, askedFor
   if (metrics === undefined && askedFor?.metrics !== true) return [];
   return httpEndpoints.map((endpoint) => {
     const member = members.find(({ address }) => address === endpoint);
-    // Without the option `metrics`, thresholds refer to a member by its address, so use that as its name.
+    // Without the option `metrics`, thresholds refer to a member by its address, so use the address as the member's name.
     const instance = metrics === undefined ? endpoint : (member?.name ?? endpoint);
     return { job: member?.service ?? 'external', instance, endpoint, path: metrics };
   });

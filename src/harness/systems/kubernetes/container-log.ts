@@ -15,7 +15,7 @@ export interface ContainerLogOptions {
   readonly clock: Clock;
   /** `wallMs` is the time at which the node received the line. */
   readonly onLine: (line: string, wallMs: number) => void;
-  /** Called if the log of a running container is refused several times in a row. */
+  /** Called if the API server refuses several requests in a row for the log of a running container. */
   readonly onProblem: (error: unknown) => void;
 }
 

@@ -23,7 +23,7 @@ const PERMISSIONS = ['create pods', 'get pods', 'delete pods', 'create pods/atta
 });
 /**
  * Sets of node folders to mount so that the killer pod has a shell, in the order in which they are tried. /lib64 comes last: only
- * x86 has it, and the runtime would create it on a node that lacks it.
+ * x86 nodes have that folder, and the container runtime would create it on other nodes.
  */
 const FOLDERS_OF_SHELLS = [[], ['/usr', '/bin', '/lib'], ['/usr', '/bin', '/lib', '/lib64']];
 
@@ -39,7 +39,8 @@ export class Killers {
   }
 
   /**
-   * Checks that a container can be killed, and returns a function that kills it and resolves with the number of processes.
+   * Checks that a container can be killed, and returns a function that kills the container and resolves with the number of killed
+   * processes.
    * @throws KubernetesError that says why it cannot be killed
    */
   async aimAt(life: Life): Promise<() => Promise<number>> {
@@ -69,7 +70,10 @@ export class Killers {
     return (await Promise.all(removed)).flat();
   }
 
-  /** Returns the killer on a node. A killer that could not start is not retried. A disconnected one is replaced. */
+  /**
+   * Returns the killer pod (the helper that sends SIGKILL) on a node. A killer pod that could not start is not retried. A
+   * disconnected killer pod is replaced.
+   */
   #killerOn(node: string, life: Life): Promise<NodeKiller> {
     const earlier = this.#byNode.get(node) ?? Promise.resolve(undefined);
     const killer = earlier.then((each) => (each?.isConnected === true ? each : this.#start(node, life)));
@@ -99,7 +103,10 @@ export class Killers {
     );
   }
 
-  /** Returns the shells to try. They default to the target's image, which is already on the node, so nothing is pulled. */
+  /**
+   * Returns the shells to try. By default the shell comes from the target's image, which is already on the node, so nothing is
+   * pulled.
+   */
   #shellsFor({ pod, container }: Life): Shell[] {
     if (this.#options.image !== undefined) return [{ image: this.#options.image, ofNode: [] }];
     const image = lastingContainers(pod).find(({ name }) => name === container)?.image ?? '';

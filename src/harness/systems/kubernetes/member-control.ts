@@ -20,7 +20,7 @@ export interface MemberControlOptions {
   readonly access: ApiAccess;
   /** The helper pods that send SIGKILL. Undefined if a crash deletes the member's pod instead. */
   readonly killers: Killers | undefined;
-  /** Whether a crash may delete a pod that cannot be killed. */
+  /** Whether a crash may fall back to deleting the pod if its container cannot be sent SIGKILL. */
   readonly mayDelete: boolean;
   readonly clock: Clock;
 }
@@ -177,7 +177,7 @@ export class MemberControl {
     try {
       await act(blow);
     } catch (error) {
-      // A request without a response may still take effect.
+      // If the request got no response, it may still take effect, so keep expecting the container's exit.
       life.isEndExpected = error instanceof KubernetesError && !isRefusal(error.cause);
       throw error;
     }

@@ -46,7 +46,9 @@ interface Home {
   pod: V1Pod;
   readonly container: string;
   readonly log: ContainerLog | undefined;
-  /** Restart count of the container's first run in this pod whose exit has not been seen yet. */
+  /**
+   * The restart count of the next container run whose exit is awaited. The exits of all earlier runs in this pod have been seen.
+   */
   nextLife: number;
 }
 
@@ -169,19 +171,19 @@ export class PodMember implements SeenMember {
 
   /**
    * Records and reports an exit of the member's container.
-   * @param logged which of the pod's logs belongs to the run that ended, if one still does
+   * @param logged which of the pod's logs belongs to the run that ended, if that log still exists
    */
   #end(home: Home, end: ContainerEnd | undefined, logged?: 'latest' | 'previous'): void {
     const { pod, container, log } = home;
     const life = this.running ?? this.#begin(home, stateOf(pod, container));
-    // An exit by a rollout or `kubectl delete` is not blamed on the member. An eviction may be.
+    // An exit by a rollout or `kubectl delete` is not blamed on the member. An eviction may be blamed on the member.
     const isDeleted =
       (pod.metadata?.deletionTimestamp !== undefined || end?.reason === 'Gone') && pod.status?.reason !== 'Evicted';
     const expected = life.isEndExpected || isDeleted;
     const how = (life.how = wordsFor(end, expected));
     life.ended.resolve(how);
     if (logged) this.#told = this.#told.then(() => log?.finish(logged));
-    // Exits before the run has first seen the member ready are not findings.
+    // Do not report an exit that happens before the run has first seen the member ready.
     if (!this.#hasServed) return;
     if (isDeleted && !life.isEndExpected)
       this.#options.onNote(`the pod ${nameOf(pod)} of ${this.id} was deleted by something other than a fault on it (${how})`);

@@ -1,4 +1,4 @@
-// Fetches a pod's metrics through the API server, which reaches pods where this machine cannot.
+// Fetches a pod's metrics through the API server, because this machine may be unable to reach the pod directly.
 
 import { Readable } from 'node:stream';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';

@@ -29,12 +29,15 @@ export function needsChaosMesh({ needs }: IntendedFault): boolean {
   return needs.includes('disconnecting') || needs.includes('packetDelay');
 }
 
-/** Whether a fault may crash a member. Every fault that needs `processes` may, except `restart`, which shuts it down. */
+/**
+ * Whether a fault may crash a member. Every fault that needs the part `processes` may crash a member, except `restart`, which
+ * shuts the member down cleanly.
+ */
 export function mayCrash(fault: IntendedFault): boolean {
   return endsMembers(fault) && fault.kind !== 'restart';
 }
 
-/** The members that a fault names. Undefined if it chooses them when it begins. */
+/** The members that a fault names. Undefined if the fault chooses its members only when it begins. */
 export function namedVictims({ target }: IntendedFault, members: readonly Omit<Member, 'hasRoles'>[]): string[] | undefined {
   const named = members.filter(({ id, service }) => [id, service, 'all'].includes(target ?? ''));
   return named.length === 0 ? undefined : named.map(({ id }) => id);

@@ -67,7 +67,8 @@ export class PodService {
     const { name, members, access, onStep } = this.#options;
     await this.#watch.start();
     const pods = this.#freePods();
-    // No pods may mean that the namespace does not exist. That cannot be checked, because a Role may not read namespaces.
+    // If there are no pods, the namespace may not exist. The harness cannot check that, because a Role gives no permission to
+    // read namespaces.
     const advice = pods.length === 0 ? 'see `labels`, and `namespace`: it may not exist' : 'see `count` and `labels`';
     if (pods.length !== members.length)
       throw new LaunchError(
@@ -93,14 +94,16 @@ export class PodService {
    */
   async until(holds: () => boolean, limitMs: number): Promise<boolean> {
     const { name, clock, signal } = this.#options;
-    // New pods are also polled for, because noticing a silent watch takes long and would prolong the fault.
+    // Also poll for new pods. If the watch has silently lost its connection, noticing that takes long, and would prolong the
+    // fault.
     const stop = every(clock, LIST_EVERY_MS, () => {
       if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.pollForNewPods();
     });
     await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: limitMs }, () => holds() || signal.aborted);
     stop();
     if (!holds() && signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
-    // Lists the pods again, so that no member is blamed for a watch that has lost its connection.
+    // List the pods again before giving up. The watch may have lost its connection and missed a change, and no member must be
+    // blamed for that.
     if (!holds()) await this.#watch.refresh();
     return holds();
   }
@@ -120,7 +123,7 @@ export class PodService {
 
   async metricsOf(member: PodMember, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<Response> {
     const { access, settings } = this.#options;
-    // An exit must be recorded before the counters of the restarted container are.
+    // Wait for pending events, so that a container's exit is recorded before the metrics of the restarted container.
     await member.told;
     const pod = member.running?.pod;
     const port = pod && metricsPortOf(pod, this.#containerOf(pod), settings.metricsPort);
@@ -161,7 +164,10 @@ export class PodService {
       );
   }
 
-  /** Returns the member's container in a pod. Falls back to the default, because a later pod may lack the one in the options. */
+  /**
+   * Returns the member's container in a pod. Falls back to the default container, because a later pod may lack the container that
+   * the options name.
+   */
   #containerOf(pod: V1Pod): V1Container {
     const { name, settings } = this.#options;
     return containerOf(pod, name, settings.container) ?? containerOf(pod, name, undefined) ?? { name };

@@ -3,14 +3,14 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { DirectionState, MutableCounters, Resettable } from './direction-state.ts';
 import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
 
-/** One direction of a connection. */
+/** One direction of a TCP connection: from client to member, or back. */
 export interface Way {
   readonly state: DirectionState;
-  /** The traffic counters to update. These are the counters of `state`, except for a probe, which has separate ones. */
+  /** The traffic counters to update. Normally these are the counters of `state`. A latency probe has separate counters. */
   readonly counters: MutableCounters;
 }
 
-/** Where a connection goes, and the directions that it carries. */
+/** Where a connection goes, and the state of its traffic in each direction. */
 export interface Route {
   readonly upstream: Address;
   /** The direction from the client, which opened the connection, to the member. */
@@ -76,8 +76,8 @@ export class Connection implements Resettable {
   }
 
   /**
-   * Connects to the member as soon as neither direction is blocked, because TCP's handshake needs both. Meanwhile the client is
-   * already connected to the link, and waits for a response.
+   * Connects to the member as soon as neither direction is blocked, because TCP's handshake needs both directions. Meanwhile the
+   * client is already connected to the link, and waits for a response.
    */
   reconsider(): void {
     const { upstream, forward, backward } = this.#options;
@@ -142,7 +142,9 @@ export class Connection implements Resettable {
   }
 }
 
-/** Resets a connection. A half-closed one is closed instead: libuv refuses to reset it, and Node would then leave it open. */
+/**
+ * Resets a connection. A half-closed connection is closed instead: libuv refuses to reset it, and Node would then leave it open.
+ */
 export function resetSocket(socket: Socket): void {
   if (socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();

@@ -9,7 +9,7 @@ export interface RuleFollower {
   reconsider(): void;
 }
 
-/** A connection that a fault on one of its directions can reset. */
+/** A connection that can be reset by a fault on its traffic in either direction. */
 export interface Resettable extends RuleFollower {
   reset(): void;
   cut(): void;
@@ -25,7 +25,10 @@ const MAX_RETRANSMISSIONS = 8;
 const PIECE_MS = 20;
 const LARGEST_PIECE_BYTES = 16_384;
 
-/** The state of one direction of traffic: its fault rules, its counters, and the bandwidth that its connections share. */
+/**
+ * The state of one direction (the traffic from one sender to one receiver): its fault rules, its counters, and the bandwidth that
+ * its connections share.
+ */
 export class DirectionState {
   readonly direction: Direction;
   readonly counters: MutableCounters = newCounters();
@@ -57,7 +60,7 @@ export class DirectionState {
     return this.#idle;
   }
 
-  /** A counter that changes with the bandwidth limit. A change cancels earlier reservations. */
+  /** A counter that increases whenever the bandwidth limit changes. Bandwidth reservations from before a change are invalid. */
   get bandwidthEpoch(): number {
     return this.#bandwidthEpoch;
   }
@@ -89,7 +92,7 @@ export class DirectionState {
     this.#connections.delete(connection);
   }
 
-  /** Resets every connection that carries this direction. Returns their number. */
+  /** Resets every connection that carries traffic from this sender to this receiver. Returns the number of connections. */
   resetAll(how: 'reset' | 'cut' = 'reset'): number {
     const connections = [...this.#connections];
     for (const connection of connections) connection[how]();

@@ -22,7 +22,8 @@ export interface LinkPlan {
 }
 
 /**
- * One SOCKS 5 proxy for all outgoing links of a member. Used for programs in which all callers of a peer use the same address.
+ * One SOCKS 5 proxy for all outgoing links of a member. Needed for programs such as etcd, where all members dial a peer at the
+ * same address. One link address for each pair is then impossible.
  */
 export interface SocksPlan {
   /** The member that opens the connections. */
@@ -44,7 +45,10 @@ export class LinkError extends ExpectedError {
   override readonly name = 'LinkError';
 }
 
-/** All links of a system. Several may carry one direction, such as those for gRPC and for HTTP. */
+/**
+ * All links (user-space proxies) of a system. The traffic from one sender to one receiver may use several links, such as one for
+ * gRPC and one for HTTP.
+ */
 export class LinkTable {
   readonly #clock: Clock;
   readonly #random: Random;
@@ -72,7 +76,7 @@ export class LinkTable {
     for (const state of this.#directions.values()) state.liftRule(name);
   }
 
-  /** Resets all connections that carry one of the directions. Returns their number. */
+  /** Resets all connections between the given senders and receivers. Returns the number of connections. */
   reset(directions: readonly Direction[]): number {
     const found = directions.map((direction) => this.#direction(direction));
     return sum(found, (state) => state.resetAll());
@@ -83,7 +87,7 @@ export class LinkTable {
     return [...this.#directions.values()].map(({ direction, counters }) => ({ ...direction, atMs, ...counters }));
   }
 
-  /** Measures the latency of a direction. See `probe`. Throws LinkError. */
+  /** Measures the latency from a sender to a receiver. See `probe`. Throws LinkError. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<number[]> {
     return probe({ state: this.#direction(direction), messages, timeoutMs, clock: this.#clock });
   }

@@ -5,13 +5,16 @@ import { type Address, Connection, resetSocket, type Route } from './connection.
 
 export interface LinkOptions {
   readonly listen: Address;
-  /** Calls `carry` with the connection's route, at once or later, or closes the connection. */
+  /**
+   * Handles an accepted connection. It must either call `carry` with the connection's route, at once or later, or close the
+   * connection.
+   */
   readonly accept: (dialler: Socket, carry: (route: Route) => void) => void;
   readonly clock: Clock;
   readonly forProbe: boolean;
 }
 
-/** Listens on an address, and carries each connection to its route. */
+/** A link: a user-space TCP proxy that listens on an address, and forwards each connection along its route. */
 export class Link {
   readonly #options: LinkOptions;
   readonly #server: Server;

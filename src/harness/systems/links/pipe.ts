@@ -11,7 +11,7 @@ export interface PipeSource {
 export interface PipeSink {
   /** Writes the bytes. Returns false if further writes must wait for `Pipe.sinkReady`. */
   write(bytes: Uint8Array): boolean;
-  /** Ends this direction. The other one may go on. */
+  /** Closes this direction of the connection. The opposite direction may stay open. */
   end(): void;
   /** Aborts the receiver's connection, because the sender is gone. */
   abort(): void;
@@ -23,7 +23,10 @@ type Item =
 
 /** Maximum number of bytes that fault rules may hold back, enough for 100 ms at 80 Mbit/s. */
 const MAX_HELD_BYTES = 1 << 20;
-/** Maximum number of bytes queued for a slow receiver while no rule applies. Its socket buffers as many again. */
+/**
+ * Maximum number of bytes queued for a slow receiver while no rule applies. The receiver's socket buffers about the same amount
+ * in addition.
+ */
 const MAX_UNREAD_BYTES = 1 << 16;
 
 /**

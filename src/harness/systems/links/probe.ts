@@ -18,8 +18,8 @@ export interface ProbeOptions {
 }
 
 /**
- * Sends probe messages, and returns the latency in ms of each that arrived within `timeoutMs`. The messages pass through real
- * sockets and the direction's fault rules, but are not added to its counters.
+ * Sends probe messages, and returns the latency in ms of each message that arrived within `timeoutMs`. The messages pass through
+ * real sockets and the direction's fault rules, but are not added to the traffic counters.
  */
 export async function probe({ state, messages, timeoutMs, clock }: ProbeOptions): Promise<number[]> {
   const samplesMs: number[] = [];

@@ -10,7 +10,10 @@ export interface LinkCommands extends NetworkCommands {
   readonly open: { readonly ask: { readonly links: readonly (LinkPlan | SocksPlan)[] }; readonly answer: readonly string[] };
 }
 
-/** The commands that both the link process and the switch of containers accept. */
+/**
+ * The commands that both kinds of network helper accept: the link (proxy) process, and the switch that carries the packets of
+ * containers.
+ */
 export interface NetworkCommands {
   readonly apply: { readonly ask: { readonly name: string; readonly rules: readonly DirectedRule[] }; readonly answer: null };
   readonly lift: { readonly ask: { readonly name: string }; readonly answer: null };

@@ -10,8 +10,8 @@ interface Pending {
 }
 
 /**
- * Controls the links or the switch, which run in another process. Methods reject with LinkError if the command fails or that
- * process is gone.
+ * Controls the links (proxies) or the switch (the packet bridge for containers), which run in another process. Methods reject
+ * with LinkError if the command fails or that process is gone.
  */
 export class RemoteNetwork<More extends Commands<More>> {
   readonly #output: Writable;
@@ -43,7 +43,7 @@ export class RemoteNetwork<More extends Commands<More>> {
     };
   }
 
-  /** Resets every connection that carries one of the directions. Resolves with their number. */
+  /** Resets every connection between the given senders and receivers. Resolves with the number of connections. */
   reset(directions: readonly Direction[]): Promise<number> {
     return this.#ask('reset', { directions });
   }
@@ -52,7 +52,7 @@ export class RemoteNetwork<More extends Commands<More>> {
     return this.#ask('counters', {});
   }
 
-  /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
+  /** Sends probe messages one after another. Returns the latency in ms of each message that arrived in time. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
     return this.#ask('probe', { direction, messages, timeoutMs });
   }

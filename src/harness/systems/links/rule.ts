@@ -12,9 +12,9 @@ export interface Direction {
   readonly to: string;
 }
 
-/** A fault's effect on the bytes of one direction. No rule drops bytes of a stream that stays open. */
+/** A fault's effect on the traffic from one sender to one receiver. No rule drops bytes of a stream that stays open. */
 export interface LinkRule {
-  /** `hold`: connections stay, bytes wait, new connections get no response. `cut`: all are reset. */
+  /** `hold`: connections stay, bytes wait, new connections get no response. `cut`: all connections are reset. */
   readonly block?: 'hold' | 'cut';
   /** Delay of every chunk, in order. Milliseconds >= 0. */
   readonly delayMs?: number;
@@ -41,7 +41,10 @@ export interface AppliedRules {
   lift(): Promise<void>;
 }
 
-/** Totals since the direction was opened. bytesIn = bytesForwarded + bytesHeld + bytesDiscarded. */
+/**
+ * Totals of the traffic from one sender to one receiver, since counting began. bytesIn = bytesForwarded + bytesHeld +
+ * bytesDiscarded.
+ */
 export interface DirectionCounters extends Direction {
   /** Time of reading, in milliseconds of a clock that only the proxy knows. */
   readonly atMs: number;
@@ -57,9 +60,9 @@ export interface DirectionCounters extends Direction {
   readonly connectionsOpen: number;
   /** Connections accepted, including held and refused ones. */
   readonly connectionsTotal: number;
-  /** Connections accepted and reset at once, because of a cut. */
+  /** Connections that were accepted and reset at once, because a rule with `block: 'cut'` applied. */
   readonly connectionsRefused: number;
-  /** Connections that were reset by a rule, a cut or a command. */
+  /** Connections that were reset by `resetEveryMs`, by `block: 'cut'`, or by the command `reset`. */
   readonly resets: number;
   /** Chunks that a rule delayed. */
   readonly chunksDelayed: number;
@@ -96,7 +99,10 @@ export function directionKey({ from, to }: Direction): string {
   return `${from}->${to}`;
 }
 
-/** Combines rules: the stricter block, the sum of delays, the smaller bandwidth, any loss. */
+/**
+ * Combines the rules of several faults into one. The stricter block and the smaller bandwidth win, and delays add up. A packet is
+ * lost if any rule loses it.
+ */
 export function combineRules(rules: readonly LinkRule[]): LinkRule {
   const given = (name: Exclude<keyof LinkRule, 'block'>) =>
     rules.map((rule) => rule[name]).filter((value) => value !== undefined);

@@ -18,7 +18,7 @@ export async function serveRequests<All extends Commands<All>>(
   input: Readable,
   output: Writable,
 ): Promise<void> {
-  // Ignore write errors. They mean that the other process has ended, which the end of the input shows too.
+  // Ignore write errors. They mean that the other process has ended, and that case is handled when the input ends.
   output.on('error', () => {});
   for await (const line of createInterface({ input })) void answer(act, line, output);
 }

@@ -15,8 +15,8 @@ const COMMAND_NOT_SUPPORTED = 7;
 const ADDRESS_TYPE_NOT_SUPPORTED = 8;
 
 /**
- * Reads the client's destination, and calls `carry`. Like other links, it reports success before the member is connected. Refuses
- * unsupported requests and unknown addresses.
+ * Reads the client's destination, and calls `carry`. Reports success to the client before the connection to the member exists, as
+ * a plain link (proxy) does. Refuses unsupported requests and unknown addresses.
  * @param dialler a socket that has not been read yet
  * @param find returns the route to an address, host:port
  */

@@ -1,5 +1,6 @@
-// The guard process, which runs beside the harness. When its standard input closes, for whatever reason, it kills what the
-// harness started and removes what it created in the Docker engine. Those programs would not notice that the harness is gone.
+// The guard process, which runs beside the harness. When its standard input closes, for whatever reason, the guard kills the
+// programs that the harness started, and removes the harness's Docker resources. Those programs would not notice that the harness
+// is gone.
 
 import { createInterface } from 'node:readline';
 import { startTimeOf } from '../../../runtime/process-identity.ts';
@@ -7,7 +8,7 @@ import { othersInside } from '../namespaces/namespaces.ts';
 import { type Family, killFamily, signal } from './process-family.ts';
 
 interface GuardedFamily extends Family {
-  /** Start time of the first process. A later process with the same id is left alone. */
+  /** Start time of the program's root process. The guard does not kill a later process that reuses the same PID. */
   readonly startTime: number;
 }
 

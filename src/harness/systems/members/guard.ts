@@ -17,7 +17,8 @@ export class Guard {
   }
 
   /**
-   * Registers a program's processes, so that the guard process kills them when this process ends. Resolves once that is certain.
+   * Registers a program's processes, so that the guard process kills them when this process ends. Resolves once the registration
+   * is certain to reach the guard process.
    * @param ended resolves when the root process is gone. From then on, the processes are found only by their `MARK` variable.
    */
   watch(family: Family & { readonly root: number }, ended: Promise<unknown>): Promise<void> {

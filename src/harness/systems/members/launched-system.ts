@@ -155,7 +155,10 @@ function isPortTaken(error: unknown): boolean {
   );
 }
 
-/** Limit on launch attempts. Another program may take a free port before the member does, or use it on a remote engine. */
+/**
+ * Maximum number of launch attempts. A port that seemed free may be taken by another program before the member binds it, or may
+ * be in use on a remote Docker engine's machine.
+ */
 const MAX_TRIES = 5;
 
 /**

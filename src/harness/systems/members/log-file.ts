@@ -1,5 +1,5 @@
-// The log file of a program. Writing never throws. A log that grows too large is cut, with a note. Secrets are hidden, because
-// logs are stored with results that people share.
+// The log file of a program. Writing never throws. A log that grows too large is truncated, with a note. Secrets are hidden,
+// because logs are stored with results that people share.
 
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -7,9 +7,9 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { hasLoadSecrets, hideLoadSecrets, hideSecrets } from '../../../runtime/secrets.ts';
 
 export interface LogFileOptions {
-  /** Receives a sentence, once, when the log is cut. Default: `sayCut`. */
+  /** Called once with a note for the user, when the log is truncated. Default: `sayCut`. */
   readonly onCut?: (note: string) => void;
-  /** Bytes that this log may add to the file before it is cut. Default 100 MiB. */
+  /** Bytes that this log may add to the file before it is truncated. Default 100 MiB. */
   readonly mostBytes?: number;
   /** Whether to overwrite an existing file. Default: append. */
   readonly replaces?: boolean;
@@ -17,9 +17,9 @@ export interface LogFileOptions {
 
 /** Default size limit of a log. It also bounds the memory of lines that wait for a slow disk. */
 const MAX_BYTES = 100 << 20;
-/** Number of characters kept from the end of a cut log, because the last lines say why a program exited. */
+/** Number of characters kept from the end of a truncated log, because the last lines say why a program exited. */
 const KEPT_END = 65_536;
-/** If the disk is full, a log gives up at most this many of its bytes, to make room for the result of the run. */
+/** Maximum number of bytes that are removed from a log when the disk is full, to make room for the run's result. */
 const ROOM_BYTES = 16 << 20;
 /** Size of one read. It must exceed the longest line that `readLines` passes on. */
 const CHUNK_BYTES = 1 << 20;
@@ -62,7 +62,10 @@ export class LogFile {
     if (this.#end.length > 2 * KEPT_END) this.#end = lastLinesOf(this.#end);
   }
 
-  /** Adds the last lines to a log that was cut, and hides secrets that became known late. Never rejects. */
+  /**
+   * Adds the last lines to a log that was truncated, and hides secrets that became known only after they were logged. Never
+   * rejects.
+   */
   async close(): Promise<void> {
     await this.#writing;
     const file = this.#file;
@@ -117,8 +120,8 @@ export class LogFile {
 }
 
 /**
- * Hides the tokens and cookies that a member had logged before the load received them. The text only
- * shrinks, so it is rewritten in place, which also works on a full disk.
+ * Hides tokens and cookies that a member logged before the harness knew that they are secrets. The harness learns that only when
+ * the load receives them. The text only shrinks, so it is rewritten in place, which also works on a full disk.
  */
 async function hideLateSecrets(path: string, fromByte: number): Promise<void> {
   const file = await open(path, 'r+');
@@ -132,7 +135,8 @@ async function hideLateSecrets(path: string, fromByte: number): Promise<void> {
       const lines = buffer.subarray(0, buffer.lastIndexOf('\n', bytesRead - 1) + 1 || bytesRead);
       const text = lines.toString();
       const hidden = hideLoadSecrets(text);
-      // Decoding could enlarge a character that a cut has split, so the output is capped at the input's length.
+      // Cap the output at the input's length. If truncation has split a UTF-8 character, decoding and encoding it again could
+      // make it longer.
       const bytes = hidden === text ? lines : Buffer.from(hidden).subarray(0, lines.length);
       if (bytes !== lines || writeAt !== readAt) await file.write(bytes, 0, bytes.length, writeAt);
       readAt += lines.length;

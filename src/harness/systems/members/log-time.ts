@@ -12,7 +12,7 @@ export function stamped(line: string, wallMs: number): string {
   return `${last.text} ${line}`;
 }
 
-/** Splits a log line into time and text. Undefined for a line without a time, such as the note that a log is cut. */
+/** Splits a log line into time and text. Undefined for a line without a time, such as the note that a log was truncated. */
 export function unstamped(line: string): { readonly time: string; readonly text: string } | undefined {
   return STAMPED.test(line) ? { time: line.slice(0, LENGTH), text: line.slice(LENGTH + 1) } : undefined;
 }

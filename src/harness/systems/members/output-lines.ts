@@ -8,8 +8,8 @@ import { StringDecoder } from 'node:string_decoder';
 export const LONGEST_LINE = 65_536;
 
 /**
- * Calls `onLine` for each line, which ends with LF, CR or both. A line of more than `longest`
- * characters arrives at once, cut and with a note. Resolves when `input` has ended or is destroyed.
+ * Calls `onLine` for each line, which ends with LF, CR or both. A line of more than `longest` characters is passed on without
+ * waiting for its end, truncated and with a note. Resolves when `input` has ended or is destroyed.
  */
 export async function readLines(
   input: Readable,
@@ -48,7 +48,10 @@ const LAST_LINES = 10;
 /** Maximum length of a line in `LastLines`, in characters. */
 const LONGEST_LAST_LINE = 2_000;
 
-/** Whether a line is blank or a stack frame. Stack frames would push their error message out of the last lines. */
+/**
+ * Whether a line is blank or a stack frame. Such lines are skipped, because a long stack trace would push its error message out
+ * of the last lines that are kept.
+ */
 function saysNothing(line: string): boolean {
   return line.trim() === '' || (/^\s+at /.test(line) && /(:\d+:\d+|<anonymous>)\)?( \{)?$/.test(line.slice(-40)));
 }

@@ -35,7 +35,8 @@ export function membersOfFamily({ root, mark }: Family): number[] {
     found.add(pid);
     for (const child of all) if (child.parent === pid) add(child.pid);
   };
-  // A root of 0 would match too much: kernel processes have group 0, and in a container so do processes from outside.
+  // A root PID of 0 would match too many processes. Kernel processes have process group 0, and inside a container, so do
+  // processes started from outside.
   assert(root === undefined || root > 1, `a family begins with a process of ours, not with ${root}`);
   for (const { pid, group } of all)
     if (pid === root || group === root || (mark !== undefined && !found.has(pid) && carries(pid, mark))) add(pid);
@@ -47,8 +48,7 @@ export function childrenOf(parent: number): number[] {
 }
 
 /**
- * Stops every process of a family. Scans again until there is no new one, because running processes may start
- * others.
+ * Stops every process of a family. Scans again until it finds no new process, because running processes may start others.
  * @param before called with each id before that process is stopped
  */
 export function freeze(family: Family, before: (pid: number) => void = () => {}): number[] {

@@ -1,5 +1,5 @@
-// A handle controls a server from its start to its exit. ChildHandle is for a child process, and
-// docker/container-handle.ts has the one for a container.
+// A handle controls a server from its start to its exit. ChildHandle is the handle for a child process. The handle for a
+// container is in docker/container-handle.ts.
 
 import type { Readable, Writable } from 'node:stream';
 import { known } from '../../../runtime/assert.ts';
@@ -45,8 +45,8 @@ export interface ChildCommand {
   /** User to run as. Default: that of this process. */
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
   /**
-   * Value of `MARK` in the environment. Then pauses and SIGKILL also reach all descendants, and
-   * none outlives the child. Default: signals reach only the child.
+   * Value of `MARK` in the environment. If set, pauses and SIGKILL also reach all descendants, and no descendant outlives the
+   * child. Default: signals reach only the child.
    */
   readonly mark?: string | undefined;
 }
@@ -72,11 +72,11 @@ export class ChildHandle implements ProcessHandle {
       detached: true,
     });
     this.#child = child;
-    // Descendants must not outlive the child. They would also keep its outputs open.
+    // Descendants must not outlive the child. Surviving descendants would also keep the child's stdout and stderr open.
     if (mark !== undefined) child.once('exit', () => killFamily({ root: child.pid, mark }));
     this.ended = ended.finally(() => {
       this.#isGone = true;
-      // Close stdin, so that a helper process that watches it, as etcd's does, exits too.
+      // Close stdin, so that any helper process that watches stdin exits too. etcd runs with such a helper.
       child.stdin?.destroy();
     });
   }

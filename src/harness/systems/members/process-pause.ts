@@ -20,8 +20,8 @@ export interface PausedProcess {
 const GUARD = 'while read -r pid; do pids="$pids $pid"; done; kill -CONT $pids';
 
 /**
- * Starts a shell in its own session. It resumes the added processes when its input closes: `resume`
- * does that, and so does the death of this process.
+ * Starts a shell in its own session. The shell resumes the added processes when its input closes. The input closes when `resume`
+ * is called, or when this process dies.
  */
 export function startResumeGuard(): PausedProcess & { readonly add: (pid: number) => void } {
   const { child, ended } = startProgram(['/bin/sh', '-c', GUARD], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });

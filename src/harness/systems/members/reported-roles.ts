@@ -25,8 +25,8 @@ export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects
       const before = claims.get(group) ?? [];
       const others = before.filter(({ member }) => member !== event.member);
       const leads = event.type === 'role' && event.role === 'leader' && event.term >= (before.at(-1)?.term ?? 0);
-      // An election replaces earlier leaders. Without elections, earlier claims are kept, because a primary that returns may call
-      // itself leader until it learns of its successor.
+      // In a system with elections, a new leader's claim replaces all earlier claims. Without elections, earlier claims are kept,
+      // because a primary that returns may call itself leader until it learns of its successor.
       claims.set(group, leads ? [...(elects ? [] : others), event] : others);
     }
   });

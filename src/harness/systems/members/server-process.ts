@@ -63,7 +63,10 @@ export abstract class ServerProcess implements SeenMember {
 
   protected abstract ending(end: ProcessEnd): string;
 
-  /** Describes the exit of a third-party program. Many do not handle `stopSignal`, so dying of it counts as a clean exit. */
+  /**
+   * Describes the exit of a third-party program. Many do not handle `stopSignal`, so being killed by that signal counts as a
+   * clean exit.
+   */
   protected endingOfOthers(end: ProcessEnd): string {
     const isAsked = this.exitExpected && end.signal === (this.#options.stopSignal ?? 'SIGTERM');
     return isAsked ? `in good order, by ${end.signal}` : endingOf(end);
@@ -228,7 +231,7 @@ export abstract class ServerProcess implements SeenMember {
 
   /**
    * Asks the server to end, and kills it after `stopTimeoutMs`. Resolves with how it ended.
-   * @param withAll whether the whole system ends
+   * @param withAll whether all members of the system are being stopped together
    */
   async stop(withAll = false): Promise<string> {
     this.exitExpected = true;

@@ -1,4 +1,4 @@
-// Environment variables for tracing in a system's processes. They do not inherit the harness's service name.
+// Environment variables for tracing in a system's processes. Those processes do not inherit the harness's service name.
 
 import { NODE_SERVICE } from '../../../telemetry/resource.ts';
 
@@ -21,8 +21,9 @@ export function nodeEnvironment(): Readonly<Record<string, string>> {
 }
 
 /**
- * Returns the tracing variables for any OpenTelemetry SDK. Every request is recorded, because any of them may turn out to be
- * slow. The load asks for only a few traces. The export delay is short, so that traces can be assembled during the load.
+ * Returns the tracing variables for any OpenTelemetry SDK. Every request is recorded, although the load marks only a few as
+ * sampled, because any request may turn out to be slow. The export delay is short, so that traces can be assembled during the
+ * load.
  */
 export function tracingEnvironment(service: string, receiver: string): Readonly<Record<string, string>> {
   return {
@@ -32,7 +33,7 @@ export function tracingEnvironment(service: string, receiver: string): Readonly<
     OTEL_EXPORTER_OTLP_PROTOCOL: 'http/protobuf',
     OTEL_TRACES_SAMPLER: 'always_on',
     OTEL_BSP_SCHEDULE_DELAY: '500',
-    // The default queue silently drops spans when a request creates many.
+    // Enlarge the queue, because the default queue silently drops spans when a request creates many spans.
     OTEL_BSP_MAX_QUEUE_SIZE: '16384',
     OTEL_METRICS_EXPORTER: 'otlp',
     OTEL_METRIC_EXPORT_INTERVAL: '1000',
@@ -57,8 +58,8 @@ export function withMemberName<Variables extends Readonly<Record<string, string 
 }
 
 /**
- * Matches inherited OTEL_ variables that would override the harness's, or keep spans from reaching its receiver. Header variables
- * match too, because they hold the credentials of another collector.
+ * Matches inherited OTEL_ variables that would override the harness's variables, or keep spans from reaching the harness's
+ * receiver. Header variables match too, because they hold the credentials of another collector.
  */
 const MISDIRECTING =
   /^OTEL_(SDK_DISABLED$|(EXPERIMENTAL_)?CONFIG_FILE$|PROPAGATORS$|TRACES_|BSP_|EXPORTER_(JAEGER|ZIPKIN|OTLP(?!_METRICS_|_LOGS_))_)/;

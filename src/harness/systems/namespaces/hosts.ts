@@ -14,8 +14,9 @@ export interface Host {
 }
 
 /**
- * Mounts a copy of /etc/hosts over it, in which these names have only these addresses. Resolves
- * with a function that undoes that. @throws LaunchError
+ * Mounts an edited copy over /etc/hosts. In the copy, the given names resolve only to the given addresses. Resolves with a
+ * function that removes the mount.
+ * @throws LaunchError
  */
 export async function addHosts(hosts: readonly Host[]): Promise<() => Promise<void>> {
   assert(isInside('mounts'), "the machine's own mounts are never changed");
@@ -35,7 +36,10 @@ cat > "$1/hosts"
 chmod 644 "$1/hosts"
 mount -n --bind "$1/hosts" "$2"`;
 
-/** Adds `hosts` to the text of a hosts file. Removes older entries for those names, or a resolver would return both addresses. */
+/**
+ * Adds `hosts` to the text of a hosts file. Removes older entries for those names. Otherwise a resolver would return both
+ * addresses.
+ */
 export function withHosts(text: string, hosts: readonly Host[]): string {
   const names = new Set(hosts.map(({ name }) => name.toLowerCase()));
   const others = text.split('\n').flatMap((line) => {

@@ -38,8 +38,8 @@ export function othersInside(): number[] {
 }
 
 /**
- * Returns the command that runs `args` in new namespaces. It forks nothing, so the program keeps the process id,
- * the terminal and the signals.
+ * Returns the command that runs `args` in new namespaces. The command does not fork, so the program keeps the process id, the
+ * terminal and the signals.
  */
 export function inNamespaces(needs: readonly Need[], args: readonly string[]): [string, ...string[]] {
   const hasNetwork = needs.includes('network');
@@ -73,8 +73,8 @@ function keepsFilesInSharedMemory(args: readonly string[]): boolean {
 }
 
 /**
- * Returns the arguments to put before a member's program, so that it cannot change the namespaces. The program is also killed
- * with this process, even if the guard process is gone.
+ * Returns the arguments to put before a member's program, so that the program cannot change the namespaces. The kernel also kills
+ * the program when this process dies. That works without the guard process.
  * @param user default: that of this process
  */
 export function withoutCapabilities(user: SystemUser | undefined): string[] {

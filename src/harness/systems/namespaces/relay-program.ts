@@ -19,7 +19,7 @@ const pathOf = socketsIn(folder);
 const server = createServer({ allowHalfOpen: true }, (socket) => void serve(socket).catch(() => socket.destroy()));
 server.listen(pathOf(RELAY_SOCKET), () => process.stdout.write('ready\n'));
 
-// Detect the end of the run by a change of the parent PID. A pipe cannot be used, because none survives the run's execve.
+// Detect the end of the run by a change of the parent PID. A pipe cannot be used, because no pipe survives the run's execve.
 const stopPolling = every(systemClock, POLL_INTERVAL_MS, () => {
   if (process.ppid === Number(run)) return;
   stopPolling();

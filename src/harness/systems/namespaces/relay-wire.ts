@@ -23,7 +23,7 @@ export type ListenAnswer = { readonly port: number } | { readonly code: string |
 
 export const RELAY_SOCKET = 'relay';
 
-/** Returns the paths of sockets in `folder`. They stay within the 107 bytes that Linux allows. */
+/** Returns a function that gives the path of a Unix socket in `folder`. The paths stay within the 107 bytes that Linux allows. */
 export function socketsIn(folder: string): (name: string) => string {
   const file = openSync(folder, 'r');
   return (name) => `/proc/self/fd/${file}/${name}`;

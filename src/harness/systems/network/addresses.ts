@@ -19,14 +19,14 @@ export function directAddressAt(index: number): string {
   return `10.77.1.${FIRST_MEMBER + index}`;
 }
 
-/** Returns a locally administered MAC address. A member's direct address has the same one as its normal address. */
+/** Returns a locally administered MAC address. A member's direct address has the same MAC address as its normal address. */
 export function macOf(address: string): string {
   return `02:00:0a:4d:00:${Number(address.split('.')[3]).toString(16).padStart(2, '0')}`;
 }
 
 /**
- * Rules of nftables that turn direct addresses into real ones and back. They use NAT, because newer
- * kernels let only the machine's root edit packets. The load's connections are not tracked.
+ * nftables rules that translate a member's direct address (the one that only the harness uses) into its normal address, and back.
+ * The rules use NAT, because newer kernels let only the machine's root edit packets. The load's connections are not tracked.
  */
 export const DIRECT_RULES = `table ip direct {
   chain out {

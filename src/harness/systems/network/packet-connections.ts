@@ -43,8 +43,8 @@ export class PacketConnections {
   }
 
   /**
-   * Destroys the TCP connections of these paths. Both sockets are destroyed, because another fault may drop the RST packet from
-   * the first. Members' sockets go first, so that the load receives that RST.
+   * Destroys the TCP connections of these paths. Both sockets are destroyed, because another fault may drop the RST packet that
+   * the first socket sends. Members' sockets go first, so that the load receives that RST.
    * @param which `dialled` destroys only the socket that opened a connection
    */
   async destroy(paths: readonly Path[], which: 'all' | 'dialled'): Promise<Listing> {
@@ -59,7 +59,8 @@ export class PacketConnections {
   }
 
   /**
-   * Adds broken connections to the reset counts, and returns their number. Each counts only for the first path that it serves.
+   * Adds broken connections to the reset counts, and returns their number. A connection that belongs to several paths (pairs of
+   * sender and receiver) counts only for the first path.
    */
   countResets(paths: readonly Path[], broken: Listing): number {
     const counted = new Set<string>();

@@ -26,7 +26,7 @@ export interface PacketControlOptions {
   readonly run?: RunCommand;
 }
 
-/** Starts to count the packets of every direction. @throws LaunchError */
+/** Starts to count the packets from every sender to every receiver. @throws LaunchError */
 export async function packetControl(options: PacketControlOptions): Promise<PacketControl> {
   const control = new PacketControl(options);
   await control.open();
@@ -144,7 +144,7 @@ export class PacketControl implements NetworkControl {
   }
 
   /**
-   * Measures the latency of a direction.
+   * Measures the latency from a sender to a receiver.
    * @param address where the sender reaches the receiver. Default: the receiver's first address
    */
   async probe(direction: Direction, messages: number, timeoutMs: number, address?: string): Promise<readonly number[]> {
@@ -176,7 +176,7 @@ export class PacketControl implements NetworkControl {
     });
   }
 
-  /** Returns the paths that a fault blocks now. */
+  /** Returns the paths (pairs of sender and receiver) that a fault blocks now. */
   blocked(): Path[] {
     return [...this.#paths.values()].filter((path) => this.#ruleOf(path).block !== undefined);
   }
@@ -193,7 +193,8 @@ export class PacketControl implements NetworkControl {
 
   async #add(layer: Layer): Promise<void> {
     const cut = layer.filter(([, { block }]) => block === 'cut').map(([path]) => path);
-    // Count the connections that a cut breaks by listing them before and after. Busy ones break before `ss --kill` finds them.
+    // A rule with `block: 'cut'` breaks connections. Count them by listing the connections before and after the rule is applied.
+    // `ss --kill` cannot count them, because busy connections break before it finds them.
     const before = cut.length === 0 ? undefined : await this.#connections.list();
     this.#layers.add(layer);
     await this.#enforce(layer);
@@ -212,8 +213,8 @@ export class PacketControl implements NetworkControl {
   }
 
   /**
-   * Updates the kernel after one fault's rules (`changed`) were added or removed. Each of its paths gets the combination of all
-   * active rules.
+   * Updates the kernel after one fault's rules (`changed`) were added or removed. Each path (pair of sender and receiver) in
+   * `changed` gets the combination of all active rules.
    */
   async #enforce(changed: Layer): Promise<void> {
     const rules = changed.map(([path]) => [path, this.#ruleOf(path)] as const);
@@ -245,7 +246,10 @@ export class PacketControl implements NetworkControl {
     return this.#ends.map((end) => refusalRules(end, cut));
   }
 
-  /** Makes senders under packet loss send packets of normal size. TCP would otherwise pass up to 64 KiB as one packet. */
+  /**
+   * Limits senders to packets of normal size while a packet loss fault affects them. TCP would otherwise pass up to 64 KiB as one
+   * packet.
+   */
   async #splitPackets(): Promise<void> {
     const lossy = new Set([...this.#layers].flat().flatMap(([{ sender }, rule]) => (rule.lossProbability ? [sender] : [])));
     const changed = this.#ends.filter((end) => lossy.has(end) !== this.#splitting.has(end));
@@ -265,7 +269,8 @@ export class PacketControl implements NetworkControl {
     };
     const nextMs = this.#clock.now() + everyMs;
     await this.#reset(paths);
-    // A failed reset ends the series. The counters show how many resets happened.
+    // If a reset fails, no further resets are scheduled. The error is ignored, because the counters show how many resets
+    // happened.
     const cancel = this.#clock.scheduleBackground(Math.max(0, nextMs - this.#clock.now()), () => {
       this.#inTurn(again).catch(() => {});
     });
@@ -295,7 +300,7 @@ export class PacketControl implements NetworkControl {
     throw new LaunchError(`the network has no direction ${directionKey(direction)}; it connects only ${ends}`);
   }
 
-  /** Runs changes one at a time, because each is computed from the rules that are active when it starts. */
+  /** Runs changes one at a time, because each change is computed from the rules that are active when it starts. */
   async #inTurn<T>(change: () => Promise<T>): Promise<T> {
     this.#assertOpen();
     const done = this.#lastChange.then(change);

@@ -13,7 +13,9 @@ export const PROBE_PORT = 61_999;
 /** Packets with this mark are routed through the relay process that delays them. */
 export const DELAY_MARK = 0x77;
 
-/** Maximum number of lines in one nft transaction. Without root, it must fit into a socket's buffer, often 208 KiB. */
+/**
+ * Maximum number of lines in one nft transaction. Without root, the transaction must fit into a socket's buffer, often 208 KiB.
+ */
 const MAX_LINES = 800;
 /** IP protocol number of IGMP. The name is not used, because nft looks it up in a file that a container may lack. */
 export const IGMP = 2;
@@ -49,7 +51,8 @@ export function openFilter(paths: readonly Path[]): Command[] {
       `add map ${TABLE} copies { type ipv4_addr . ifname : verdict; }`,
       `add chain ${TABLE} forward { type filter hook forward priority 0; }`,
       `add rule ${TABLE} forward ip saddr . ip daddr vmap @unicast`,
-      // The bridge copies a broadcast or multicast to each port. IGMP is sent by the kernel, not by the members.
+      // The bridge copies a broadcast or multicast to each port, so match each copy by its sender and its output port. Skip IGMP,
+      // which is sent by the kernel and not by the members.
       `add rule ${TABLE} forward meta pkttype { broadcast, multicast } ip protocol != ${IGMP} ip saddr . oifname vmap @copies`,
     ],
     ...paths.map((path) => [`add chain ${TABLE} path${path.number}`, ...pathRules(path, {}), ...pathElements(path)]),
@@ -97,9 +100,9 @@ export function pathRules({ number }: Path, { block, lossProbability, delayMs, j
 }
 
 /**
- * Returns the nft commands that reject a member's TCP packets with a reset. A connection needs both directions, so a cut refuses
- * it no matter which side opens it.
- * @param cut all paths that are cut
+ * Returns the nft commands that reject a member's TCP packets with a reset. A TCP connection needs traffic in both directions. So
+ * if either direction between two members is blocked, connections are rejected no matter which member opens them.
+ * @param cut all paths (pairs of sender and receiver) that are blocked with `block: 'cut'`
  */
 export function refusalRules(end: End, cut: readonly Path[]): string[] {
   const chain = `${PORT_TABLE} refuse-${end.device}`;

@@ -11,8 +11,8 @@ export function closesConnection(packet: Buffer): boolean {
 }
 
 /**
- * Writes the checksum of TCP or UDP (RFC 1071). The kernel leaves it to the device, and a virtual
- * device never computes it. Fragments already have theirs.
+ * Writes the checksum of TCP or UDP (RFC 1071). The kernel leaves the checksum to the network device, and a virtual device never
+ * computes it. Fragmented packets already have their checksum.
  */
 export function completeChecksum(packet: Buffer): void {
   const protocol = packet[9];
@@ -24,7 +24,7 @@ export function completeChecksum(packet: Buffer): void {
   let sum = protocol + (end - start) + sumOfWords(packet, 12, 20) + sumOfWords(packet, start, end);
   while (sum > 0xff_ff) sum = (sum & 0xff_ff) + (sum >>> 16);
   const checksum = ~sum & 0xff_ff;
-  // To UDP, 0 means that there is no checksum.
+  // In UDP, 0 means "no checksum", so a computed checksum of 0 is written as 0xffff.
   packet.writeUInt16BE(checksum === 0 && protocol === UDP ? 0xff_ff : checksum, field);
 }
 

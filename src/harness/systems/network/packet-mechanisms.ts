@@ -1,4 +1,4 @@
-// The kernel features that each packet fault needs. The probes run the real rules.
+// The kernel features that each packet fault needs. Each feature is tested with the same rules that the faults use.
 
 import { CLIENT, type LinkRule } from '../links/rule.ts';
 import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';

@@ -1,4 +1,4 @@
-// Measures the latency between two members with UDP. This process holds a socket in each one's network namespace, so one clock
+// Measures the latency between two members with UDP. This process holds a socket in each member's network namespace, so one clock
 // sees a message leave and arrive.
 
 import { createSocket, type Socket } from 'node:dgram';
@@ -19,7 +19,10 @@ const HAND_OVER = `
 export class PacketProbes {
   readonly #clock: Clock;
   readonly #sockets = new Map<End, Promise<Socket>>();
-  /** Sockets in the old namespaces of restarted containers. They stay open, because a probe may still use one. */
+  /**
+   * Sockets in the old namespaces of restarted containers. The sockets stay open, because a latency probe may still be using
+   * them.
+   */
   readonly #former: Promise<Socket>[] = [];
   /** Callbacks for the probes in transit, by the text of their messages. */
   readonly #awaited = new Map<string, () => void>();
@@ -46,7 +49,7 @@ export class PacketProbes {
     return samplesMs;
   }
 
-  /** Opens the probe sockets in advance, because that starts a program for each member. */
+  /** Opens the probe sockets in advance, because opening them is slow: it starts a program for each member. */
   async prepare(ends: readonly End[]): Promise<void> {
     await Promise.all(ends.map((end) => this.#socketAt(end)));
   }

@@ -1,8 +1,9 @@
-// Limits bandwidth with tc. Each limited direction has a token bucket on the bridge port of its receiver.
+// Limits bandwidth with tc. Each limited direction (the traffic from one sender to one receiver) has a token bucket on the bridge
+// port of its receiver.
 
 import type { End, Path, RunCommand } from './packet-ends.ts';
 
-/** Size of an Ethernet frame. The token bucket must hold at least one, and splits larger packets. */
+/** Size of an Ethernet frame. The token bucket must hold at least one frame, and splits larger packets. */
 const FRAME_BYTES = 1_514;
 /** The token bucket holds the traffic of this much time, so that a slightly late timer costs no bandwidth. */
 const BURST_MS = 10;
@@ -98,7 +99,8 @@ export function rootCommand({ device }: End): string {
 
 /**
  * Returns the tc commands that limit a path.
- * @param isToLoad whether the receiver is the load. It shares its port with the harness, whose traffic is never limited
+ * @param isToLoad whether the receiver is the load. The load shares its bridge port with the harness, whose traffic is never
+ *   limited
  */
 export function queueCommands(path: Path, bytesPerSecond: number, isToLoad: boolean): string[] {
   const [port, flow] = classOf(path);

@@ -11,7 +11,7 @@ import { DELAY_MARK, nft, PORT_TABLE } from './packet-filter.ts';
 import { Helper } from './packet-helper.ts';
 import type { RelayRule } from './packet-relay-program.ts';
 
-/** The two ends of the veth pair to the relay. It exists only in the run's own namespaces. */
+/** IP addresses of the two ends of the veth pair to the relay. The pair exists only in the run's own namespaces. */
 const [NEAR, FAR] = ['192.0.2.1', '192.0.2.2'];
 const VXLAN_PORT = 4_789;
 const DEVICE = 'wt-relay';

@@ -1,5 +1,5 @@
-// A private network: one bridge in the run's namespace, and for each member a namespace with an
-// address and a host name. Only open files hold them, so nothing outlives the run and its members.
+// A private network: one bridge in the run's namespace, and for each member a namespace with an address and a host name. Only
+// open file descriptors keep those namespaces alive, so nothing outlives the run and its members.
 
 import { closeSync, existsSync, openSync, writeFileSync } from 'node:fs';
 import { assert, known } from '../../../runtime/assert.ts';
@@ -112,7 +112,8 @@ export class PrivateNetwork {
   async #build(ids: readonly string[]): Promise<void> {
     const addresses = ids.map((_, at) => addressAt(at));
     await ip([`link add ${BRIDGE} group 1 arp off type bridge mcast_snooping 0`]);
-    // The kernel would remove the veth pairs too late for the next network. Deleting their group removes them at once.
+    // Delete the veth pairs now, by their device group. The kernel would remove them by itself, but not before the next network
+    // needs their names.
     this.#cleanup.defer(async () => void (await ip(['link delete group 1'])));
     const made = await Promise.allSettled(ids.map((id, at) => this.#makeMachine(id, at, addresses)));
     this.#machines = made.map((each) => {
@@ -181,8 +182,8 @@ export class PrivateNetwork {
 }
 
 /**
- * Runs in a member's new namespaces, and holds them until its input closes. Ports such as 80 need
- * no capability there, unless a container has made /proc/sys read-only.
+ * Shell script that runs in a member's new namespaces, and keeps them alive until its input closes. It also lets the member bind
+ * ports such as 80 without a capability, unless a container has made /proc/sys read-only.
  */
 const SET_UP = `hostname "$1"
 printf '%s\\n' "$2" | ip -batch -
@@ -190,15 +191,16 @@ printf '%s\\n' "$2" | ip -batch -
 echo ready
 read -r _`;
 
-/** Returns the commands that bring a device up without an IPv6 address, through which members could bypass a fault. */
+/** Returns the commands that bring a device up without an IPv6 address. Members could use IPv6 to bypass a fault. */
 export function bringUp(device: string): string[] {
   const hasIpv6 = existsSync('/proc/net/if_inet6');
   return [...(hasIpv6 ? [`link set ${device} addrgenmode none`] : []), `link set ${device} up`];
 }
 
 /**
- * Returns commands for fixed neighbour entries, which need no ARP. A member that is cut off then stays silent, is reachable again
- * at once, and takes no room in the kernel's ARP table, which all namespaces share.
+ * Returns commands that add fixed neighbour entries, so that no ARP is needed. This has three effects. Packets to a disconnected
+ * member vanish without an error. The member is reachable at once when it is reconnected. And the entries take no room in the
+ * kernel's ARP table, which all namespaces share.
  */
 function neighbours(addresses: readonly string[], device: string): string[] {
   return addresses.map((address) => `neighbour add ${address} lladdr ${macOf(address)} dev ${device} nud permanent`);

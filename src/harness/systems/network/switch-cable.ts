@@ -1,5 +1,5 @@
-// One container's connection to the switch (its cable): a second device in the container's network namespace, and
-// routes that send its packets for other members there. Its own devices and addresses stay.
+// One container's connection to the switch (its cable): a second device in the container's network namespace, and routes that
+// send its packets for other members through that device. The container's own devices and addresses stay.
 
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
@@ -59,15 +59,15 @@ export class Cable {
     this.#loose = `loose${number}`;
   }
 
-  /** Returns the `ip` commands that create the cable in the switch. */
+  /** Returns the `ip` commands that create the cable (the veth pair for one container) in the switch's namespace. */
   making(bridge: string): string[] {
     const { device } = this.end;
     return [`link add ${device} master ${bridge} type veth peer name ${this.#loose}`, ...bringUp(device)];
   }
 
   /**
-   * Moves the cable to a container that has started. Its port in the switch stays, with its rules and queues. Nothing passes
-   * before `route` is called.
+   * Moves the cable (a veth pair) to a container that has started. The cable's port in the switch stays, with its rules and
+   * queues. Nothing passes before `route` is called.
    * @param namespace the cable takes ownership of it
    * @returns the path of the namespace that has the cable
    */
@@ -103,8 +103,8 @@ export class Cable {
   }
 
   /**
-   * Drops packets from other members that bypass the switch, as they do from a member's start until it has its cable. Broadcasts
-   * and multicasts always bypass it, so they are dropped only from blocked senders.
+   * Drops other members' packets that bypass the switch. Packets bypass the switch from a member's start until the member is
+   * connected to it. Broadcasts and multicasts always bypass the switch, so they are dropped only from blocked senders.
    * @param members addresses of all members
    * @param blocked addresses that must not reach this member
    */

@@ -1,4 +1,4 @@
-// The program of the switch's container. It takes commands on its standard input, and ends with it.
+// The program of the switch's container. It takes commands on its standard input, and exits when that input closes.
 
 import '../../../runtime/node-22.ts';
 import { readlinkSync } from 'node:fs';

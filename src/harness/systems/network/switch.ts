@@ -49,7 +49,8 @@ export class Switch {
     return this.#inTurn(async () => {
       const taken = new Set([...others, ...running.flatMap(({ addresses }) => addresses.map(({ address }) => address))]);
       const places = new Map<End, Pick<End, 'addresses' | 'namespace'>>();
-      // A member that is down keeps its addresses until others get them, so that its faults stay in effect.
+      // A member that is down keeps its addresses until other containers get them, so that the faults on that member stay in
+      // effect.
       for (const { end } of this.#cables.values())
         places.set(end, { addresses: end.addresses.filter((address) => !taken.has(address)), namespace: end.namespace });
       const plugged: (readonly [Cable, RunningContainer])[] = [];
@@ -60,7 +61,7 @@ export class Switch {
         places.set(cable.end, { addresses, namespace: await cable.plugInto(namespace) });
         plugged.push([cable, container]);
       }
-      // Update the fault rules with the new addresses first, before any packet is routed from them.
+      // Update the fault rules with the new addresses first, so that no packet from a new address escapes a fault.
       await this.control.move(places);
       const addresses = plugged.flatMap(([{ end }]) => end.addresses);
       await ip([
@@ -70,7 +71,8 @@ export class Switch {
       await Promise.all(plugged.map(([cable, container]) => cable.route(container.addresses, others)));
       this.#running = new Map(plugged.map(([, container]) => [container.member, container]));
       await this.#closeOtherWays();
-      // Start the delay helpers only at the first wiring, before the load. Later, this would delay a member's restart.
+      // Start the delay helpers only when the containers are first connected, before the load. Starting the helpers later would
+      // delay a member's restart.
       if (this.#isDelayDue) await this.control.prepareDelay();
       this.#isDelayDue = false;
     });

@@ -70,8 +70,8 @@ export function plainImageName(): string {
 }
 
 /**
- * Returns an image's name. Agent images have their own, because `doctor --clean` removes old images named 'windtunnel', and
- * cannot know which ones agents still need.
+ * Returns an image's name. Agent images get a different name, because `doctor --clean` removes old images named 'windtunnel', and
+ * cannot know which images agents still need.
  */
 function nameOf({ hash }: ImageContent, options: ImageOptions): string {
   const all = createHash('sha256').update([hash, baseOf(options), options.platform].join('\n'));

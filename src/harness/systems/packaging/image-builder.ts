@@ -91,7 +91,8 @@ export function engineBuilder(engine: ContainerRuntimeClient): ImageBuilder {
     async build({ folder, name, base, platform, variables, signal }) {
       let log = '';
       try {
-        // Pull the base image first. A pull through Testcontainers uses the user's registry logins, and a build does not.
+        // Pull the base image first. A pull through Testcontainers uses the user's registry logins, but a pull during a build
+        // does not use them.
         const { ImageName } = await import('testcontainers');
         await engine.image.pull(ImageName.fromString(base), { force: false, platform });
         const options = { t: name, buildargs: variables, forcerm: true, networkmode: 'none', abortSignal: signal };

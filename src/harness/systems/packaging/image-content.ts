@@ -39,7 +39,7 @@ export function imageContent(wanted: readonly WantedPackage[]): ImageContent {
   const ours = store.add(needed, join(APP, 'node_modules'));
   const theirs = store.add(wanted, 'node_modules');
   const files = [...placed(us, ourFiles(us.folder)), ...theirs.flatMap((each) => placed(each, filesOf(each)))];
-  // The scenarios' packages come last, so that a build with other packages finds all other steps in its cache.
+  // The scenarios' packages come last, so that a build with other packages can reuse all earlier steps from the build cache.
   const steps = wanted.length === 0 ? [] : ['COPY node_modules /node_modules', ...addonCheck(wanted, theirs)];
   const dockerfile = [readFileSync(join(us.folder, 'Dockerfile'), 'utf8'), ...steps, ''].join('\n');
   // Dependencies enter the hash only through their symlink paths, which contain the versions. Hashing their files would be slow.

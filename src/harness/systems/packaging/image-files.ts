@@ -13,7 +13,8 @@ export function placed({ folder, place }: StoredPackage, paths: readonly string[
 }
 
 /**
- * Copies files and creates symbolic links below `root`. All files are made world-readable, because the image's user owns none.
+ * Copies files and creates symbolic links below `root`. All files are made world-readable, because the image's user owns none of
+ * them.
  */
 export async function writeFiles(
   root: string,

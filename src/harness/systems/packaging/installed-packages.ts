@@ -39,7 +39,7 @@ export interface InstalledPackage {
 
 export const OUR_NAME = '@windtunnel/harness';
 
-/** Matches files that hold credentials. They are never copied into an image: a package has them only by accident. */
+/** Matches files that hold credentials. They are never copied into an image: a package contains such files only by accident. */
 const PRIVATE = /^(\.env(\..*|rc)?|\.npmrc|\.yarnrc(\.yml)?|\.netrc|\.git)$/;
 
 /** Returns `folder` and all its ancestors, nearest first. */

@@ -1,5 +1,5 @@
-// Packages go into an image as they were installed, so their native addons may be for another
-// platform or Node version. The build tries them in the image, where bin/check-addons.js runs.
+// Packages go into an image as they were installed, so their native addons may be for another platform or Node version. The build
+// runs bin/check-addons.js inside the image to test those addons.
 
 import { join } from 'node:path';
 import { dependenciesOf, filesOf, type InstalledPackage } from './installed-packages.ts';

@@ -52,7 +52,8 @@ export class PackageStore {
     for (const owner of added) {
       const beside = owner.place.slice(0, -owner.name.length);
       for (const found of dependenciesOf(owner).filter(({ folder }) => folder !== owner.folder)) {
-        // A package may depend on another version of itself.
+        // A package may depend on another version of itself. That dependency cannot lie beside the package under the same name,
+        // so it goes into the package's own node_modules.
         const path = found.name === owner.name ? join(owner.place, 'node_modules', found.name) : join(beside, found.name);
         this.links.set(path, placeOf(found));
       }

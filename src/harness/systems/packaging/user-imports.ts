@@ -15,7 +15,7 @@ export interface ImportedPackage extends InstalledPackage {
   readonly importer: string;
   /** The specifiers by which the package is imported: 'pg', 'lodash/fp.js'. */
   readonly specifiers: readonly string[];
-  /** Whether static imports lead to the package. If not, it may never be needed. */
+  /** Whether the package is reached through static imports alone. If not, the package may never be needed. */
   readonly isEager: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface LooseEnd {
   readonly importer: string;
   /** Text that follows the importer's name: "imports 'pg', which is not installed". */
   readonly problem: string;
-  /** Whether the scenario cannot be loaded because of it. */
+  /** Whether this import keeps the scenario from loading. */
   readonly isFatal: boolean;
 }
 
@@ -70,7 +70,7 @@ export function userImports(entries: readonly string[]): UserImports {
       note({ importer: path, problem: `cannot be read: ${errorMessage(error)}`, isFatal: false });
     }
     for (const each of written) follow(path, each, isEager && each.kind === 'static');
-    // Imports that have already run reveal the values of computed imports.
+    // Also follow the imports that this module has already made, because they reveal what its computed imports resolve to.
     for (const [specifier, kind] of specifiersImportedBy(path)) follow(path, { specifier, kind, isComputed: false }, false);
   };
 
@@ -97,7 +97,7 @@ function filesLike(pattern: string, importer: string): string[] {
 /** Returns the installed package that an import refers to, if any. @param file the file that the import resolves to, if known */
 function packageOf(specifier: string, importer: string, file: string | undefined): InstalledPackage | undefined {
   if (file?.startsWith(OUR_FOLDER)) return undefined;
-  // An alias such as '#db' has the package's name only in the path that it leads to.
+  // For an alias such as '#db', the package's name appears only in the path that the alias resolves to.
   const names = [specifier, ...(file === undefined || isUserFile(file) ? [] : file.split('/node_modules/').slice(-1))];
   return names
     .flatMap((name) => packageNameOf(name) ?? [])

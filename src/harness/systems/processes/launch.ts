@@ -25,7 +25,7 @@ export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environmen
   readonly tracing?: TraceReceiverAddresses | undefined;
 }
 
-/** First port for services that name none. On a private network, every port is free. */
+/** First port for services that specify no port. No search is needed, because on a private network every port is free. */
 const FIRST_PRIVATE_PORT = 8_000;
 
 /** Starts the members, and resolves when all are ready. @throws LaunchError; everything that was started is then stopped */

@@ -113,13 +113,14 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     }
     if (returned === undefined) return `its \`${name}\` returned`;
     const args = checked(`${this.id}: ${name}`, command, returned);
-    // When a program exits, all processes with its `MARK` value are killed. So the step needs another value than the member.
+    // When a program exits, all processes with its `MARK` value are killed. So the step needs its own `MARK` value, or its exit
+    // would kill the member too.
     await this.#runToEnd(args, failure, `${this.#mark}/${name}`);
     return `its \`${name}\` ran ${args[0]}, which succeeded`;
   }
 
   async leave(): Promise<Departure> {
-    // Some programs end by themselves when they are removed from their cluster.
+    // Expect an exit from now on, because some programs exit by themselves when they are removed from their cluster.
     this.exitExpected = true;
     const step = await this.runStep('leave').catch((error: unknown) => {
       this.exitExpected = false;

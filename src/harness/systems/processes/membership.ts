@@ -17,7 +17,7 @@ export function membershipOf({ places, absent, server }: MembershipOptions): Mem
     async join(member) {
       if (!absent.has(member)) throw new LaunchError(`${member} cannot join, because it belongs to the system already`);
       await server(member).start();
-      // The member counts as present from here on, even if the step fails.
+      // The member counts as present from here on, even if its `join` function fails.
       absent.delete(member);
       return server(member).runStep('join');
     },

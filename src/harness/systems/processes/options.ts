@@ -53,8 +53,8 @@ export interface Service extends CommonService<ProcessMember> {
   /** User to run as, for programs such as PostgreSQL that refuse to run as root. Ignored unless the harness is root. */
   readonly user?: string;
   /**
-   * Port of a program that has a fixed one. Several members can have the same only on a private
-   * network. Default: a free port.
+   * Port of a program that always listens on the same port. Several members can use the same port only on a private network.
+   * Default: a free port.
    */
   readonly port?: number;
   /** Further ports that each member needs: names of free ones, or fixed ones as `{ peer: 2380 }`. */

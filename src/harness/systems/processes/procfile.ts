@@ -37,7 +37,7 @@ export const procfile = defineSystem({
     const cwd = dirname(path);
     return processes({
       ...Object.fromEntries(others.map(([name, command]) => [name.replaceAll('_', '-'), serviceOf(command, cwd, 'started')])),
-      // Last, because requests go to the last service.
+      // `web` comes last, because requests that name only a path go to the last service.
       ...(web !== undefined && {
         [WEB]: { ...serviceOf(web, cwd, 'tcp'), ...(release !== undefined && { prepare: () => shell(release) }) },
       }),

@@ -1,6 +1,6 @@
-// Starts a cluster of Windtunnel nodes with Testcontainers. Each node has a container and a volume, and
-// the links have a container. This process and the generators reach the nodes at published ports.
-// Containers reach one another by name.
+// Starts a cluster of Windtunnel nodes with Testcontainers. Each node has a container and a volume. The links (proxies for
+// network faults) share one more container. This process and the generators reach the nodes at published ports. Containers reach
+// one another by name.
 
 import { mkdirSync } from 'node:fs';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -219,7 +219,10 @@ function addresses(host: string, grpc: number, http: number) {
   return { grpc: `${host}:${grpc}`, http: `${host}:${http}` };
 }
 
-/** Points loopback URLs at the host, since a container has its own loopback. @throws LaunchError */
+/**
+ * Rewrites loopback URLs so that they refer to the host machine, because a container has its own loopback.
+ * @throws LaunchError
+ */
 function fromContainers(tracing: MemberTracing | undefined): MemberTracing | undefined {
   const destination = tracing?.destination;
   switch (destination?.kind) {

@@ -20,14 +20,16 @@ export interface NodeClusterOptions extends LocalSystemOptions {
   readonly nodes: number;
   /** Returns extra environment variables for a node. Tests use them to select deliberately faulty variants. */
   readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
-  /** Whether faults may be injected. Default false: nodes that are only measured refuse them. */
+  /** Whether faults may be injected. Default false, so nodes that are only measured refuse faults. */
   readonly faultControl?: boolean;
   /** Tracing settings of the nodes. Default: nothing is traced. */
   readonly tracing?: MemberTracing | undefined;
   /** Number of initial voters, counting from n1. Others can be added later. Default: all. */
   readonly voters?: number | undefined;
   readonly nodeArguments?: readonly string[] | undefined;
-  /** Receives nodes that fail to start while a majority starts. Default: the cluster then fails. */
+  /**
+   * Called for each node that fails to start, provided that a majority starts. Default: any failed start fails the whole cluster.
+   */
   readonly onFailedStart?: ((node: string, error: Error) => void) | undefined;
 }
 
@@ -54,7 +56,7 @@ export abstract class NodeCluster extends LocalSystem<NodeProcess> {
     super(options.clock);
     this.#options = options;
     this.#places = places;
-    // The harness does not track which nodes vote. If only some do, it cannot expect an election.
+    // The harness does not track which nodes vote. If only some nodes vote, the harness cannot expect an election.
     this.roles = reportedRoles(this.log, this.clock, { elects: (options.voters ?? Infinity) >= places.length });
   }
 

@@ -98,7 +98,7 @@ export class NodeProcess extends ServerProcess {
     this.#requests.set(request, answer);
     const what = `${injection.inject}${injection.inject === 'none' ? ` of ${injection.of}` : ''}`;
     const fills = injection.inject === 'full-disk';
-    // The exit is expected from now on, because the node may end as soon as the fault is in force.
+    // The exit is expected from now on, because the node may end as soon as its disk is full.
     if (fills) this.exitExpected = true;
     input.write(`${JSON.stringify({ request, ...injection })}\n`);
     try {
@@ -122,7 +122,10 @@ export class NodeProcess extends ServerProcess {
     return spawn(['node', ...args]);
   }
 
-  /** Stops the node by closing stdin. A signal would first make it hand over its leadership, to a node that is stopping too. */
+  /**
+   * Stops the node by closing stdin. A signal would first make the node hand over its leadership, which is pointless because all
+   * other nodes are stopping too.
+   */
   protected override endWithAll({ stdin }: ProcessHandle): void {
     stdin.end();
   }

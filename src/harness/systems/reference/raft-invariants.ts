@@ -4,7 +4,10 @@
 import type { InvariantVerdict } from '../running-system.ts';
 import type { ClusterEvent } from './node-process.ts';
 
-/** An event that the invariant check reads. Each node's events are sorted by time, which is used only in explanations. */
+/**
+ * An event that the invariant check reads. Each node's events are in order of time. The timestamps themselves are used only in
+ * explanations.
+ */
 export type NodeEvent = Exclude<ClusterEvent, { type: 'traces' | 'got-snapshot' | 'log-cut' }>;
 
 type Applied = NodeEvent & { readonly type: 'applied' };
@@ -53,7 +56,7 @@ class InvariantCheck {
   readonly #latestApplied = new Map<string, Applied>();
   readonly #byIndex = new Map<number, Applied>();
   readonly #digested = new Map<number, Applied>();
-  /** Nodes whose database has equalled that of another node after the same entry. */
+  /** Nodes whose database was compared with another node's database at the same log entry, and matched. */
   readonly #compared = new Set<string>();
   #firstMs: number | undefined;
 

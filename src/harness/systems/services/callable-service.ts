@@ -1,4 +1,5 @@
-// Keeps code compiling that was written for earlier releases, and calls a service's functions with a hand-written member.
+// Types that keep older user code compiling. Code written for earlier releases may call a service's functions with a hand-written
+// member object that lacks newer fields.
 
 import type { Released } from '../../result/options/released.ts';
 

@@ -1,4 +1,4 @@
-// The functions that a scenario has given to `onStop`, to close what `ready` and `role` keep open.
+// Keeps the functions that a scenario has passed to `onStop`. They close the connections that `ready` and `role` keep open.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';

@@ -40,7 +40,8 @@ export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolde
 }
 
 export function launchedServices(system: RunningSystem, { services }: ValidSystem): Launched {
-  // Spare members get no load addresses. If they join later, clients can learn of them only from the system itself.
+  // The load is not given the addresses of spare members. If a spare member joins later, clients can learn of it only from the
+  // system itself.
   const present = (members: readonly string[]) =>
     members.filter((member) => !system.membership?.absent().some(({ id }) => id === member));
   const running = (member: string) =>

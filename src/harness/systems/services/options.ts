@@ -19,8 +19,8 @@ export interface Member {
   /** Direct host:port of the member's further ports, by name. */
   readonly endpoints: Readonly<Record<string, string>>;
   /**
-   * host:port at which this member reaches another one: a link that faults can cut, or the other's
-   * own address where they act on packets.
+   * host:port at which this member reaches another one: a link (proxy) that faults can block, or the other member's own address
+   * if faults act on packets.
    * @param to a member ('redis-2'), or a service that has one member ('postgres')
    * @param port name of a further port
    */
@@ -28,8 +28,8 @@ export interface Member {
   /** Addresses of all other members of a service, except spare ones and those that have left. */
   readonly addresses: (service: string, port?: string) => readonly string[];
   /**
-   * Registers a function that closes a client that `ready` or `role` keeps. It is called once, when
-   * the run stops the system, and has 5 s. If it fails, the run prints a warning.
+   * Registers a cleanup function, to close a client that `ready` or `role` keeps open. The function is called once, when the run
+   * stops the system, and has 5 s to finish. If it fails, the run prints a warning.
    */
   readonly onStop: (cleanUp: () => unknown) => void;
 }
@@ -128,8 +128,8 @@ export function commonOptions<M>() {
 export type CommonDefinition<M = Member> = z.output<z.ZodObject<ReturnType<typeof commonOptions<M>>>>;
 
 /**
- * Key of the part that may contain functions. Scenarios are sent to generators and written to
- * run.json, which both skip properties with a symbol as key.
+ * Symbol key of a service's full definition, which may contain functions. Functions cannot be sent to generators or written to
+ * run.json. Both skip properties whose key is a symbol.
  */
 export const definition: unique symbol = Symbol('definition');
 

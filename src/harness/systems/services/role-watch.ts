@@ -19,7 +19,10 @@ export interface RoleWatchOptions {
 /** Polling interval. A measured election may appear up to this much longer than it was. */
 const ASK_EVERY_MS = 100;
 
-/** Polls each member's `role` function until `stop` is called. Each new leader gets a new term, as most systems report none. */
+/**
+ * Polls each member's `role` function until `stop` is called. Each new leader gets a new term, because most systems report no
+ * terms.
+ */
 export class RoleWatch {
   readonly #options: RoleWatchOptions;
   readonly #stop = new AbortController();

@@ -23,7 +23,7 @@ export interface Place<M, D extends Definition<M> = Definition<M>> {
   readonly index: number;
   readonly service: string;
   readonly definition: D;
-  /** The member's addresses on a private network. No fault acts on the direct one. Default 127.0.0.1. */
+  /** The member's addresses on a private network. No fault acts on `directAddress`. Default 127.0.0.1. */
   readonly host?: { readonly address: string; readonly directAddress: string } | undefined;
   /** Ports on its host, by name. A member that does not listen has no `MAIN_PORT`. */
   readonly ports: Readonly<Record<string, number>>;
@@ -77,7 +77,7 @@ export abstract class ServiceSystem<
   /** host:port for other members if there are no links. */
   protected abstract peerAddress(to: P, port: string): string;
 
-  /** Where links between members listen. Members must be able to reach it. */
+  /** The address at which the links (proxies) between members listen. Members must be able to reach that address. */
   protected get linksListen(): string {
     return LINKS_LISTEN;
   }
@@ -225,8 +225,8 @@ export abstract class ServiceSystem<
   }
 
   /**
-   * Calls `act` for each service, after it has finished for the services that `before` lists for it. Rejects with the first
-   * failure.
+   * Calls `act` for each service, in dependency order: a service waits until `act` has finished for all services that `before`
+   * lists for it. Rejects with the first failure.
    */
   async #inOrder(before: ReadonlyMap<string, readonly string[]>, act: (service: string) => Promise<unknown>): Promise<void> {
     const done = new Map<string, Promise<void>>();

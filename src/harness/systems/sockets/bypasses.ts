@@ -1,4 +1,5 @@
-// Finds connections that bypass a fault: sockets that still connect two members, or the load and a member, that it separates.
+// Finds connections that bypass a fault. These are sockets that still connect two members, or the load and a member, although the
+// fault should separate them.
 
 import { CLIENT, type Direction } from '../links/rule.ts';
 import { type End, formatEnd, type IpSocket } from './socket-tables.ts';
@@ -7,7 +8,7 @@ import { isLoopback } from '../../../runtime/loopback.ts';
 export interface OwnedSocket extends IpSocket {
   /** A member, or `CLIENT` for the process that makes the load. */
   readonly owner: string;
-  /** The socket's network namespace. Packets between two namespaces pass through the network that the fault cuts. */
+  /** The socket's network namespace. Packets between two namespaces pass through the network that the fault blocks. */
   readonly network: string;
 }
 
@@ -21,7 +22,7 @@ export interface UnixConnection extends Direction {
 export interface Sockets {
   readonly ip: readonly OwnedSocket[];
   readonly unix: readonly UnixConnection[];
-  /** The lowest and highest port that the kernel gives to sockets that ask for none. */
+  /** The lowest and highest port that the kernel gives to sockets that do not ask for a specific port. */
   readonly ephemeralPorts: readonly [number, number];
 }
 
@@ -64,7 +65,7 @@ export function bypassesOf(sockets: Sockets, blocked: readonly Direction[], link
       return udpServers
         .filter(reaches)
         .map((to) => `has a UDP socket that can reach ${to.owner} at ${formatEnd(to.local)}, and links carry no UDP`);
-    // Both ends of a connection are listed. It is reported for the end that opened it.
+    // Both ends of a connection are listed. The connection is reported only for the end that opened it.
     const direct = (byPort.get(remote.port) ?? []).find(
       (other) => reaches(other) && (listens(other) || !listens(socket)) && receives(other, socket, remote),
     );

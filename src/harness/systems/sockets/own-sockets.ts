@@ -1,13 +1,17 @@
-// Distinguishes the harness's own sockets from those of the load, so that they are not reported as bypassing a fault. Both are in
-// one process, and the harness connects to members directly for `ready`, `role`, metrics and faults.
+// Distinguishes the harness's own sockets from those of the load, so that the harness's sockets are not reported as bypassing a
+// fault. Both kinds of socket are in one process, and the harness connects to members directly for `ready`, `role`, metrics and
+// faults.
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { fstatSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-/** Each thread has its own diagnostics channels, so this one reports none of the load's sockets. */
+/**
+ * Each thread has its own diagnostics channels. The load runs in other threads, so this channel reports none of the load's
+ * sockets.
+ */
 const CHANNEL = 'net.client.socket';
-/** Number of closed sockets to remember, because a sample may still contain one that has just been closed. */
+/** Number of closed sockets to remember, because a sample may still contain a socket that has just been closed. */
 const CLOSED_KEPT = 10_000;
 
 /** Records the sockets that this thread opens, from construction until `close`. */
@@ -31,7 +35,7 @@ export class OwnSockets {
   #follow(socket: Socket): void {
     const inodes = new Set<number>();
     const note = () => {
-      // Node has no public way to a socket's descriptor.
+      // Node has no public API for a socket's file descriptor.
       const descriptor = (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
       if (descriptor < 0) return;
       const { ino } = fstatSync(descriptor);

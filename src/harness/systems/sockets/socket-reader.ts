@@ -67,7 +67,7 @@ export class SocketReader {
     return { ip, unix, ephemeralPorts: ephemeralPorts(), unseen };
   }
 
-  /** Returns each member's PIDs. Finding them is slow, so they are cached until a new process appears on the machine. */
+  /** Returns each member's PIDs. Finding the PIDs is slow, so they are cached until a new process appears on the machine. */
   #processes(families: Owners['families']): (readonly [string, readonly number[]])[] {
     const now = new Set(readdirSync('/proc'));
     if ([...now].some((pid) => !this.#seenPids.has(pid))) this.#pids.clear();

@@ -59,7 +59,8 @@ async function sampleUntil(
       worker.postMessage({ families: Object.fromEntries(running), load, blocked, links } satisfies SampleRequest, []);
       const [sample] = (await once(worker, 'message')) as [SocketSample];
       for (const { from, inode, text } of sample.bypasses) if (from !== CLIENT || !own.has(inode)) bypasses.add(text);
-      // Report sockets as unreadable only if they were so in every sample. A process that is just exiting cannot be read either.
+      // Report sockets as unreadable only if they were unreadable in every sample. A single sample may fail merely because a
+      // process was exiting.
       unseen = (unseen ?? [...new Set(sample.unseen)]).filter((gap) => sample.unseen.includes(gap));
       // Do not scale the pause after the first sample, whose time includes the start of the worker thread.
       const pauseMs = ++samples === 1 ? 0 : PAUSE_PER_SAMPLE * (clock.now() - beganMs);

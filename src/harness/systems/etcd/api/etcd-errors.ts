@@ -63,7 +63,7 @@ export const ETCD_CODES: readonly string[] = [
   'expired',
 ];
 
-/** Statuses that etcd uses only for refused requests. */
+/** gRPC statuses that etcd uses only for requests that it refused, and so did not apply. */
 const REFUSALS: ReadonlySet<status> = new Set([
   status.INVALID_ARGUMENT,
   status.NOT_FOUND,
@@ -88,7 +88,7 @@ function meaningOf({ code, details }: Pick<ServiceError, 'code' | 'details'>): M
   // etcd 3.4 reports this status if it notices the client's deadline before gRPC does.
   if (code === status.UNKNOWN && details === 'context deadline exceeded') return meaning('deadline-exceeded', 'maybe', false);
   const name = (status[code] ?? 'UNKNOWN').toLowerCase().replaceAll('_', '-');
-  // gRPC's own refusals, such as for an unknown method, are definite too.
+  // gRPC's own refusals, such as for an unknown method, also mean that the request was not applied.
   if (REFUSALS.has(code)) return meaning(name, 'definite', false);
   return meaning(name, 'maybe', code === status.UNAVAILABLE);
 }

@@ -1,7 +1,7 @@
 // Runs agents as pods of a Kubernetes cluster, and reaches them through its API server.
 //
-// Nothing stays in the cluster, even if this process dies. Agents end when their run is lost, the
-// cluster then deletes the job, and pods and secret belong to the job.
+// Nothing stays in the cluster, even if this process dies. Agents exit when they lose the connection to their run. The cluster
+// then deletes the job, together with its pods and its secret.
 
 import { BatchV1Api, CoreV1Api, dumpYaml, type V1Pod } from '@kubernetes/client-node';
 import type { Clock } from '../../../../runtime/clock.ts';
@@ -41,7 +41,8 @@ const PERMISSIONS: readonly Permission[] = [
   { verb: 'delete', resource: 'jobs', group: 'batch', purpose: 'removing the agents' },
   { verb: 'create', resource: 'secrets', purpose: "the agents' token" },
   { verb: 'list', resource: 'pods', purpose: 'finding the agents' },
-  // A WebSocket begins with a GET. Newer servers also ask for 'create', as for kubectl.
+  // Port forwarding uses a WebSocket, which begins with a GET and so needs 'get'. Newer API servers also require 'create', as
+  // they do for kubectl.
   { verb: 'get', resource: 'pods/portforward', purpose: 'reaching the agents' },
 ];
 
@@ -87,7 +88,8 @@ export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPo
   return {
     agents,
     async [Symbol.asyncDispose]() {
-      // Checks once more for lost pods: the cluster may know more by now, and a run whose load never began has not checked.
+      // Check once more for agent pods that have ended. The cluster may have more details by now. Also, if the load never began,
+      // no earlier check was made.
       const pods = await view.pods().catch(() => undefined);
       for (const loss of names.flatMap((name) => (pods && lossOf(name, pods)) ?? [])) onStep(loss);
       await rest.disposeAsync();

@@ -29,7 +29,10 @@ export interface Patience {
 
 /** Time for the API server to respond to one request. */
 export const ANSWER_MS = 15_000;
-/** Time for each response after an interruption. It is not 0, because the run still removes what it has created. */
+/**
+ * Time for each response after an interruption. The time is not 0, because the run must still remove the resources that it
+ * created.
+ */
 const LAST_ANSWER_MS = 2_000;
 
 /** A KubeConfig that adds time limits, because the Kubernetes client has none. */

@@ -18,7 +18,7 @@ export interface Chaos {
 }
 
 const KIND = { group: 'chaos-mesh.org', version: 'v1alpha1', plural: 'networkchaos' } as const;
-/** Time after which Chaos Mesh ends the disturbance itself, in case this process has died. */
+/** Time after which Chaos Mesh removes the network fault by itself. This restores the network if the harness has died. */
 const LONGEST = '15m';
 const LIMIT_MS = 30_000;
 const POLL_INTERVAL_MS = 200;
@@ -94,7 +94,7 @@ export class ChaosMesh {
       isInForce: async () => isInjected(await read()),
       lift: async () => {
         await answered(this.#access, `undo what disturbs ${pod}`, this.#api.deleteNamespacedCustomObject(object));
-        // The object disappears when Chaos Mesh has undone the disturbance.
+        // The Chaos Mesh resource disappears when Chaos Mesh has removed the network fault.
         await this.#until(`the disturbance of ${pod} was not undone`, () =>
           read().then(
             () => false,

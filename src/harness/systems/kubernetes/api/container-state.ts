@@ -45,7 +45,7 @@ export function stateOf({ status }: V1Pod, container: string): ContainerState {
   ];
   const { restartCount = 0, containerID, ready, state, lastState } = all.find(({ name }) => name === container) ?? {};
   const last = lastState?.terminated;
-  // In CrashLoopBackOff, the kubelet moves the latest end into `lastState`.
+  // In CrashLoopBackOff, the kubelet moves the status of the latest exit into `lastState`.
   const isHeldBack = state?.waiting !== undefined && last !== undefined && last.containerID === containerID;
   const startedAt = state?.running?.startedAt;
   return {
@@ -62,6 +62,6 @@ export function stateOf({ status }: V1Pod, container: string): ContainerState {
 function endOf(terminated: V1ContainerStateTerminated | undefined): ContainerEnd | undefined {
   if (terminated === undefined) return undefined;
   const { exitCode, reason } = terminated;
-  // The kubelet makes up exit code 137 for a container that it cannot find.
+  // Treat the exit code as unknown in this case: the kubelet invents exit code 137 for a container that it cannot find.
   return { exitCode: reason === 'ContainerStatusUnknown' ? undefined : exitCode, reason };
 }

@@ -1,4 +1,4 @@
-// The manifests of a run's agents: a job with one pod for each, and a secret with their token.
+// The manifests of a run's agents: a job with one pod for each agent, and a secret with their token.
 
 import type { V1Container, V1Job, V1Secret, V1Toleration } from '@kubernetes/client-node';
 
@@ -36,7 +36,10 @@ export interface AgentJob {
 /** Agents listen here on their pod's loopback, which only the API server can reach. */
 export const AGENT_PORT = 7_480;
 
-/** Agents exit if no run has connected this long after the start limit. The first agents must wait for the last to start. */
+/**
+ * Agents exit if no run has connected this long after the start limit. The start limit is included because early agents must wait
+ * until the last agent has started.
+ */
 const SPARE_IDLE_MS = 60_000;
 /** Time after which the cluster deletes an ended job with its pods and its secret. */
 const TTL_SECONDS = 60;
@@ -70,7 +73,7 @@ export function jobOf(job: AgentJob): V1Job {
         spec: {
           restartPolicy: 'Never',
           terminationGracePeriodSeconds: 5,
-          // If the user chose a service account, its own setting decides whether pods get its token.
+          // If the user chose a service account, the account's own setting decides whether pods get the account's token.
           ...(serviceAccount === undefined ? { automountServiceAccountToken: false } : { serviceAccountName: serviceAccount }),
           ...(pullSecrets.length > 0 && { imagePullSecrets: pullSecrets.map((secret) => ({ name: secret })) }),
           ...(tolerations.length > 0 && { tolerations: [...tolerations] }),
@@ -130,7 +133,7 @@ function containerOf({ image, cpu, memory, startLimitMs }: AgentJob): V1Containe
 
 /**
  * Returns the secret with the agents' token.
- * @param jobUid the cluster deletes the secret with this job; undefined if there is none yet
+ * @param jobUid the cluster deletes the secret with this job; undefined if the job does not exist yet
  */
 export function secretOf({ name, namespace, token }: AgentJob, jobUid: string | undefined): V1Secret {
   const owner = jobUid !== undefined && { apiVersion: 'batch/v1', kind: 'Job', name, uid: jobUid };

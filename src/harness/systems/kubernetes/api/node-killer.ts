@@ -1,6 +1,6 @@
 // Sends SIGKILL to containers, from a pod on their node. The Kubernetes API cannot do that: a deleted pod gets SIGTERM first,
 // even with a grace period of 0. Process 1 of a container also ignores SIGKILL from inside, which rules out `exec` and ephemeral
-// containers. Only a process that sees the node's processes (hostPID) can kill it.
+// containers. Only a process that sees the node's processes (hostPID) can kill the container.
 
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
@@ -26,9 +26,9 @@ export interface KillerPlan extends Shell {
 }
 
 /**
- * The killer pod's script. It reads lines 'SIGNAL CONTAINER', and prints for each the number of processes that got the signal. It
- * uses only shell built-ins. The processes are stopped first, so that none sees another one end. CRI-O's monitor, conmon, is
- * skipped: it has the container's id in its cgroup too.
+ * The killer pod's script. It reads lines 'SIGNAL CONTAINER', and prints for each line the number of processes that got the
+ * signal. It uses only shell built-ins. The processes are stopped first, so that no process can react to another one's death.
+ * CRI-O's monitor, conmon, is skipped: it has the container's id in its cgroup too.
  */
 const SCRIPT = `while read -r signal id; do
   pids= count=0
@@ -47,7 +47,10 @@ const START_MS = 60_000;
 const POLL_INTERVAL_MS = 200;
 /** Keep-alive interval, because load balancers close idle connections. */
 const KEEP_ALIVE_MS = 20_000;
-/** Maximum lifetime of a killer pod, in case the run dies before it connects. Otherwise the pod ends when its input closes. */
+/**
+ * Maximum lifetime of a killer pod (the helper that sends SIGKILL). Normally the pod ends when its input closes. This limit ends
+ * the pod if the run dies before connecting to it.
+ */
 const LONGEST_LIFE_SECONDS = 3_600;
 
 export function killerPodOf({ node, image, ofNode, pullSecrets }: KillerPlan): V1Pod {
@@ -91,7 +94,7 @@ export function killerPodOf({ node, image, ofNode, pullSecrets }: KillerPlan): V
   };
 }
 
-/** The killer's container did not run. It may run with another `Shell`. */
+/** The killer pod's container did not run. Starting it with another `Shell` may succeed. */
 export class NoShellError extends KubernetesError {}
 
 export class NodeKiller {
@@ -175,7 +178,8 @@ export class NodeKiller {
     };
     socket.on('close', () => this.#disconnect?.());
     createInterface(output).on('line', (line) => this.#asked.shift()?.resolve(Number(line)));
-    // Sends a test command, because a shell that cannot load its libraries still runs for a moment.
+    // Send a test command to check that the shell works. A running container does not prove that, because a shell that cannot
+    // load its libraries still runs for a moment.
     await this.#ask('0').catch((error: Error) => Promise.reject(new NoShellError(error.message)));
   }
 

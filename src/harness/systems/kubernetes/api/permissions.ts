@@ -15,7 +15,7 @@ export interface Permission {
 }
 
 /**
- * Says which permissions are missing, if any. If the server does not tell, none counts as missing.
+ * Says which permissions are missing, if any. If the server gives no answer for a permission, the permission counts as granted.
  * @throws KubernetesError if the server cannot be reached
  */
 export async function lackOfPermissions(access: ApiAccess, wanted: readonly Permission[]): Promise<string | undefined> {

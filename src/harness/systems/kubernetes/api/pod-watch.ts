@@ -1,5 +1,5 @@
-// Follows the pods that have some labels. A watch that ends is resumed. If the server has forgotten the watch, or
-// it has gone silent, the pods are listed again.
+// Watches the pods that match a label selector. A watch that ends is resumed. If the server can no longer resume the watch, or
+// the watch has gone silent, the pods are listed again.
 
 import { createInterface } from 'node:readline';
 import type { V1Pod, V1PodList } from '@kubernetes/client-node';
@@ -59,7 +59,7 @@ export class PodWatch {
   }
 
   /**
-   * Adds the pods that the watch has not reported yet. Unlike `refresh`, this keeps the watch running, so no change of a known
+   * Adds the pods that the watch has not reported yet. Unlike `refresh`, this keeps the watch running. So no change of a known
    * pod is missed, such as an exit code that appears just before the pod is gone. Never rejects.
    */
   async pollForNewPods(): Promise<void> {

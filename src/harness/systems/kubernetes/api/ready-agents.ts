@@ -49,7 +49,7 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
     if (final !== undefined) throw new KubernetesError(`${count}: ${final.reason}${imageAdvice(pods)}`);
     const reason = silence ?? (await withWarnings(view, job, pods));
     state = reason === '' ? count : `${count}: ${reason}`;
-    // Each state is reported once, because a failing image pull alternates between two.
+    // Each state is reported once, because a failing image pull alternates between two states, which would flood the output.
     if (!said.has(state)) onStep(state);
     said.add(state);
     return undefined;
@@ -59,9 +59,9 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
 }
 
 /**
- * Returns the reason why one of the pods is not ready, or ''. Only events say why a job has no pods (a quota, a
- * policy, a missing account), that a pull secret is missing, or why the last pull failed while the next is
- * awaited.
+ * Returns the reason why one of the pods is not ready, or ''. Reads Kubernetes events too, because only they report three
+ * problems: why a job has no pods (a quota, a policy, a missing account), that a pull secret is missing, and why the last image
+ * pull failed while a retry is pending.
  */
 async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: readonly V1Pod[]): Promise<string> {
   const waiting = pods.filter((pod) => !isReady(pod));
