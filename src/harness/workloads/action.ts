@@ -9,7 +9,7 @@ export interface Call {
   /** Operation name, such as 'read'. */
   readonly operation: string;
   readonly key?: number;
-  /** The argument as in the history: a number, or [from, to] for a cas. */
+  /** The argument as in the history: a number, or [from, to] for a compare-and-set. */
   readonly value?: unknown;
   /** Think time before a user's client is called. It does not count as latency. */
   readonly pauseMs?: number;

@@ -15,13 +15,14 @@ export function serversOf(
   services: SharedContext['services'],
 ): readonly string[] {
   const servers = service === undefined ? usual : known(services?.[service], `the system has the service ${service}`);
-  // The ports cannot be checked earlier, because the ports of a container image are known only after its launch.
+  // Check only here that the service has a server. The scenario's validation cannot, because the ports of a container image are
+  // known only after its launch.
   if (servers.length === 0 && services !== undefined)
     throw new ConfigurationError(`requests go to ${service ?? 'a service'}, but no port is known for it: give it a \`port\``);
   return servers;
 }
 
-/** Returns the members by service, for users' functions. A system without services gets a single one, named 'system'. */
+/** Returns the members by service, for users' functions. A system without services gets a single service, named 'system'. */
 export function servicesOf({ services, httpEndpoints, endpoints }: SharedContext): Readonly<Record<string, readonly string[]>> {
   return services ?? { system: httpEndpoints.length > 0 ? httpEndpoints : endpoints };
 }

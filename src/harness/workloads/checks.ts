@@ -28,9 +28,8 @@ export type CheckAnswer =
   | { readonly reason: string; readonly operations?: readonly Operation[] };
 
 /**
- * Checks the operations of all checked workloads, one workload after another, each in the order in
- * which operations began. A failed assertion (node:assert) is a violation. Any other error makes
- * the verdict `unknown`.
+ * Checks the operations of all checked workloads. `history` is grouped by workload, and each group is in the order in which its
+ * operations began. A failed assertion (node:assert) is a violation. Any other error makes the verdict `unknown`.
  */
 export type CheckFunction = (history: readonly CheckedOperation[]) => CheckAnswer | Promise<CheckAnswer>;
 
@@ -44,9 +43,8 @@ export interface SequentialModel {
   /** The initial state, as JSON. */
   readonly init: unknown;
   /**
-   * Returns the state after an operation, or undefined if its result is impossible in this state.
-   * It may change `state`. `output` is undefined for operations with an unknown outcome. Failed
-   * ones are left out.
+   * Returns the state after an operation, or undefined if its result is impossible in this state. The function may change
+   * `state`. `output` is undefined for operations with an unknown outcome. Failed operations are left out.
    */
   // oxlint-disable-next-line typescript/no-explicit-any -- the state is whatever `init` is.
   readonly step: (state: any, operation: RecordedOperation) => unknown;

@@ -44,15 +44,17 @@ export interface DriverContext extends SharedContext {
   readonly load: string;
   readonly executor: string;
   readonly store: Store | undefined;
-  /** Random numbers for users' functions, equal in all generators. Fork it for each operation that calls such a function. */
+  /**
+   * Random numbers for users' functions, equal in all generators. Fork this stream for each operation that calls such a function.
+   */
   readonly functionRandom: Random;
   /** Gives functions their state, their rows of data and the result of `setup`. */
   readonly users: LoadUsers;
-  /** Whether this generator sets up the system. Only one does. */
+  /** Whether this generator sets up the system. Only one generator of a run does the setup. */
   readonly preparesSystem: boolean;
   /**
-   * Returns a resource that all drivers of the generator share. It calls `connect` only once, or again after a failure. The
-   * resource is closed after the drivers.
+   * Returns a resource that all drivers of the generator share. `connect` is called only once, unless it fails, in which case the
+   * next use calls it again. The resource is closed after the drivers.
    */
   readonly shared: <T extends Closable>(connect: (context: SharedContext) => T | Promise<T>) => Promise<T>;
 }
@@ -108,7 +110,8 @@ export interface MemberReader {
 }
 
 /**
- * Carries out the operations of one load. A virtual user has one operation at a time, so a driver may keep a connection for each.
+ * Carries out the operations of one load. A virtual user has one operation at a time, so a driver may keep a connection for each
+ * user.
  */
 export interface Driver<Operation = PlannedOperation> extends Partial<Closable> {
   readonly invoke: Invoke<Operation>;
@@ -118,17 +121,20 @@ export interface Driver<Operation = PlannedOperation> extends Partial<Closable> 
    */
   send?(operation: Operation, caller: Caller): void;
   /**
-   * Like `invoke`, for a driver that may wait or connect before it calls the system. It calls `calling` just before that, and the
-   * history records the operation from then on.
+   * Like `invoke`, for a driver that may wait or connect before it calls the system. The driver calls `calling` just before it
+   * calls the system, and the history records the operation from then on.
    */
   invokeWhenReady?(operation: Operation, signal: AbortSignal, calling: () => void): Promise<Answer>;
   /** Returns the result so far, if the operation is currently in think time. */
   answerOfPausing?(operation: Operation): Answer | undefined;
-  /** Called when an operation was recorded as cut off, and its result is no longer awaited. */
+  /**
+   * Called when an operation was recorded as cut off (still running when its time to finish was over), and its result is no
+   * longer awaited.
+   */
   cutOff?(operation: Operation): void;
   /**
-   * Sets the receiver of failures between operations, such as the error of a user's timer. It counts
-   * each as one more failed operation. Undefined when the run counts no more.
+   * Sets the receiver of failures between operations, such as the error of a user's timer. The listener counts each failure as
+   * one more failed operation. Pass undefined once the run has stopped counting failures.
    */
   watchFailures?(listener: FailureListener<Operation> | undefined): void;
   /** Whether a user's code may still throw after the last operation, so that the run should wait a moment. */

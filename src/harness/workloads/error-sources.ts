@@ -1,5 +1,5 @@
-// Remembers which request or step threw an error. If the error then fails its operation, the verdict can tell it from errors that
-// the user's code has caught.
+// Remembers which request or step threw an error. If the error then fails its operation, the verdict can distinguish that error
+// from errors that the user's code has caught.
 
 import type { Measures, UncaughtKind } from './measures.ts';
 

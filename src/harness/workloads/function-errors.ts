@@ -39,7 +39,10 @@ export function isDefinite(thrown: unknown): boolean {
   return thrown instanceof Error && (thrown as Described).maybeApplied === false;
 }
 
-/** Limit on the stack traces that are kept, because an error may have a different message each time. */
+/**
+ * Limit on the stack traces that are kept. Each distinct message gets a stack trace, and an error may have a different message
+ * each time.
+ */
 const MAX_STACKS = 100;
 const MAX_FRAMES = 8;
 

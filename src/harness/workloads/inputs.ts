@@ -34,7 +34,7 @@ export interface TlsOptions {
   readonly ca?: string;
   /** PEM file of the client's certificate, relative to the working directory. */
   readonly cert?: string;
-  /** PEM file of that certificate's private key, relative to the working directory. */
+  /** PEM file of the private key of the client's certificate, relative to the working directory. */
   readonly key?: string;
   /** Accepts any certificate. Default false. */
   readonly insecure?: boolean;

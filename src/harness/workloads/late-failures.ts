@@ -1,4 +1,5 @@
-// Turns stray errors that belong to no running operation into failed operations of their load.
+// Handles stray errors (thrown by a user's code outside any call) that belong to no running operation. Each becomes a failed
+// operation of its load.
 
 import type { Driver, FailureListener } from './driver.ts';
 import { reportUncaught } from './error-sources.ts';
@@ -7,7 +8,7 @@ import type { Measures } from './measures.ts';
 import { catchStrayErrors, ownedBy, type StrayErrorListener, type StrayErrorOwner } from './stray-errors.ts';
 import { UnhandledError } from './user-call.ts';
 
-/** Time after the last operation of a run in which its stray errors still count. */
+/** How long errors from the users' timers and promises still count after the last operation of a run. */
 export const LATE_FAILURE_WAIT_MS = 100;
 
 export class LateFailures<Operation> implements StrayErrorOwner {
@@ -56,8 +57,8 @@ export class LateFailures<Operation> implements StrayErrorOwner {
 
   /** Catches the stray errors of this thread, until the returned function is called. */
   catchStrayErrors(): () => void {
-    // Register with the lowest priority, so that clients of checked workloads get errors without an owner first. They expect such
-    // errors from their module's connections during faults.
+    // Register with the lowest priority, so that clients of checked workloads get errors without an owner first. Those clients
+    // expect such errors during faults, from connections that their module has opened.
     return catchStrayErrors(this.caught, 'last');
   }
 

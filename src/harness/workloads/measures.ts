@@ -1,5 +1,5 @@
 // Reports requests and samples from inside an operation to the statistics immediately. A long flow is therefore visible while it
-// runs, and one that is cut off loses no data.
+// runs, and a flow that is cut off loses no data.
 
 import type { Answer } from './operation.ts';
 

@@ -9,8 +9,8 @@ export type PlannedOperation = Action & { readonly load: string };
 const REFUSAL_CODES: ReadonlySet<string | undefined> = new Set(REFUSALS);
 
 /**
- * Whether a condition did not hold, as when a compare-and-set finds another value. Nothing changed
- * and nothing went wrong, so it counts as `ok`. Only histories call it `fail`, as in Jepsen.
+ * Whether a condition did not hold, as when a compare-and-set finds another value. Nothing changed and nothing went wrong, so the
+ * operation counts as `ok`. Only histories record it as `fail`, as in Jepsen.
  */
 export function isRefusal(outcome: Outcome, code: string | undefined): boolean {
   return outcome === 'fail' && REFUSAL_CODES.has(code);
@@ -41,7 +41,7 @@ export interface Exchange {
   readonly bodyMs?: number | undefined;
   readonly bytesSent?: number | undefined;
   readonly bytesReceived?: number | undefined;
-  /** How often the request was sent again, because the server closed the connection before it arrived. */
+  /** How often the request was sent again, because the server closed the connection before the request arrived. */
   readonly resent?: number | undefined;
   readonly redirected?: Redirected | undefined;
   /**
@@ -85,9 +85,9 @@ export type Answer = AnswerDetails &
     | {
         readonly outcome: 'fail' | 'info';
         readonly code: string;
-        /** Error message. A long one is cut, and results keep a few for each code. */
+        /** Error message. A long message is shortened, and results keep only a few messages for each code. */
         readonly message?: string;
-        /** Stack trace, one frame per line. Only the first of several similar errors has one. */
+        /** Stack trace, one frame per line. Only the first of several similar errors has a stack trace. */
         readonly stack?: string;
       }
   );
@@ -95,7 +95,10 @@ export type Answer = AnswerDetails &
 /** The start of an operation. All instants are milliseconds from the start of the scenario. */
 export interface InvokeEvent {
   readonly type: 'invoke';
-  /** Process id. As in Jepsen, a process runs one operation at a time, and none after an `info`. */
+  /**
+   * Process id. As in Jepsen, a process runs one operation at a time, and runs no further operation after an `info` (unknown
+   * outcome).
+   */
   readonly process: number;
   readonly atMs: number;
   /** When the operation was due; in a closed loop, when the virtual user became free. */

@@ -16,7 +16,7 @@ export interface StrayErrorOwner {
   caught(error: unknown, promise: Promise<unknown> | undefined): void;
   /** Called when a promise that was given to `caught` has got a handler after all. */
   handled?(promise: Promise<unknown>): void;
-  /** Called when a promise of `handOver` rejects. Node reports only later whether it had a handler. */
+  /** Called when a promise of `handOver` rejects. Node reports only later whether the promise had a handler. */
   rejecting?(): void;
 }
 
@@ -42,7 +42,8 @@ export function currentOwner(): StrayErrorOwner | undefined {
 
 /**
  * Catches stray errors of this thread, until the returned function is called.
- * @param rank priority of `fallback` for errors without an owner: 'first' overrides earlier fallbacks, 'last' yields to them
+ * @param rank priority of `fallback` for errors without an owner: 'first' overrides earlier fallbacks, 'last' applies only if
+ * there is no other fallback
  */
 export function catchStrayErrors(fallback: StrayErrorListener, rank: 'first' | 'last' = 'first'): () => void {
   const count = rank === 'first' ? fallbacks.push(fallback) : fallbacks.unshift(fallback);
@@ -82,13 +83,16 @@ function onHandled(promise: Promise<unknown>): void {
 const handedOver = new WeakMap<object, Error | undefined>();
 
 /**
- * Only this many calls capture the stack trace of their caller, because that takes microseconds. The count restarts when an error
- * turns out to have no captured trace.
+ * Only this many calls capture the stack trace of their caller, because capturing takes microseconds. The count restarts when an
+ * error turns out to have no captured trace.
  */
 const MAX_CALL_SITES = 1_000;
 let callSitesLeft = MAX_CALL_SITES;
 
-/** Marks an error as meant for a user's code, so that it is not taken for our bug if nothing handles it. */
+/**
+ * Marks an error as meant for a user's code, for example a failed request. If nothing handles the error, the mark keeps it from
+ * being reported as a bug in Windtunnel.
+ */
 export function markHandedOver<T>(error: T, callSite?: Error): T {
   if (typeof error === 'object' && error !== null) handedOver.set(error, callSite ?? handedOver.get(error));
   return error;
@@ -99,8 +103,8 @@ export function isHandedOver(error: unknown): boolean {
 }
 
 /**
- * Wraps a promise of the harness for a user's code, so that its rejection is marked as handed over. Call it inside the user's
- * call.
+ * Wraps a promise of the harness for a user's code, so that its rejection is marked as meant for that code (see
+ * `markHandedOver`). Call this function inside the user's call.
  */
 export function handOver<T>(promise: Promise<T>, onError?: (error: unknown) => void): Promise<T> {
   let callSite: Error | undefined;

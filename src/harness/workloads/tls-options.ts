@@ -14,7 +14,8 @@ export const tlsOptions = options(
 );
 
 /**
- * TLS options after validation. They have paths, not contents, because results include the scenario and must not contain keys.
+ * TLS options after validation. They have paths, not contents, because results include the scenario, and must not contain private
+ * keys.
  */
 export interface ValidTls {
   readonly ca?: string | undefined;

@@ -45,7 +45,10 @@ export class UserCall implements StrayErrorOwner {
   /** Called at an uncaught exception, after which the function may wait for ever. */
   onException: (() => void) | undefined = undefined;
   readonly #onLate: LateErrorListener;
-  /** Stray errors, by promise. They count only when the function ends, because it may still await a rejected promise. */
+  /**
+   * Stray errors, by promise. They count only when the user's function ends, because until then the function may still await a
+   * rejected promise.
+   */
   #errors: Map<Promise<unknown> | undefined, unknown> | undefined = undefined;
   #mistake: Error | undefined = undefined;
   #mayHaveRejections = false;
@@ -69,7 +72,7 @@ export class UserCall implements StrayErrorOwner {
       return;
     }
     // Ignore the error if the call is closed. Also ignore errors of the requests and steps that a failed call left behind, so
-    // that its failure is not counted twice.
+    // that the call's failure is not counted twice.
     if (this.#state === 'closed' || (this.#state === 'failed' && isHandedOver(error))) return;
     this.#state = 'closed';
     this.#onLate(new UnhandledError(error, promise !== undefined));
@@ -112,7 +115,8 @@ export class UserCall implements StrayErrorOwner {
   }
 
   /**
-   * Ends the call. Later errors go to `onLate`. After 'closed' they are ignored, for example when the call's work was cancelled.
+   * Ends the call. Later errors go to `onLate`. If `how` is 'closed', later errors are ignored instead. Use that when the call's
+   * work was cancelled, for example.
    */
   end(how: 'succeeded' | 'failed' | 'closed'): void {
     if (this.#state === 'running') this.#state = how;

@@ -1,4 +1,5 @@
-// Each kind of workload has a descriptor, in the folder of its protocol, and a line in the registry.
+// Each kind of workload has a descriptor (an object with its options and behaviour), in the folder of its protocol, and a line in
+// the registry.
 
 import type { z } from 'zod';
 import type { Random } from '../../runtime/random.ts';
@@ -89,15 +90,17 @@ export interface WorkloadKind<
   valid(input: Parsed): Valid;
   /** Returns the names of operations and steps in statistics. Operations that are never planned are left out. */
   operationNames(workload: Valid): string[];
-  /** Returns the names of the operations, if each is a separate workload that `--once` must try. */
+  /**
+   * Returns the names of the operations, if each operation is a separate workload, as in a mix. `--once` must try each of them.
+   */
   choices?(workload: Valid): string[];
   /** Whether the workload has functions. They cannot be sent as data, so generators load the scenario's module. */
   hasFunctions(workload: Valid): boolean;
   /** Whether each operation is a user's function, which names its own steps and has no timeout. */
   isFlow?(workload: Valid): boolean;
   /**
-   * Set if each user keeps a connection open. `step` names the step that opens it, and `lostCode` is the error code when the
-   * server has closed it.
+   * Set if each user keeps a connection open. `step` names the step that opens the connection, and `lostCode` is the error code
+   * when the server has closed the connection.
    */
   readonly connections?: { readonly step: string; readonly lostCode: string } | undefined;
   /** Whether operations that count as writes may in fact only read, which the harness cannot know. */
@@ -122,7 +125,7 @@ export interface WorkloadKind<
   readonly requestSpan: RequestSpan | undefined;
   plan(workload: Valid, context: PlanContext): Plan<Planned>;
   /**
-   * Imports the driver, so that only a generator that needs it loads its libraries.
+   * Imports the driver, so that a generator loads the driver's libraries only if it needs the driver.
    * @param written the workload in the scenario's module, if it has functions
    * @throws ScenarioError if the workload does not fit the system
    */

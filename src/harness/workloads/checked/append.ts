@@ -20,7 +20,7 @@ export const append = defineWorkload({
     keys: integer(1, 10_000).default(10),
     /** Relative weights, each >= 0, not all 0. Default { append: 1, read: 1 }. */
     mix: options({ append: notNegative().default(0), read: notNegative().default(0) }).default({ append: 1, read: 1 }),
-    /** Appends before a new list replaces one, to keep reads small. 1 to 10,000. Default 50. */
+    /** Number of appends after which a list is replaced by a new list, to keep reads small. 1 to 10,000. Default 50. */
     appendsPerKey: integer(1, 10_000).default(50),
     /** How operations choose a list. Default 'uniform'. */
     distribution: distribution(),

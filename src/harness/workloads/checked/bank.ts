@@ -6,7 +6,7 @@ import { ordered } from './databases.ts';
 import { finalReadOptions, promised } from './promise-options.ts';
 
 export interface BankClient {
-  /** Moves the amount in one transaction. Resolves with false if `from` has less. */
+  /** Moves the amount in one transaction. Resolves with false if `from` has less than the amount. */
   transfer(from: string, to: string, amount: number): Promise<unknown>;
   /** Resolves with all balances at one moment, as { a: 100, b: 95 } or a Map. */
   readAll(): Promise<Readonly<Record<string, unknown>> | ReadonlyMap<string, unknown>>;
@@ -27,8 +27,8 @@ export const bank = defineWorkload({
     /** Relative weights, each >= 0, not all 0. Default { transfer: 4, read: 1 }. */
     mix: options({ transfer: notNegative().default(0), read: notNegative().default(0) }).default({ transfer: 4, read: 1 }),
     /**
-     * Consistency model that the system promises. Weaker models do not preserve the total; check them with the `transactions`
-     * workload. Default 'strict-serializable'.
+     * Consistency model that the system promises. Weaker models do not preserve the total; check those models with the
+     * `transactions` workload. Default 'strict-serializable'.
      */
     consistency: oneOf('strict-serializable', 'linearizable', ...WHOLE_SNAPSHOTS).optional(),
     ...finalReadOptions,

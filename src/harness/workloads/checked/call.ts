@@ -8,7 +8,7 @@ import type { ClientOperation, ClientOperations } from './client-operation.ts';
 import { inspect } from 'node:util';
 
 /**
- * Calls the client's function for an operation, and rejects if that throws.
+ * Calls the client's function for an operation, and rejects if the function throws.
  * @param nameOf returns an object's name in the system
  */
 export async function call(

@@ -37,7 +37,10 @@ export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawS
   readonly sharedOptions?: readonly (string & keyof Shape)[];
   /** Returns the names of the operations that a workload with these options can run. Default: all. */
   readonly operationNames?: (workload: Options<Shape>) => string[];
-  /** Tables and client with which the workload runs on Windtunnel's own cluster. Default: it needs a user's client there. */
+  /**
+   * Tables and client with which the workload runs on Windtunnel's own cluster. Default: the workload needs a user's client
+   * there.
+   */
   readonly sql?: SqlSupport<Client, Options<Shape>>;
   /** Makes the client with which the workload runs on etcd. */
   readonly etcd?: (store: KeyValueStore) => Client;
@@ -60,8 +63,8 @@ export type InputOf<Descriptor> =
   Descriptor extends CheckedWorkload<infer Kind, infer Shape, infer Client>
     ? { readonly kind: Kind } & { readonly [Option in keyof Shape]?: z.input<Shape[Option]> } & {
         /**
-         * Makes the client, an object with an async function for each operation. Default:
-         * Windtunnel's own, for systems that it knows. See docs/guides/correctness.md.
+         * Makes the client, an object with an async function for each operation. Default: a built-in client, for the systems that
+         * Windtunnel knows. See docs/guides/correctness.md.
          */
         readonly client?: ClientFactory<Client>;
       }
@@ -112,8 +115,8 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     files: undefined,
     secretOptions: [],
     async errorCodes({ hasClient }, { isMeant, store }) {
-      // A user's client may throw any error code, so none can be listed. The exception is a refusal, such as a failed
-      // compare-and-set, which has the same code with every client.
+      // A user's client may throw any error code, so the possible codes cannot be listed. The exception is a refusal, such as a
+      // failed compare-and-set, which has the same code with every client.
       if (hasClient === true && !REFUSALS.some(isMeant)) return undefined;
       if (store?.protocol !== 'etcd') return sqlErrorCodes();
       return { listed: (await import('../../systems/etcd/api/etcd-errors.ts')).ETCD_CODES, unlisted: GRPC_STATUSES.slice(1) };

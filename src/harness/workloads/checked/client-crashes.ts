@@ -4,7 +4,10 @@ import { failureOf, stackOf } from '../function-errors.ts';
 import { isHandedOver, ownedBy, type StrayErrorOwner } from '../stray-errors.ts';
 import { type LateErrorListener, UserCall } from '../user-call.ts';
 
-/** Maximum number of distinct errors that are kept. Each may have its own message, so further errors are only counted. */
+/**
+ * Maximum number of distinct errors that are kept. Further errors are only counted. Without a limit, errors whose messages all
+ * differ would fill the memory.
+ */
 const MAX_KINDS = 5;
 
 /** Collects the errors that one load's clients threw outside their calls, to report them in the run's notes. */
@@ -49,7 +52,7 @@ export class Guard implements StrayErrorOwner {
 
   /**
    * Runs `work`, and also rejects if a stray error occurs meanwhile.
-   * @param onLate receives the error of a request that nothing awaited, if it fails after `work` has ended
+   * @param onLate receives the error of a request that nothing awaited, if that request fails after `work` has ended
    */
   async run<T>(work: () => Promise<T>, onLate: LateErrorListener): Promise<T> {
     const call = (this.#call = new UserCall(onLate));

@@ -21,7 +21,7 @@ function functionsIn(client: object): string[] {
 /**
  * Returns the functions of the workload that the client lacks.
  * @param path names the client in messages
- * @throws ScenarioError if a required function is missing, or one has an unknown name
+ * @throws ScenarioError if a required function is missing, or a function has an unknown name
  */
 export function missingIn(client: object, { operations, preparations }: CheckedParts<never>, path: string): string[] {
   const has = functionsIn(client);

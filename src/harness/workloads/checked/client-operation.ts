@@ -17,7 +17,7 @@ export interface ClientOperation<Client> {
   readonly call: (client: Client, call: CallArguments<any>) => Promise<unknown>;
   /** Name of the operation's function in the history. Default: the name of the operation. */
   readonly recordedAs?: string;
-  /** Whether the operation changes nothing, even if it fails. */
+  /** Whether the operation only reads. Such an operation has changed nothing, whatever its outcome. */
   readonly isRead?: boolean;
   /** Whether the history counts `pauseMs` as part of the operation. Default: the operation begins with the call. */
   readonly includesPause?: boolean;
@@ -55,7 +55,8 @@ export interface CheckedParts<Valid, Client = unknown> {
   /** Names of the options that describe the objects in the system. All loads of this kind must agree on them. */
   readonly sharedOptions: readonly string[];
   /**
-   * `sql` and `etcd` are the built-in clients for those systems. If one is undefined, the workload needs a user's client there.
+   * `sql` and `etcd` are the built-in clients for those systems. If such a client is undefined, the workload needs a user's
+   * client there.
    */
   readonly sql: SqlSupport<Client, Valid> | undefined;
   readonly etcd: ((store: KeyValueStore) => Client) | undefined;

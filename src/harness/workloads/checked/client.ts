@@ -2,7 +2,9 @@ import type { Random } from '../../../runtime/random.ts';
 import type { HttpClient } from '../clients/inputs.ts';
 
 export interface ClientContext {
-  /** Returns host:port of a service's members, round-robin. Default: the last service, as for paths. */
+  /**
+   * Returns host:port of a service's members, round-robin. Default: the last service, which also gets HTTP requests for a path.
+   */
   readonly address: (service?: string) => string;
   /** host:port of every member, by service. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
@@ -13,13 +15,13 @@ export interface ClientContext {
   /** The virtual user of this client, from 0, or -1 for the clients that do the final reads. */
   readonly user: number;
   /**
-   * Name of the member that this client reads at the end, to compare it with the others. `address` and request paths then go to
-   * that member. Undefined for all other clients.
+   * Name of the member that this client reads at the end, to compare its data with the other members' data. `address` and request
+   * paths then go to that member. Undefined for all other clients.
    */
   readonly member?: string | undefined;
   /**
-   * Id that distinguishes runs on a system that was already running. It is '' if the system was started for the run. Keys get it
-   * as a prefix automatically. Use it in the names of sets, queues and counters.
+   * Id that distinguishes runs on a system that was already running. The id is '' if the system was started for the run. Keys get
+   * the id as a prefix automatically. Use the id in the names of sets, queues and counters.
    */
   readonly run: string;
   /** Seeded random numbers, so that a run can be repeated. */
@@ -36,8 +38,7 @@ export interface ClientLife {
 }
 
 /**
- * Makes a client for one virtual user, which does one operation at a time. Called before the user's
- * first operation, and again after each that failed, unless the error says `maybeApplied: false`,
- * because the connection may be broken.
+ * Makes a client for one virtual user, which does one operation at a time. Called before the user's first operation, and again
+ * after each failed operation, because the connection may be broken. The client is kept if the error says `maybeApplied: false`.
  */
 export type ClientFactory<Client> = (context: ClientContext) => (Client & ClientLife) | Promise<Client & ClientLife>;

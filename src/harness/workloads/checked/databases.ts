@@ -26,8 +26,8 @@ export interface KeyValueStore {
   /** Values of all keys with this prefix, at one moment, in the order of the keys. */
   readonly list: (prefix: string) => Promise<string[]>;
   /**
-   * Replaces the values of keys in one transaction. `decide` returns the new values, with undefined
-   * for keys that stay. If it returns nothing, nothing changes, and the result is false.
+   * Replaces the values of keys in one transaction. `decide` returns the new values, with undefined for keys that keep their
+   * value. If `decide` returns nothing, nothing changes, and the result is false.
    */
   readonly change: (
     keys: readonly string[],

@@ -96,7 +96,7 @@ class EtcdStore {
     };
   }
 
-  /** Returns a reader for each member. A member serves a read from its own copy, once that has caught up with the leader. */
+  /** Returns a reader for each member. A member serves a read from its own copy, once that copy has caught up with the leader. */
   memberReaders<Valid>(parts: CheckedParts<Valid>, members: readonly KnownMember[]): MemberReader[] {
     return placesOf({ etcd: this.#context.endpoints }, members).map(({ name, address }) => {
       const store = new EtcdStore({ ...this.#context, endpoints: [address] });
@@ -211,8 +211,8 @@ class EtcdStore {
         if (!(error instanceof EtcdError)) throw error;
         const again = error.retryable && (repeatable || !error.maybeApplied);
         if (again && (await this.#pause(delays.next().value, limits))) continue;
-        // Report a failed read as "not applied", whatever the reason. Even if it was the first half of an update, nothing was
-        // written yet.
+        // Report a failed read as "not applied", whatever the reason. This also holds for the read with which an update begins,
+        // because the update has not written anything yet.
         throw repeatable ? new EtcdError(error.code, error.message, { maybeApplied: false, cause: error }) : error;
       }
     }

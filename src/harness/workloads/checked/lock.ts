@@ -6,8 +6,8 @@ import { promised } from './promise-options.ts';
 
 export interface LockClient {
   /**
-   * Takes the lock `key` for `owner`, for at least `leaseMs`. Resolves with false or null if it is
-   * taken, and otherwise with true, or with { token } if the system gives out fencing tokens.
+   * Takes the lock `key` for `owner`, for at least `leaseMs`. Resolves with false or null if the lock is already held. Otherwise
+   * resolves with true, or with { token } if the system gives out fencing tokens.
    */
   acquire(key: string, owner: number, leaseMs: number): Promise<unknown>;
   /** Releases the lock, if `owner` still holds it. */
@@ -41,7 +41,9 @@ export const lock = defineWorkload({
     keys: integer(1, 10_000).default(1),
     /** Time after which the system may give the lock to another owner. Default '1s'. */
     lease: duration({ zero: 'refused' }).default(1_000),
-    /** How long a holder works before it writes. Users wait as long between tries. Default '10ms'. */
+    /**
+     * How long a holder works before it writes. Users wait the same time between attempts to acquire the lock. Default '10ms'.
+     */
     hold: duration({ zero: 'allowed' }).default(10),
     /** Share of holders that stall for twice the lease, as in a long garbage collection. Default 0. */
     stalls: between(0, 1).default(0),
@@ -94,7 +96,7 @@ export const lock = defineWorkload({
         if (turn === undefined) return;
         if (turn.step === 'acquire') {
           turn.token = typeof found === 'number' ? found : undefined;
-          // If the outcome is unknown, the user may hold the lock, and so releases it.
+          // If the outcome is unknown, the user may hold the lock, so the user's next step is to release the lock.
           turn.step = outcome === 'info' ? 'release' : outcome === 'ok' && found !== false ? 'hold' : 'done';
         } else if (turn.step === 'release') turn.step = outcome === 'ok' || ++turn.releases === MAX_RELEASES ? 'done' : 'release';
         else turn.step = turn.step === 'hold' && !without.includes('write') ? 'write' : 'release';

@@ -17,13 +17,13 @@ export interface LogClient {
   /** Puts the value at the end of the log `key`. Resolves with its offset, or undefined if unknown. */
   append(key: string, value: number): Promise<unknown>;
   /**
-   * Resolves with the next records after the offset `after`, or from the beginning if that is undefined. Any number of records is
-   * fine, but the final read treats [] as the end of the log.
+   * Resolves with the next records after the offset `after`, or from the beginning if `after` is undefined. Any number of records
+   * is fine, but the final read treats [] as the end of the log.
    */
   poll?(key: string, after: number | string | undefined): Promise<readonly LogRecord[]>;
   /**
-   * Yields the records after that offset as they come, until `signal` aborts or the client is closed. A client needs `poll` or
-   * `watch`. The final read ends after one second without a record.
+   * Yields the records after the offset `after` as they come, until `signal` aborts or the client is closed. A client needs
+   * `poll` or `watch`. The final read ends after one second without a record.
    */
   watch?(key: string, after: number | string | undefined, signal: AbortSignal): AsyncIterable<LogRecord>;
 }
@@ -35,7 +35,7 @@ export type Records = (readonly [offset: Offset, value: unknown])[];
 const WAIT_MS = 50;
 const SILENCE_MS = 1_000;
 const MAX_AT_ONCE = 1_000;
-/** Maximum number of records in the final read of one log, because they must fit into one line of the history. */
+/** Maximum number of records in the final read of one log, because all these records must fit into one line of the history. */
 const MAX_IN_A_LOG = 1_000_000;
 
 /** Converts a value to an offset. @param demand the start of the TypeError's message if the value is no offset */
@@ -137,7 +137,7 @@ class Watch {
   }
 
   async #nextWithin(ms: number): Promise<IteratorResult<LogRecord> | undefined> {
-    // Keep the pending promise after a timeout, so that the next call gets its record or its error.
+    // Keep the pending promise after a timeout, so that the next call gets the record or the error of that promise.
     const result = await withTimeout(systemClock, ms, (this.#next ??= this.#iterator.next()), () => undefined);
     if (result !== undefined) this.#next = undefined;
     return result;

@@ -15,7 +15,7 @@ interface Place {
 }
 
 /**
- * Returns the running members of all services that have several, including members that joined during the run.
+ * Returns the running members of all services that have several members, including members that joined during the run.
  * @param services addresses at the start of the load
  */
 export function placesOf(services: Readonly<Record<string, readonly string[]>>, members: readonly KnownMember[]): Place[] {
@@ -34,11 +34,17 @@ export function placesOf(services: Readonly<Record<string, readonly string[]>>, 
 
 /** The member to which the clients of a final read are pinned. */
 export interface Pin extends Place {
-  /** Whether a client has asked for this member or sent it a request. If not, its reads say nothing about the member. */
+  /**
+   * Whether a client has asked for this member's name or address, or has sent the member a request. If not, the client's reads
+   * say nothing about the member.
+   */
   isUsed: boolean;
 }
 
-/** Sends all requests for paths of the member's service to that member. */
+/**
+ * The HTTP state of clients that must reach one particular member. A request for a path, such as '/kv/1', normally goes to each
+ * member of a service in turn. With this class, it always goes to the member that `pin` names.
+ */
 export class PinnedHttp extends SharedHttp {
   readonly #pin: Pin;
 
@@ -58,14 +64,17 @@ export class PinnedHttp extends SharedHttp {
   }
 }
 
-/** Returns a context whose `address` gives the member. The `http` of `context` must already be a PinnedHttp. */
+/**
+ * Returns a context whose `address` returns the address of the member that `pin` names. The `http` of `context` must already be a
+ * PinnedHttp.
+ */
 export function pinnedTo(pin: Pin, context: ClientContext): ClientContext {
   const last = Object.keys(context.addresses).at(-1);
   return {
     ...context,
     address(service = last) {
-      // Do not pin a client that has been abandoned. It may still be searching for a leader, and must not mark the member as
-      // read.
+      // A client that has been abandoned gets the usual address. Such a client may still be searching for a leader, and must not
+      // mark the pinned member as read.
       if (service !== pin.service || context.signal.aborted) return context.address(service);
       pin.isUsed = true;
       return pin.address;

@@ -18,13 +18,13 @@ export const queue = defineWorkload({
     /** Relative weights, each >= 0, not all 0. Default { enqueue: 1, dequeue: 1 }. */
     mix: options({ enqueue: notNegative().default(0), dequeue: notNegative().default(0) }).default({ enqueue: 1, dequeue: 1 }),
     /**
-     * Delivery guarantee of the queue. 'linearizable' is exactly once, and never "empty" while it has an element. Default
+     * Delivery guarantee of the queue. 'linearizable' is exactly once, and never "empty" while the queue has an element. Default
      * 'linearizable'.
      */
     consistency: oneOf('linearizable', ...DELIVERIES).optional(),
     /**
-     * How long the queue must stay empty at the end, so that it can redeliver unacknowledged elements. Default: 10 seconds for
-     * 'at-least-once', otherwise 0.
+     * How long the queue must stay empty at the end, so that the system has time to redeliver unacknowledged elements. Default:
+     * 10 seconds for 'at-least-once', otherwise 0.
      */
     convergeWithin: duration({ zero: 'allowed' }).optional(),
   },

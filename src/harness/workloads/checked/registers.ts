@@ -64,9 +64,9 @@ export const registers = defineWorkload({
   history: (workload) => ({ model: 'register-map', ...promised(workload) }),
 
   /**
-   * Operations, keys and new values depend only on the random numbers. A cas expects the value last
-   * seen, or else last written, so that a fair share succeeds. The first cas of a key becomes a
-   * write, because there is nothing to compare.
+   * Operations, keys and new values depend only on the random numbers. A compare-and-set (cas) expects the value that was last
+   * seen in its key, or else the value that was last written. That lets a fair share of these operations succeed. The first cas
+   * of a key becomes a write, because there is nothing to compare.
    */
   plan({ keys, mix, distribution: distributed, without = [] }, { random, freshValue }) {
     const { read, write } = mix;

@@ -13,7 +13,7 @@ export const set = defineWorkload({
   kind: 'set',
   summary: 'adds unique elements and reads the whole set at the end; shows whether an acknowledged write was lost',
   options: {
-    /** Consistency model that the system promises. No model allows it to lose an element. Default 'linearizable'. */
+    /** Consistency model that the system promises. No model allows the system to lose an element. Default 'linearizable'. */
     consistency: consistencyModel().optional(),
     ...finalReadOptions,
   },

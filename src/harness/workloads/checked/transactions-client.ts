@@ -127,12 +127,15 @@ function listIn(result: unknown): string[] {
   throw new TypeError(`execute must resolve with the rows of a select, not ${inspect(result, { depth: 2 })}`);
 }
 
-/** SQLSTATE codes of a serialization failure and of a PostgreSQL deadlock. 40003 is left out, because its outcome is unknown. */
+/**
+ * SQLSTATE codes of a serialization failure and of a PostgreSQL deadlock. 40003 is left out, because it means that the
+ * transaction's outcome is unknown.
+ */
 const CONFLICT_STATES: ReadonlySet<unknown> = new Set(['40001', '40P01']);
 /** Error numbers of MySQL's deadlock and of MariaDB's "record has changed since last read". */
 const CONFLICT_NUMBERS: ReadonlySet<unknown> = new Set([1213, 1020]);
 
-/** Whether the database rolled the transaction back, because it conflicted with another one. */
+/** Whether the database rolled the transaction back, because of a conflict with another transaction. */
 export function isConflict(error: unknown): boolean {
   const { code, sqlState, errno } = (error ?? {}) as Partial<Record<'code' | 'sqlState' | 'errno', unknown>>;
   return CONFLICT_STATES.has(code) || CONFLICT_STATES.has(sqlState) || CONFLICT_NUMBERS.has(errno);

@@ -21,13 +21,13 @@ export const transactions = defineWorkload({
   kind: 'transactions',
   summary: 'reads and appends to several lists in one transaction; names the anomalies that the promised isolation forbids',
   options: {
-    /** Number of lists in use at a time, 1 to 10,000. Fewer make more conflicts. Default 8. */
+    /** Number of lists in use at a time, 1 to 10,000. Fewer lists cause more conflicts. Default 8. */
     keys: integer(1, 10_000).default(8),
     /** Maximum number of steps in a transaction, 1 to 100. Default 4. */
     maxSteps: integer(1, 100).default(4),
     /** Share of the steps that read, from 0 to 1. Default 0.5. */
     reads: between(0, 1).default(0.5),
-    /** Appends before a new list replaces one, to keep reads small. 1 to 1,000. Default 32. */
+    /** Number of appends after which a list is replaced by a new list, to keep reads small. 1 to 1,000. Default 32. */
     appendsPerKey: integer(1, 1_000).default(32),
     /** How steps choose a list. Default 'uniform'. */
     distribution: distribution(),

@@ -1,4 +1,4 @@
-// Manages the user's clients: one for each virtual user, replaced when it may be broken.
+// Manages the user's clients: keeps one for each virtual user, and replaces a client that may be broken.
 
 import { setMaxListeners } from 'node:events';
 import { LONGEST_TIMER_MS, sleep } from '../../../runtime/clock.ts';
@@ -183,11 +183,12 @@ class UserClients implements Driver<Call> {
     } catch (error) {
       reportUncaught(error, this.#load, this.#context.measures);
       const failure = failureOf(error);
-      // A definite failure of one request does not make the whole operation a definite failure, if it sent other requests too.
+      // An operation may send several requests. If one request definitely failed, the others may still have changed something, so
+      // the operation's outcome is then unknown.
       const isOfOneRequest = error instanceof RequestError || error instanceof OutOfTime;
       const hasOthers = live !== undefined && (live.use.mayHaveWritten || live.use.underWay.size > 0);
       const isCertain = failure.outcome === 'fail' && !guard.hasCrashed && !(isOfOneRequest && hasOthers);
-      // Keep the client only after a definite failure, because only that proves that the connection still works.
+      // Keep the client only after a definite failure, because no other kind of failure shows that the connection still works.
       if (isDefinite(error)) this.#giveBack(user, live);
       else live?.discard();
       const stack = this.#stacks.first(this.#load, failure, error);
@@ -240,7 +241,7 @@ class UserClients implements Driver<Call> {
     const { namespace, functionRandom: random } = this.#context;
     const abort = new AbortController();
     setMaxListeners(0, abort.signal);
-    // Requests need no timeout of their own, because the whole operation has one.
+    // Requests need no timeout of their own, because the whole operation has a timeout.
     const use = new ClientUse({ load: this.#load, timeoutMs: LONGEST_TIMER_MS, isFlow: false });
     const context: ClientContext = {
       address: this.#address,

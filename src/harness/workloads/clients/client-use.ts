@@ -14,11 +14,11 @@ export interface UserClients {
 export interface ClientDefaults {
   /** The load whose statistics count the requests. If undefined, the requests are not measured. */
   readonly load: string | undefined;
-  /** Time limit of a request, unless `clients` or the request has one. */
+  /** Time limit of a request, unless `clients` or the request sets its own limit. */
   readonly timeoutMs: number;
   /**
-   * Whether the clients belong to a flow. Only then do they follow redirects, keep cookies and measure unnamed requests by
-   * default.
+   * Whether the clients belong to a flow. By default, only the clients of a flow follow redirects, keep cookies and measure
+   * unnamed requests.
    */
   readonly isFlow: boolean;
 }
@@ -53,7 +53,9 @@ export class ClientUse implements ClientDefaults {
     this.isFlow = isFlow;
   }
 
-  /** Chooses the time limit of a request: its own, that of its client in `clients`, or the scenario's. */
+  /**
+   * Chooses the time limit of a request: the request's own limit, or else the limit in `clients`, or else the scenario's limit.
+   */
   chooseTimeout(protocol: 'http' | 'grpc', own: Duration | undefined, clientMs: number | undefined): RequestTimeout {
     if (own !== undefined) return { ms: parseDuration(own), option: 'the option timeout of the call' };
     if (clientMs !== undefined) return { ms: clientMs, option: `clients.${protocol}.timeout` };
@@ -62,7 +64,7 @@ export class ClientUse implements ClientDefaults {
 
   /**
    * Tracks the promise of a request that has just begun, and returns the promise to give to the user's code. If that code does
-   * not handle a rejection, it is reported as a stray error.
+   * not handle a rejection, the rejection is reported as a stray error.
    */
   keep<T>(promise: Promise<T>): Promise<T> {
     if (this.underWay.size <= 1 || this.#promises.length >= MAX_KEPT) this.#promises = [promise];

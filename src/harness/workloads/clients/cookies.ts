@@ -4,7 +4,7 @@ import { Cookie, CookieJar } from 'tough-cookie';
 import { rememberCookie } from '../../../runtime/hidden-values.ts';
 import { machineTime } from '../../../runtime/machine-time.ts';
 
-/** Cookie limits, as in browsers. A server may set a new cookie name with every response. */
+/** Cookie limits, as in browsers. They bound the memory, because a server may set a new cookie name with every response. */
 const MAX_COOKIES = 180;
 const LONGEST_COOKIE = 8_192;
 const MAX_REMEMBERED = 100;
@@ -32,13 +32,13 @@ export class UserCookies {
     return header;
   }
 
-  /** Stores the `set-cookie` headers of a response. Like a browser, it ignores invalid ones. */
+  /** Stores the `set-cookie` headers of a response. Like a browser, this method ignores invalid cookies. */
   receive(lines: string | readonly string[], url: string): void {
     for (const line of typeof lines === 'string' ? [lines] : lines) {
       const cookie = line.length > LONGEST_COOKIE ? undefined : Cookie.parse(line);
       if (cookie === undefined) continue;
-      // Convert Max-Age to a fixed expiry time. tough-cookie counts it from the last use, so a busy user's cookie would never
-      // expire.
+      // Convert Max-Age to a fixed expiry time. tough-cookie counts Max-Age from the cookie's last use, so a busy user's cookie
+      // would never expire.
       const expiryMs = cookie.expiryTime(new Date(machineTime())) ?? Infinity;
       cookie.maxAge = null;
       cookie.expires = expiryMs > LATEST_MS ? 'Infinity' : new Date(Math.max(0, expiryMs));

@@ -11,9 +11,9 @@ import type { StreamTimes } from './stream-times.ts';
 
 /** Data of the event that ends a stream of OpenAI's API, and of APIs that copy it. It carries no content. */
 const DONE = '[DONE]';
-/** Memory that a kept event takes besides its data, so that empty events count too. */
+/** Memory that a kept event takes besides its data, so that empty events count towards the size limit too. */
 const BYTES_PER_EVENT = 100;
-/** Number of characters to keep from the end of a stream: enough to see whether it ended inside the name of a field. */
+/** Number of characters to keep from the end of a stream: enough to see whether the stream ended inside the name of a field. */
 const TAIL_LENGTH = '\nevent'.length;
 
 /** Error code of a stream that ended without any event. */
@@ -52,7 +52,8 @@ export class EventStream {
 
   constructor(options: StreamOptions, times: StreamTimes, maxBytes: number) {
     this.#options = options;
-    // Bind `onEvent` to the current async context. Otherwise it would run in that of the iteration that opened the connection.
+    // Bind `onEvent` to the current async context. Otherwise it would run in the context of the iteration that opened the
+    // connection.
     this.#onEvent = typeof options.onEvent === 'function' ? AsyncLocalStorage.bind(options.onEvent) : options.onEvent;
     this.#times = times;
     this.#maxBytes = maxBytes;
@@ -131,8 +132,8 @@ export class EventStream {
       if (isDone) return undefined;
       const lastLine = tail.split(/[\r\n]/).at(-1) as string;
       let isInside = lastLine !== '' && ['data', 'event'].some((field) => field.startsWith(lastLine));
-      // The parser does not report an unfinished event, so complete it with an empty data line, and see whether it had content.
-      // An unfinished comment, `id` or `retry` loses no event.
+      // The parser does not report an unfinished event, so complete the event with an empty data line, and see whether the event
+      // had content. An unfinished comment, `id` or `retry` loses no event.
       receive = ({ data, event }) => void (isInside ||= data === '' ? event !== undefined : data !== `${DONE}\n`);
       parser.feed(`${lastLine === '' ? '' : '\n'}data:\n\n`);
       return isInside ? 'the blank line after it is missing' : undefined;

@@ -83,7 +83,8 @@ export class GrpcCalls {
     const endMs = clock.now();
     const exchange = { ...result.exchange, line: { method: path, url: channel.endpoint } };
     let answer = replies.judge({ ...result, exchange });
-    // Advise raising the timeout only if the client's own deadline passed. It would not help if the server reported its deadline.
+    // Advise raising the timeout only if the client's own deadline passed. A longer timeout would not help if the server reported
+    // its deadline.
     if (answer.outcome !== 'ok' && answer.code === 'DEADLINE_EXCEEDED' && !result.isStated)
       answer = { ...answer, message: `${result.message}; ${adviseOnTimeout(timeout)}` };
     const code = answer.outcome === 'ok' ? undefined : answer.code;

@@ -21,8 +21,9 @@ const CALL_OPTIONS: ReadonlySet<string> = new Set<keyof CallOptions>([
 export type GrpcSource = () => Promise<GrpcCalls>;
 
 /**
- * Loads gRPC now if the scenario has options for it, or the system has only such servers. Otherwise
- * the first call does, because most flows make none. @throws ScenarioError
+ * Loads gRPC now if the scenario has options in `clients.grpc`, or if all of the system's servers are gRPC servers. Otherwise
+ * gRPC is loaded at the first gRPC call, because most flows make no gRPC calls.
+ * @throws ScenarioError
  */
 export async function grpcSource(
   context: Pick<DriverContext, 'shared' | 'clients' | 'endpoints' | 'httpEndpoints'>,
@@ -34,7 +35,7 @@ export async function grpcSource(
 }
 
 export function grpcClient(source: GrpcSource, use: ClientUse): GrpcClient {
-  // All calls of a user share one AbortController, because creating one takes microseconds.
+  // All calls of a user share one AbortController, because creating an AbortController takes microseconds.
   let abort: AbortController | undefined;
   const call: GrpcClient['call'] = async (method, request = {}, options = {}) => {
     refuseUnknown(options, CALL_OPTIONS);

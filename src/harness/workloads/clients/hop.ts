@@ -16,7 +16,7 @@ import type { EventStream } from './event-stream.ts';
 import { RequestTrace } from './request-trace.ts';
 import type { SharedHttp } from './shared-http.ts';
 
-/** The body of this status is not decompressed, because it is only a range of the compressed bytes. */
+/** HTTP status 206. The body of such a response is not decompressed, because it is only a range of the compressed bytes. */
 const PARTIAL_CONTENT = 206;
 const EMPTY = Buffer.alloc(0);
 /** A signal that never aborts, because the client calls `cancel` instead. */
@@ -36,7 +36,7 @@ export class Hop implements Caller, AnswerReader {
   readonly signal: AbortSignal = NEVER;
   readonly traceparent: string | undefined;
   readonly outgoing: Outgoing;
-  /** The outcome of the request. It never rejects. A redirect that is followed counts as ok. */
+  /** The outcome of the request. The promise never rejects. A redirect that is followed counts as ok. */
   readonly answer: Promise<Answer>;
   /** The HTTP status, or 0 until the response has begun. */
   status = 0;

@@ -16,11 +16,11 @@ export interface RequestOptions {
    * numbers, UUIDs and other ids, such as 'GET /items/:id'.
    */
   readonly name?: string;
-  /** Parameters to add to the URL. A list repeats its name. */
+  /** Parameters to add to the URL. A list of values adds the parameter once for each value. */
   readonly query?: Readonly<Record<string, Field | readonly Field[]>>;
   /** Body to send as JSON. */
   readonly json?: unknown;
-  /** Fields to send as a form. With a File or Blob among them, it is multipart/form-data. */
+  /** Fields to send as a form. With a File or Blob among them, the form is sent as multipart/form-data. */
   readonly form?: Readonly<Record<string, unknown>>;
   /** Request body: text, bytes, a Blob, a stream, URLSearchParams or FormData. */
   // oxlint-disable-next-line typescript/no-explicit-any -- doubles of HttpClient read it as text.
@@ -94,7 +94,7 @@ export interface StreamReply extends Pick<FlowReply, 'status' | 'headers' | 'url
 export interface Cookies {
   /** The value that a request to `url` would send. */
   get(name: string, url?: string): string | undefined;
-  /** Adds a cookie for all paths of the server of `url`. */
+  /** Adds a cookie that is sent to the server that `url` names, for every path. */
   set(name: string, value: string, url?: string): void;
   /** Forgets all cookies, as for a new visitor. */
   clear(): void;
@@ -153,8 +153,8 @@ export interface CallOptions {
 /** Calls the system's gRPC servers in turn. Messages are protobuf's JSON, as for `grpc` workloads. */
 export interface GrpcClient {
   /**
-   * Calls 'package.Service/Method', and resolves with the reply, or with the list of a stream's
-   * replies. Rejects for any status but OK, with its name as the error's `code`.
+   * Calls 'package.Service/Method', and resolves with the reply, or with the list of a stream's replies. Rejects for any status
+   * but OK, with the status's name as the error's `code`.
    */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the .proto file knows what it is.
   readonly call: (method: string, request?: GrpcMessage | readonly GrpcMessage[], options?: CallOptions) => Promise<any>;

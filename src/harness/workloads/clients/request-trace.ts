@@ -28,8 +28,7 @@ export class RequestTrace implements TracedWork {
   }
 
   /**
-   * Begins a span below that of the user's own code, or else below that of the operation. Returns
-   * undefined outside a trace.
+   * Begins a span as a child of the user's current span, or else of the operation's span. Returns undefined outside a trace.
    * @param name default: the request's method
    */
   static begin(tracer: Tracer | undefined, describe: RequestSpan, name: string | undefined): RequestTrace | undefined {

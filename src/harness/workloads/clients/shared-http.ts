@@ -19,7 +19,7 @@ export class SharedHttp {
   readonly transport: HttpTransport;
   readonly #nextBase: (() => string) | undefined;
   readonly #address: (service: string) => string;
-  /** Maps the origin of each member to that of the first member of its service. */
+  /** Maps the origin of each member to the origin of the first member in the same service. */
   readonly #sites = new Map<string, string>();
   readonly #urls = new Map<string, URL | null>();
   readonly #lastRequests = new WeakMap<

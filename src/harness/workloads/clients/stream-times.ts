@@ -23,7 +23,10 @@ export class StreamTimes {
     this.#startMs = clock.now();
   }
 
-  /** Records that bytes have arrived. All events that they complete get this time, however long each takes to handle. */
+  /**
+   * Records that bytes have arrived. All events that these bytes complete get the current time, however long each event takes to
+   * handle.
+   */
   arrived(): void {
     this.#arrivedMs = this.#clock.now() - this.#startMs;
   }

@@ -13,7 +13,7 @@ export const ARRIVAL_OPTIONS = {
   timeUnit: duration({ zero: 'refused' }).default(1_000),
   /** Virtual users that are ready at the start. Each does one operation at a time. */
   preAllocatedVUs: integer(1, MAX_VIRTUAL_USERS),
-  /** Maximum number of virtual users. An arrival that finds none free is dropped. Default `preAllocatedVUs`. */
+  /** Maximum number of virtual users. An arrival that finds no free user is dropped. Default `preAllocatedVUs`. */
   maxVUs: integer(1, MAX_VIRTUAL_USERS).optional(),
   /** Whether gaps between arrivals are equal, or random with that mean. Default 'even'. */
   arrivals: oneOf('even', 'poisson').default('even'),
@@ -33,7 +33,7 @@ export function userProblems(path: string, { preAllocatedVUs, maxVUs }: ArrivalD
 
 /**
  * Returns the load with one generator's share of the users. The rate is not divided: arrivals go to the generators in turn, which
- * keeps their timing.
+ * keeps the timing of the arrivals.
  */
 export function partOfUsers<T extends ArrivalData>(load: T, share: Share): T {
   return { ...load, preAllocatedVUs: partOf(load.preAllocatedVUs, share), maxVUs: partOf(load.maxVUs, share) };
@@ -48,8 +48,8 @@ export function perSecond(rate: number, { timeUnitMs }: ArrivalData): number {
 }
 
 /**
- * Maximum overdue arrivals to start in one turn of the event loop, about 15 ms of work. With fewer, a generator that was once
- * delayed would never catch up, because its turns are long.
+ * Maximum overdue arrivals to start in one turn of the event loop, about 15 ms of work. A delayed generator has long turns, in
+ * which many arrivals become due. With a lower limit, that generator would never catch up.
  */
 const MAX_DUE_PER_TURN = 1_024;
 

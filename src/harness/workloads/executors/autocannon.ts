@@ -63,7 +63,7 @@ const UNKNOWN_TO_IT = {
   proxy: 'proxy',
 };
 
-/** Reports options that autocannon cannot honour. It only repeats one request over TCP and checks the status. */
+/** Reports options that autocannon cannot honour. autocannon only repeats one request over TCP and checks the status. */
 function requestProblems(path: string, workload: { readonly kind: string }): string[] {
   const given = new Map(Object.entries(workload));
   if (given.get('method') === 'HEAD') return [`${path}.method must not be 'HEAD': autocannon would wait for a body`];
@@ -73,8 +73,8 @@ function requestProblems(path: string, workload: { readonly kind: string }): str
 }
 
 /**
- * A closed loop in which a library (the engine), such as autocannon, sends the requests. The engine calls back before each one,
- * so that they are scheduled, timed and recorded like other operations.
+ * A closed loop in which a library (the engine), such as autocannon, sends the requests. The engine calls back before each
+ * request, so that the requests are scheduled, timed and recorded like other operations.
  */
 class EngineLoop implements Executor {
   readonly #load: Connections & LoadData;

@@ -3,8 +3,8 @@ import { MAX_PER_TURN } from './executor.ts';
 import type { ExecutorContext, User } from './executor.ts';
 
 /**
- * Pause after a request is refused immediately. A system that is down refuses without delay, and
- * the users would take the CPU time that it needs to recover.
+ * Pause after a request is refused immediately. A system that is down refuses without delay, and the users would take the CPU
+ * time that the system needs to recover.
  */
 export const REFUSED_PAUSE_MS = 10;
 const REFUSED_WITHIN_MS = 1;
@@ -20,7 +20,7 @@ export class ClosedLoop {
   #nextTurn: { readonly user: User; readonly freeAtMs: number }[] = [];
   #running = true;
 
-  /** @param mayBegin whether a user may begin its next operation. If not, it waits for `begin` */
+  /** @param mayBegin whether a user may begin its next operation. If not, the user waits for `begin` */
   constructor(endMs: number, context: ExecutorContext, mayBegin: (user: User) => boolean) {
     this.#endMs = endMs;
     this.#context = context;
@@ -44,7 +44,8 @@ export class ClosedLoop {
   /** Starts the next operation of a free user. */
   begin(user: User, freeAtMs: number): void {
     if (!this.#running || freeAtMs >= this.#endMs) return;
-    // Limit the starts per turn, because immediate responses would chain in microtasks and starve the event loop.
+    // Limit how many operations begin in one turn of the event loop, because immediate responses would chain in microtasks and
+    // starve the event loop.
     this.#cancelTurn ??= this.#context.clock.scheduleImmediate(() => this.#turn());
     if (this.#begunThisTurn >= MAX_PER_TURN) {
       this.#nextTurn.push({ user, freeAtMs });
@@ -62,7 +63,7 @@ export class ClosedLoop {
     else this.at(user.endedMs + REFUSED_PAUSE_MS, () => this.begin(user, this.#context.elapsedMs()));
   }
 
-  /** Calls back `atMs` after the scenario's start, or at once if that has passed, until `stop`. */
+  /** Calls back `atMs` after the scenario's start, or at once if that time has passed. `stop` cancels the callback. */
   at(atMs: number, callback: () => void): Cancel {
     if (!this.#running) return () => {};
     const cancelTimer = this.#context.clock.schedule(Math.max(0, atMs - this.#context.elapsedMs()), () => {

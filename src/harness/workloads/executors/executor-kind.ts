@@ -1,4 +1,5 @@
-// Each kind of executor has a descriptor, in a file beside this one, and a line in the registry.
+// Each kind of executor has a descriptor (an object with its options and behaviour), in a file beside this one, and a line in the
+// registry.
 
 import type { z } from 'zod';
 import type { OptionsInput } from '../../result/options/options.ts';

@@ -30,7 +30,7 @@ export interface Users {
   replace(user: User): User;
 }
 
-/** Sends a load's requests. Calls `begin` before each one, and stops when it returns undefined. */
+/** Sends a load's requests. Calls `begin` before each request, and stops when `begin` returns undefined. */
 export type Engine = (begin: () => User | undefined) => Promise<void>;
 
 /** The run, as its executors see it. Instants are milliseconds from the start of the scenario. */
@@ -39,9 +39,9 @@ export interface ExecutorContext {
   /** `clock.now()` at the start of the scenario. */
   readonly originMs: number;
   elapsedMs(): number;
-  /** Calls back at a time of `clock`, more exactly than its timers. */
+  /** Calls back at a time of `clock`, more exactly than the clock's own timers. */
   readonly setAlarm: SetAlarm;
-  /** Random numbers, with the same sequence in all generators of the load. Each generator uses only its share of them. */
+  /** Random numbers, with the same sequence in all generators of the load. Each generator uses only its share of the numbers. */
   readonly random: Random;
   /** The part of the load that this generator runs. */
   readonly share: Share;
@@ -60,7 +60,7 @@ export interface ExecutorContext {
 export interface Executor {
   /** Called at the start of the scenario, which may be before the start of the load. */
   start(): void;
-  /** Begins no more operations, and reports `finished` unless it already has. */
+  /** Begins no more operations, and calls `finished` if that has not been called yet. */
   stop(): void;
   /** Called when a user's operation has ended. */
   freed(user: User): void;

@@ -24,8 +24,8 @@ export const perVuIterations = defineExecutor({
   demand: ({ vus }) => ({ users: vus }),
   part: (load, share) => ({ ...load, vus: partOf(load.vus, share) }),
   iterations: ({ vus, iterations }) => vus * iterations,
-  // Number the iterations user by user. A generator with an extra user runs more iterations, so taking turns between generators
-  // would leave gaps in the numbers.
+  // Number the iterations user by user. A generator with an extra user runs more iterations, so the numbers would have gaps if
+  // the generators took them in turn.
   iterationOf({ vus }, share, at) {
     const own = partOf(vus, share);
     return Math.floor(at / own) * vus + (at % own) * share.of + share.index;

@@ -36,7 +36,8 @@ export const rampingVus = defineExecutor({
   }),
   problems: (path, load) => rampProblems(path, 'startVUs', load.startVUs, load),
   demand: (load) => ({ users: Math.max(1, highestOf(load.startVUs, load)) }),
-  // Every generator gets the whole load here. `stepsOfShare` later divides each change in the number of users among them.
+  // Every generator gets the whole load here. `stepsOfShare` later divides each change in the number of users among the
+  // generators.
   part: (load) => load,
   lasting: withRampOf,
   start: (load, context) => new RampingVus(load, context),
@@ -65,7 +66,7 @@ export function* userSteps(startVUs: number, stages: readonly ValidStage[]): Gen
   }
 }
 
-/** Yields the changes in the number of users for one generator's share of them. */
+/** Yields the changes in the number of users that belong to one generator. */
 export function* stepsOfShare(steps: Iterable<UserStep>, share: Share): Generator<UserStep, void> {
   let last: number | undefined;
   for (const { atMs, vus } of steps) {
@@ -76,8 +77,9 @@ export function* stepsOfShare(steps: Iterable<UserStep>, share: Share): Generato
 }
 
 /**
- * Runs a ramp of users. The user that was added last is removed first. It has the graceful ramp-down to finish its operation, and
- * is then parked. Invariant: a user is either parked, or has an operation, or waits inside the loop to begin one.
+ * Runs a ramp of users. The user that was added last is removed first. That user may finish its operation within
+ * `gracefulRampDown`, and is then parked (idle until the ramp rises again). Invariant: a user is either parked, or has an
+ * operation, or waits inside the loop to begin one.
  */
 class RampingVus implements Executor {
   readonly #load: RampingUsers & LoadData;
@@ -86,7 +88,7 @@ class RampingVus implements Executor {
   readonly #steps: Iterator<UserStep, void>;
   readonly #users: User[] = [];
   readonly #parked = new Set<User>();
-  /** Cancels the timer that ends a graceful ramp-down, by the user's index. */
+  /** For each user index, the function that cancels the timer at the end of that user's graceful ramp-down. */
   readonly #rampDowns = new Map<number, Cancel>();
   #vus = 0;
 
@@ -139,7 +141,8 @@ class RampingVus implements Executor {
 
   #dismiss(index: number): void {
     const user = known(this.#users[index], 'a user that goes has come');
-    // A user without an operation needs no ramp-down. It is waiting to begin one, and `#mayBegin` will park it.
+    // A user without an operation needs no ramp-down. The user is waiting to begin an operation, and `#mayBegin` will make the
+    // user idle instead.
     if (user.operation === undefined) return;
     const endMs = this.#context.elapsedMs() + this.#load.gracefulRampDownMs;
     this.#rampDowns.set(

@@ -1,5 +1,5 @@
-// The registry of executors. To add one, add a line to BUILT_IN. Types, messages, lists and docs are derived from it. All kinds
-// except autocannon are the same as in k6.
+// The registry of executors. To add an executor, add a line to BUILT_IN. Types, messages, lists and docs are derived from
+// BUILT_IN. All kinds except autocannon are the same as in k6.
 
 import { Kinds } from '../../result/options/options.ts';
 import { autocannon } from './autocannon.ts';

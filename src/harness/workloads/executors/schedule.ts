@@ -35,8 +35,8 @@ interface Ramp {
 }
 
 /**
- * A rate that changes linearly from target to target. An arrival that is due when a period of rate 0 begins moves to the end of
- * that period.
+ * A rate that changes linearly from target to target. If an arrival is due exactly at the start of a period with rate 0, it moves
+ * to the end of that period.
  * @param startRate arrivals per `timeUnitMs`, like the stages' targets
  */
 export function rampingRate(startRate: number, stages: readonly ValidStage[], timeUnitMs: number): RateProfile {

@@ -110,7 +110,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
       return { outcome: 'ok', ...flow.times };
     } catch (error) {
       const isUnderWay = use.underWay.size > 0;
-      // Wait for the requests that are still in flight. Otherwise a closed loop would start an unbounded number of them.
+      // Wait for the requests that are still in flight. Otherwise a closed loop would start an unbounded number of requests.
       if (isUnderWay) await use.settle();
       call.end('failed');
       // A TypeError while a request is in flight suggests a missing `await`: the function used a promise as if it were the
@@ -126,7 +126,10 @@ export class FunctionDriver implements Driver<NumberedAction> {
     }
   }
 
-  /** Calls the function. An uncaught exception may keep its promise from settling, so a time limit starts after one. */
+  /**
+   * Calls the function. An uncaught exception may keep the function's promise from ever settling. So after such an exception, the
+   * function gets a time limit.
+   */
   #run(context: FlowContext, { use, call }: Iteration): Promise<unknown> {
     const { run } = this.#workload;
     return new Promise((resolve, reject) => {
@@ -187,7 +190,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
   /** Runs a statement as a child of the user's current span, so that the user's spans lie between the operation and its calls. */
   readonly #executeBelow: FlowContext['execute'] = (...statement) => handOver(belowUserSpan(() => this.#execute(...statement)));
 
-  /** Runs an SQL statement. Connects on demand, because most functions run none. */
+  /** Runs an SQL statement. Connects on demand, because most functions run no SQL. */
   async #execute(...statement: Parameters<FlowContext['execute']>): ReturnType<FlowContext['execute']> {
     const { store, shared } = this.#context;
     if (store?.protocol === 'etcd') {

@@ -21,12 +21,13 @@ export interface BodyLimits {
 const MIN_PIECE_BYTES = 64;
 
 /**
- * Keeps each clone alive, because older versions of `fetch` cancel the body of a Response when its clone is garbage-collected.
+ * Keeps the clone of each Response alive, because older versions of `fetch` cancel the body of a Response when its clone is
+ * garbage-collected.
  */
 const clones = new WeakMap<Response, Response>();
 
 /**
- * Waits for the body of a Response, or of each in a list, except for event streams. Returns undefined for other results.
+ * Waits for the body of a Response, or of each Response in a list, except for event streams. Returns undefined for other results.
  * Rejects if a body breaks or exceeds a limit, or if a single Response has a status outside 200 to 299.
  */
 export function finishResponses(result: unknown, limits: BodyLimits): Promise<unknown> | undefined {

@@ -10,7 +10,7 @@ import { type BodyLimits, finishResponses } from './fetched-answer.ts';
 import { markSource } from '../error-sources.ts';
 import { failureOf } from '../function-errors.ts';
 
-/** Limit on step names, because each gets a row in the result. Names that contain an id would make thousands. */
+/** Limit on step names, because each gets a row in the result. Names that contain an id would make thousands of rows. */
 const MAX_NAMES = 100;
 
 interface OpenStep {

@@ -3,7 +3,8 @@ import type { GrpcClient, FlowHttp } from '../clients/inputs.ts';
 import type { IterationContext } from '../inputs.ts';
 
 /**
- * The type AbortSignal, if the user's project has it. It comes from the types of Node or of browsers, which some projects lack.
+ * The type AbortSignal, if the user's project has it. The type comes from the types of Node or of browsers, which some projects
+ * lack.
  */
 type Signal = typeof globalThis extends { readonly AbortSignal: { readonly prototype: infer Known } }
   ? Known
@@ -15,8 +16,8 @@ export interface FlowContext extends IterationContext {
   /** Makes gRPC calls. Each is measured and traced under its name. */
   readonly grpc: GrpcClient;
   /**
-   * Records whether a condition holds, and returns that. The flow continues either way. A value that cannot be false, such as a
-   * function, a response or an object of conditions, fails the iteration.
+   * Records whether a condition holds, and returns the result. The flow continues either way. A value that cannot be false, such
+   * as a function, a response or an object of conditions, fails the iteration.
    */
   readonly check: (name: string, holds: unknown) => boolean;
   /** Increases a custom counter by a number >= 0. Default 1. */
@@ -25,7 +26,9 @@ export interface FlowContext extends IterationContext {
   readonly rate: (name: string, isTrue: unknown) => void;
   /** Adds a number to a custom trend, which has percentiles. */
   readonly trend: (name: string, value: number) => void;
-  /** Returns host:port of a service's members, round-robin. Default: the last service, as for paths. */
+  /**
+   * Returns host:port of a service's members, round-robin. Default: the last service, which also gets HTTP requests for a path.
+   */
   readonly address: (service?: string) => string;
   /** host:port of the system's gRPC servers. */
   readonly endpoints: readonly string[];
@@ -43,18 +46,17 @@ export interface FlowContext extends IterationContext {
    */
   readonly step: <T>(name: string, carryOut: () => T | Promise<T>) => Promise<T>;
   /**
-   * Waits for the user's think time, which counts neither for the operation nor for its steps. The virtual user stays busy. Run
-   * nothing else meanwhile, because that time is not counted either.
+   * Waits for the user's think time, which is not included in the time of the operation or of its steps. The virtual user stays
+   * busy. Run nothing else meanwhile, because that time is not counted either.
    */
   readonly pause: (duration: Duration) => Promise<void>;
 }
 
 /**
- * An operation of your own. It succeeds if the promise resolves, except with a Response of `fetch`
- * with a status other than 200 to 299. If it rejects, the operation may have been applied, unless
- * the error has `maybeApplied: false`. The report groups errors by their `code`, with the message
- * and one stack trace. The function runs in a worker thread, which loads the scenario's module
- * again, so it does not share variables with the run.
+ * An operation of your own. It succeeds if the promise resolves, except with a Response of `fetch` with a status other than 200
+ * to 299. If the promise rejects, the operation may have been applied, unless the error has `maybeApplied: false`. The report
+ * groups errors by their `code`, with the message and one stack trace. The function runs in a worker thread, which loads the
+ * scenario's module again, so the function does not share variables with the run.
  */
 export interface FunctionWorkload {
   readonly kind: 'function';

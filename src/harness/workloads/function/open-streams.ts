@@ -1,8 +1,8 @@
 // Closes the event streams that flows have opened with `fetch` and do not read.
 
 /**
- * Keeps the streams of each user's last iteration that opened any, because the user may have put one
- * into its `state`. A stream with a reader belongs to the flow, and stays open.
+ * Tracks the event streams that each user has opened. They stay open until a later iteration of that user opens a stream, because
+ * the user may have put a stream into its `state`. A stream with a reader belongs to the flow, and stays open.
  */
 export class OpenStreams {
   readonly #byUser = new Map<number, { readonly iteration: number; readonly responses: Response[] }>();

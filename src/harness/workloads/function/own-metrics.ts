@@ -6,7 +6,7 @@ import { failCurrentCall } from '../user-call.ts';
 import { findConditionProblem, isDoubtful } from './conditions.ts';
 import type { FlowContext } from './inputs.ts';
 
-/** Limit on names of each kind, because each gets a row in the result. Names that contain an id would make thousands. */
+/** Limit on names of each kind, because each gets a row in the result. Names that contain an id would make thousands of rows. */
 const MAX_NAMES = 100;
 
 /** Error code of a `check` or `rate` with invalid arguments. */
@@ -35,7 +35,8 @@ export function ownMetrics(load: string, measures: Measures | undefined): OwnMet
       if (problem !== undefined) throw new TypeError(problem);
       record(kind, name, value ? 1 : 0);
     } catch (error) {
-      // Fail the iteration in any case, because a flow that catches this error would pass without its check.
+      // Mark the iteration as failed, in addition to throwing. Otherwise a flow that catches this error would pass without its
+      // check.
       throw failCurrentCall(Object.assign(error as Error, { code: INVALID_CHECK }));
     }
     if (!value) wasFalse[kind].add(name);

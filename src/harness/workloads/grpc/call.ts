@@ -29,8 +29,8 @@ export interface GrpcCallOptions {
   /** The messages to send, each with its prefix. */
   readonly frames: readonly Buffer[];
   /**
-   * Called for every message of the server. Returning true cancels the call, which then counts as
-   * ok. Throwing means that the message cannot be read, or with a FrameError, that it is refused.
+   * Called for every message of the server. Returning true cancels the call, which then counts as ok. Throwing a FrameError means
+   * that the message is refused. Any other error means that the message cannot be read.
    */
   readonly onMessage: (message: Buffer) => boolean;
   /** Limit for a message of the server, before and after decompression. Default 4 MiB. */
@@ -53,7 +53,10 @@ export function callGrpc(options: GrpcCallOptions): Promise<GrpcResult> {
   return new Promise((resolve) => new GrpcCall(options, resolve).begin());
 }
 
-/** The calls in flight, by signal. They share one listener, because adding a listener takes time linear in their number. */
+/**
+ * The calls in flight, by signal. The calls of a signal share one abort listener, because adding a listener takes time linear in
+ * the number of listeners.
+ */
 const underWay = new WeakMap<AbortSignal, Set<GrpcCall>>();
 
 function callsOf(signal: AbortSignal): Set<GrpcCall> {
@@ -107,7 +110,8 @@ class GrpcCall implements Waiting {
     this.#attempts++;
     this.#connection = connection;
     this.#sentMs = clock.now();
-    // Count the time to connect only if the call waited for this connection to open, not for a free stream on it.
+    // Count the time to connect only if the call waited for this connection to open. A wait for a free stream on an older
+    // connection does not count.
     if (connection.beganMs >= this.#beganMs) this.#connectionTimes = connection.takeTimes();
     const leftMs = Math.max(1, Math.ceil(timeoutMs - (this.#sentMs - this.#beganMs)));
     const stream = connection.request({
@@ -125,14 +129,14 @@ class GrpcCall implements Waiting {
     stream.on('trailers', (received) => (this.#trailers = received));
     stream.on('data', (chunk: Buffer) => this.#receive(chunk));
     stream.on('end', () => this.#maybeFinish());
-    // Only remember the error's code. The stream always closes after an error, and #close handles it then.
+    // Only remember the error's code. The stream always closes after an error, and #close handles the error then.
     stream.on('error', (error: NodeJS.ErrnoException) => (this.#errorCode = error.code));
     stream.on('close', () => this.#close(stream));
     for (const [at, frame] of frames.entries()) {
       if (at < frames.length - 1) stream.write(frame);
       this.#bytesSent += frame.length;
     }
-    // Pass the last message to `end`, so that it shares an HTTP/2 frame with the end of the stream.
+    // Pass the last message to `end`, so that the message shares an HTTP/2 frame with the end of the stream.
     stream.end(frames.at(-1));
   }
 

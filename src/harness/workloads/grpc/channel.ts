@@ -8,7 +8,7 @@ export interface GrpcChannelOptions {
   /** host:port */
   readonly endpoint: string;
   readonly tls: TlsClientOptions | undefined;
-  /** Number of connections. Undefined: one, and more if the server limits the calls on each. */
+  /** Number of connections. Undefined: one, and more if the server limits the concurrent calls on each connection. */
   readonly connections: number | undefined;
   readonly clock: Clock;
 }
@@ -19,7 +19,10 @@ export interface Waiting {
   refuse(reason: string): void;
 }
 
-/** Maximum number of connections to one server. It guards against servers that allow almost no concurrent calls on each. */
+/**
+ * Maximum number of connections to one server. It guards against servers that allow almost no concurrent calls on each
+ * connection.
+ */
 const MAX_CONNECTIONS = 1_000;
 
 /** A pool of connections to one server. It connects on demand, and the next call replaces a lost connection. */
@@ -77,7 +80,7 @@ export class GrpcChannel {
   #connect(): void {
     const { connections: wanted } = this.#options;
     while (!this.#isClosed && this.#connections.size < (wanted ?? MAX_CONNECTIONS)) {
-      // Open no further connection if those that are being opened will have room for all waiting calls.
+      // Open no further connection if the connections that are being opened will have room for all waiting calls.
       if (wanted === undefined && this.#connecting > 0 && this.#connecting * this.#callsPerConnection >= this.#waiting.size)
         return;
       this.#connecting++;
@@ -104,7 +107,7 @@ export class GrpcChannel {
     // A server that was reached before and no longer responds has stalled, so its calls wait until their deadlines.
     const isStalled = connection.wasSilent && this.#wasReached;
     if ((connection.wasReady || isStalled) && !this.#isClosed) return this.#connect();
-    // If other connections remain, let the waiting calls wait for them instead of failing.
+    // If other connections remain, do not fail the waiting calls, because they can use one of those connections.
     if (this.#connections.size > 0) return;
     const calls = [...this.#waiting];
     this.#waiting.clear();

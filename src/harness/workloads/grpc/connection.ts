@@ -27,7 +27,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 /** Time for the server to acknowledge a probe, which is sent after a call has timed out. Also the minimum time between probes. */
 const PROBE_TIMEOUT_MS = 5_000;
 
-/** Flow-control windows for one stream and for all. Large enough not to slow the server. */
+/** Flow-control windows for one stream and for the whole connection. Large enough not to slow the server. */
 const STREAM_WINDOW_BYTES = 1 << 20;
 const CONNECTION_WINDOW_BYTES = 16 << 20;
 
@@ -58,8 +58,8 @@ export class GrpcConnection {
     const session = connect(`${tls === undefined ? 'http' : 'https'}://${endpoint}`, {
       createConnection: () => this.#connect(),
       settings: { enablePush: false, initialWindowSize: STREAM_WINDOW_BYTES },
-      // This limit is in megabytes. Node refuses calls beyond it, so it is set high: only the scenario should limit concurrent
-      // calls.
+      // This limit is in megabytes. Node refuses calls once the session uses more memory, so the limit is set high: only the
+      // scenario should limit concurrent calls.
       maxSessionMemory: 1_000_000,
     });
     this.#session = session;
@@ -103,7 +103,10 @@ export class GrpcConnection {
     return this.#state === 'ready' && !this.#session.closed && !this.#session.destroyed && this.#streams < this.#maxStreams;
   }
 
-  /** Returns the milliseconds that the TCP connect and the TLS handshake took. Later calls of this method return neither. */
+  /**
+   * Returns the milliseconds that the TCP connect and the TLS handshake took. Only the first call of this method returns these
+   * times.
+   */
   takeTimes(): { readonly connectMs?: number; readonly tlsMs?: number } {
     if (this.#timesTaken) return {};
     this.#timesTaken = true;
@@ -126,7 +129,7 @@ export class GrpcConnection {
   /**
    * Probes the server after a call has timed out. Unless the server shows that it is alive, the connection gets no more calls.
    * The probe is an empty SETTINGS frame, which every HTTP/2 server acknowledges. A ping would not do: gRPC servers close the
-   * connection after a few (gRPC proposal A8).
+   * connection after a few pings (gRPC proposal A8).
    */
   suspect(): void {
     if (this.#cancelProbe !== undefined || this.#state !== 'ready' || this.#session.destroyed) return;

@@ -33,7 +33,7 @@ interface Prepared {
   readonly method: Method;
   readonly headers: OutgoingHttpHeaders;
   readonly nextChannel: () => GrpcChannel;
-  /** All calls on a channel share one RequestLine, so that it is sent to the main thread only once. */
+  /** All calls on a channel share one RequestLine, so that the RequestLine is sent to the main thread only once. */
   readonly lines: ReadonlyMap<GrpcChannel, RequestLine>;
   /**
    * Encodes the request of an operation.
@@ -58,8 +58,8 @@ export async function connectGrpc(
     const { headers } = prepared;
     const invoke: Invoke<NumberedAction> = (operation, signal, timeoutMs = usualMs) =>
       call(prepared, operation, traced(headers), signal, timeoutMs);
-    // Offer the faster `send` only if the scenario has no `request` or `check` function. Those need the async context that
-    // `invoke` sets up, which slows down every stream event.
+    // Offer the faster `send` only if the scenario has no `request` or `check` function. Those functions need the async context
+    // that `invoke` sets up, and that context slows down every stream event.
     if (typeof own?.request === 'function' || own?.check !== undefined) return { invoke, close };
     const send = (operation: NumberedAction, caller: Caller): void => {
       const { signal, traceparent } = caller;
@@ -165,7 +165,7 @@ async function call(
   try {
     frames = framesOf(operation);
     if ('then' in frames) {
-      // The wait for an async `request()`, such as for a token, is not the server's time.
+      // The wait for an async `request()`, such as for a token, does not count as the server's response time.
       frames = await frames;
       beganMs += pausedMs = clock.now() - beganMs;
     }

@@ -33,7 +33,10 @@ export function frameOf(message: Uint8Array): Buffer {
 
 /** Finds the messages of one stream, however the network split them. */
 export class FrameReader {
-  /** Chunks of a message that is not complete. They are joined only once, because there may be many. */
+  /**
+   * Chunks of a message that is not complete. They are joined only when the message is complete, because joining after each of
+   * many chunks would be slow.
+   */
   #pieces: Buffer[] = [];
   #bytes = 0;
   #wantedBytes = PREFIX_BYTES;

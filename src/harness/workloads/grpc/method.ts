@@ -56,15 +56,15 @@ export function findMethod(wanted: string, services: Services, source: string, o
   ]);
 }
 
-/** Joins names, and cuts the list, because a server may have any number of services and methods. */
+/** Joins names for a message, and shortens a long list, because a server may have any number of services and methods. */
 function listOf(names: readonly string[]): string {
   const list = names.join(', ');
   return list.length <= MAX_LISTED_CHARACTERS ? list : `${list.slice(0, MAX_LISTED_CHARACTERS)}... (${names.length} in all)`;
 }
 
 /**
- * Encodes the messages of a call. A stream may have several. Throws ScenarioError with all
- * problems. `path` names the request in them.
+ * Encodes the messages of a call. A streaming call may have several messages. Throws ScenarioError with all problems. `path`
+ * names the request in the problems.
  */
 export function encodeRequest(
   path: string,

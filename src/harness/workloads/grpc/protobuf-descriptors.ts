@@ -3,8 +3,8 @@ import { type DescriptorProto, type FileDescriptorProto, FileDescriptorSetSchema
 import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
 
 /**
- * Returns the services that the descriptors define. `files` must include all imports, in any order. Their missing parts are
- * filled in, in place. Throws Error for a type that no file has.
+ * Returns the services that the descriptors define. `files` must include all imports, in any order. This function changes `files`
+ * to fill in their missing parts. Throws Error for a type that no file has.
  */
 export function servicesOfDescriptors(files: readonly FileDescriptorProto[]): Services {
   complete(files);

@@ -49,7 +49,7 @@ class Builder {
     const value = isWrapperDesc(type) && !isObject(given) ? { value: given } : given;
     if (type.typeName === 'google.protobuf.Any' && isObject(value) && '@type' in value) return this.#any(value, type, path);
     if (FREE_FORM.has(type.typeName) || !isObject(value)) return this.#fromJson(value, type, path);
-    // Turn off the library's checks, because they would throw at the first problem, without its path.
+    // Turn off the library's checks, because they would throw at the first problem, without the path of the field.
     const message = reflect(type, undefined, false);
     const seen = new Map<string, string>();
     for (const [key, each] of Object.entries(value)) {
@@ -59,7 +59,8 @@ class Builder {
         this.#unknownField(key, type, path);
         continue;
       }
-      // Skip a field that is null, which in protobuf's JSON means absent, except for a google.protobuf.Value.
+      // Skip a field that is null, because null means absent in protobuf's JSON. The exception is a google.protobuf.Value, which
+      // can hold null.
       if (each === null && field.message?.typeName !== 'google.protobuf.Value') continue;
       const only = field.oneof?.name ?? field.name;
       const other = seen.get(only);
@@ -215,7 +216,7 @@ function whole(low: bigint, high: bigint, local: (value: bigint) => number | big
 type Fields = Readonly<Record<string, unknown>>;
 
 function isObject(value: unknown): value is Fields {
-  // Promises, maps and the like have no properties, and would be sent as an empty message.
+  // Refuse promises, maps and the like. They have no properties, and would be sent as an empty message.
   return Object.prototype.toString.call(value) === '[object Object]';
 }
 

@@ -99,7 +99,7 @@ class Reflection {
         frames: [frameOf(encodeMessage(question, method.request, 'question').bytes)],
         onMessage(bytes) {
           answer = decodeMessage(bytes, method.reply) as Answer;
-          // Each request has one response, so cancel the call if the server sends a second one.
+          // Each request has one response, so cancel the call if the server sends a second response.
           return ++answers > 1;
         },
         timeoutMs: TIMEOUT_MS,

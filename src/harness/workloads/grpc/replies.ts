@@ -13,13 +13,13 @@ import type { Method } from './protobuf-schema.ts';
 export interface ReplyLimits {
   /** Number of replies after which the call is cancelled and counts as ok. */
   readonly replies?: number | undefined;
-  /** Size limit for one reply. If it exceeds the limit for all kept replies, it raises that limit too. */
+  /** Size limit for one reply. If this value is above MAX_KEPT_BYTES, it also becomes the limit for all kept replies together. */
   readonly maxAnswerBytes?: number | undefined;
 }
 
-/** Limit for all replies of one call that are kept in memory. It equals that for an HTTP body. */
+/** Limit for all replies of one call that are kept in memory. It equals the default limit for an HTTP body. */
 const MAX_KEPT_BYTES = DEFAULT_MAX_ANSWER_BYTES;
-/** Memory that a reply takes besides its own bytes, so that empty replies count too. */
+/** Memory that a reply takes besides its own bytes, so that empty replies count towards the size limit too. */
 const OVERHEAD_BYTES = 100;
 
 /** Statuses that mean that the server refused the call without side effects. */
@@ -49,7 +49,7 @@ export class Replies {
     this.#kept = mode === 'keep' ? [] : undefined;
   }
 
-  /** Takes the next reply, and returns whether it is the last one that is wanted. @throws Error if it is refused */
+  /** Takes the next reply, and returns whether it is the last one that is wanted. @throws Error if the reply is refused */
   add(message: Buffer): boolean {
     checkMessage(message);
     if (this.#count > 0 && !this.#method.replyStream)
@@ -83,7 +83,7 @@ export class Replies {
     };
   }
 
-  /** Returns the reply as protobuf's JSON, or the list of a stream's replies. @throws Error if one does not fit its type */
+  /** Returns the reply as protobuf's JSON, or the list of a stream's replies. @throws Error if a reply does not fit its type */
   decode(): unknown {
     const { reply, replyStream } = this.#method;
     const replies = known(this.#kept, 'the replies were kept').map((message) => decodeMessage(message, reply));

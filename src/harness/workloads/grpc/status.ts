@@ -48,7 +48,8 @@ const OF_RESET: ReadonlyMap<number, grpcStatus> = new Map([
 export function statusOfOtherAnswer(headers: ResponseHeaders): Status | undefined {
   const { ':status': status, 'content-type': type } = headers;
   if (status === 200 && /^application\/grpc($|[+;])/.test(type ?? '')) return undefined;
-  // Prefer a grpc-status header, which proxies can be configured to add. The HTTP status is mapped only if there is none.
+  // Prefer a grpc-status header, which proxies can be configured to add. The HTTP status is mapped only if that header is
+  // missing.
   const { code, message, isStated } = statusOfTrailers(headers);
   if (isStated === true && code !== grpcStatus.OK) return { code, message };
   const content = type === undefined ? 'no content type' : `the content type ${shortened(type)}`;

@@ -22,7 +22,7 @@ export class AnswerTooLarge extends Error {
   }
 }
 
-/** Counts the bytes of one response towards its own limit and that of the thread. */
+/** Counts the bytes of one response towards its own limit and towards the limit for all responses of the thread. */
 export class AnswerRoom {
   readonly #maxBytes: number;
   #bytes = 0;
@@ -69,8 +69,8 @@ export class KeptBody {
   }
 
   /**
-   * Adds as much of the piece as fits into the size limit, and drops the rest. It can throw only if that limit is above
-   * SMALL_BYTES.
+   * Adds as much of the piece as fits into the size limit, and drops the rest. This method can throw only if the size limit is
+   * above SMALL_BYTES.
    */
   addBeginning(piece: Buffer): void {
     if (this.#room.leftBytes > 0) this.add(piece.subarray(0, this.#room.leftBytes));

@@ -55,8 +55,8 @@ const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
 const LONGEST_MESSAGE = 200;
 
 /**
- * Returns a redirect's location for messages, without the user name, the query and parameters such as ';jsessionid=', which may
- * be secret.
+ * Returns a redirect's location for messages, without the user name, the query and parameters such as ';jsessionid=', because
+ * these parts may be secret.
  */
 export function shownPlace({ secrets }: JudgedRequest, location: string): string {
   const place = location
@@ -122,7 +122,8 @@ function outcomeOf({ method }: JudgedRequest, maybeApplied: boolean): 'fail' | '
 
 /**
  * Whether the request may have been processed despite this error status. Redirects, 4xx, 501 (not implemented), 503 (unavailable)
- * and 505 (wrong version) mean that it was not. Any other 5xx means that a server failed on the way (RFC 9110, section 15.6).
+ * and 505 (wrong version) mean that the request was not processed. Any other 5xx means that a server failed on the way (RFC 9110,
+ * section 15.6).
  */
 function mayHaveProcessed(status: number): boolean {
   return status >= 500 && status !== 501 && status !== 503 && status !== 505;

@@ -1,8 +1,9 @@
 // One client of autocannon: a connection, renewed when it breaks, and its requests.
-//
+// 
 // autocannon 9 does not count lost requests, and keeps its parser's state when a connection breaks. The rest of a truncated
-// response then swallows the next one, and all later responses are matched to earlier requests. So we replace two of its methods,
-// `_connect` and `_doRequest`. The version is pinned, and autocannon-internals.test.ts tests each private part that we use.
+// response then swallows the next response, and all later responses are matched to earlier requests. So we replace two of the
+// client's methods, `_connect` and `_doRequest`. The version is pinned, and autocannon-internals.test.ts tests each private part
+// that we use.
 
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
@@ -53,7 +54,10 @@ export interface ConnectionOptions {
 interface Pending {
   readonly settle: (answer: Answer) => void;
   readonly sentMs: number;
-  /** Number of data chunks that the connection had received when the request was sent. */
+  /**
+   * Number of data chunks that the connection had received when this request was sent. Used to detect a response that arrived
+   * before its request.
+   */
   readonly sentAfter: number;
 }
 
@@ -147,7 +151,8 @@ export class AutocannonConnection {
     const client = this.#client;
     const { conn } = client;
     if (conn === undefined) {
-      // Disable autocannon's own timeout timer. It starts at the last request, and warns of negative times when it is late.
+      // Disable autocannon's own timeout timer. That timer counts from the last request, and causes warnings about negative times
+      // when it fires late.
       client.timeoutTicker?.clear();
       client.timeoutTicker = { reschedule() {}, clear() {} };
       this.#makeConnection();
@@ -193,7 +198,7 @@ export class AutocannonConnection {
   }
 }
 
-/** Destroys a connection and removes its listeners, so that its late events do not count for the next one. */
+/** Destroys a connection and removes its listeners, so that its late events do not count for the next connection. */
 function leave(conn: Socket): void {
   for (const event of ['data', 'end', 'error']) conn.removeAllListeners(event);
   conn.on('error', () => {});

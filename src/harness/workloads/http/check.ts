@@ -30,7 +30,8 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
       else wrong(problem);
     };
     const threw = (error: unknown) => {
-      // The check tried to decompress the body itself, so run it again with the compressed body.
+      // A zlib error means that the check expects compressed bytes and tried to decompress them itself. So run the check again
+      // with the compressed body.
       if (compressed !== undefined && isOfZlib(error))
         run(request, { ...received, body: compressed, compressed: undefined }, done);
       else wrong(errorMessage(error));
@@ -52,8 +53,8 @@ function isOfZlib(error: unknown): boolean {
 }
 
 /**
- * Returns the problem that a check reports, if any. Returned errors count like thrown ones. Every
- * falsy value is a problem, except undefined, which a check that only asserts returns.
+ * Returns the problem that a check reports, if any. Returned errors count like thrown ones. Every falsy value is a problem,
+ * except undefined. A check that only makes assertions returns undefined.
  */
 export function findCheckProblem(verdict: unknown): string | undefined {
   if (verdict === undefined) return undefined;
@@ -69,7 +70,8 @@ function judgeConditions(verdict: unknown): string | undefined {
   const isCollection = Array.isArray(verdict) || Object.getPrototypeOf(verdict) === Object.prototype;
   const conditions: [string, unknown][] = isCollection ? Object.entries(verdict as object) : [];
   const isUnevaluated = ([, each]: [string, unknown]): boolean => typeof each === 'function' || isThenable(each);
-  // Require that all fields are conditions, because assertion libraries return objects with functions and other fields.
+  // Treat the value as conditions only if all its fields look like conditions. Assertion libraries return objects that mix
+  // functions with other fields, and those objects are not a mistake.
   if (conditions.some(isUnevaluated) && conditions.every((each) => isUnevaluated(each) || typeof each[1] === 'boolean'))
     return 'the check returned a condition that was not evaluated: return true or false';
   if (!conditions.every(([, each]) => typeof each === 'boolean')) return undefined;

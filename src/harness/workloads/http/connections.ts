@@ -30,12 +30,12 @@ const MAX_STREAMS = 100;
 
 /**
  * Limit on concurrent connection attempts. When a server stalls, hundreds of requests find no free connection. That many new
- * connections would overflow its accept queue, take a second each, and keep it slow. Connections that become free serve most of
- * these requests sooner.
+ * connections would overflow the server's accept queue, take a second each, and keep the server slow. Connections that become
+ * free serve most of these requests sooner.
  */
 const MAX_CONNECTING = 32;
 
-/** Makes connections on demand, up to the limits. Beyond them, requests wait in order. */
+/** Makes connections on demand, up to the limits. Beyond the limits, requests wait in order. */
 export class HttpConnections {
   readonly idleCloses = new IdleCloses();
   readonly #options: HttpConnectionsOptions;
@@ -109,7 +109,8 @@ export class HttpConnections {
   readonly #events: ConnectionEvents = {
     onMade: (connection) => this.#made(connection),
     onStreamLimit: (connection, streams) => {
-      // If the server cannot be reached, open all slots, so that the requests fail together and not one after another.
+      // If the server cannot be reached, allow the connection its full number of concurrent requests, so that the requests fail
+      // together and not one after another.
       const room = streams === undefined ? (this.#streams ?? MAX_STREAMS) : Math.max(1, Math.min(MAX_STREAMS, streams));
       if (streams !== undefined) this.#streams = room;
       this.#resize(connection, room);
@@ -145,14 +146,15 @@ export class HttpConnections {
   }
 }
 
-/** Idle time after which undici closes a connection. It is long, so that the server decides. */
+/** Idle time after which undici closes a connection. It is long, so that the server decides when to close an idle connection. */
 const LONGEST_IDLE_MS = 600_000;
 
 interface ConnectionEvents {
   /** Called when an attempt to connect has succeeded or failed. */
   readonly onMade: (connection: HttpConnection) => void;
   /**
-   * Called when an HTTP/2 server has sent its limit on concurrent requests. `streams` is undefined if it could not be reached.
+   * Called when an HTTP/2 server has sent its limit on concurrent requests. `streams` is undefined if the server could not be
+   * reached.
    */
   readonly onStreamLimit: (connection: HttpConnection, streams: number | undefined) => void;
 }

@@ -1,4 +1,4 @@
-// Opens the sockets of HTTP connections: to the server, to another address of it, or through a proxy.
+// Opens the sockets of HTTP connections: to the server, to an address that overrides the server's host, or through a proxy.
 
 import { request } from 'node:http';
 import { connect as connectTcp, type OnReadOpts, type Socket } from 'node:net';

@@ -58,11 +58,12 @@ export function decompressed(body: Buffer, headers: Headers, maxBytes: number, p
   }, body);
 }
 
-/** Returns the text of a body, without a byte order mark. The mark takes precedence over the charset. */
+/** Returns the text of a body, without a byte order mark. A byte order mark takes precedence over the charset in the headers. */
 export function decodeBodyText(body: Buffer, headers: Headers): string {
   const charset = /;\s*charset="?([\w.:-]+)/i.exec(String(headers['content-type']))?.[1];
   if (charset === undefined || encodingOf(body) !== 'utf-8') return decodeSavedText(body);
-  // Servers often label UTF-8 as Latin-1, whereas real Latin-1 is hardly ever valid UTF-8.
+  // Decode valid UTF-8 as UTF-8, whatever charset is named. Servers often label UTF-8 as Latin-1, whereas real Latin-1 is hardly
+  // ever valid UTF-8.
   if (!/^utf-16/i.test(charset) && isUtf8(body)) return decodeSavedText(body);
   try {
     return new TextDecoder(charset).decode(body);

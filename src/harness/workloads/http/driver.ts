@@ -142,15 +142,18 @@ export class HttpDriver implements Driver<NumberedAction> {
 }
 
 /**
- * Names an operation after the HTTP method that the user's `request()` has chosen, which was not known when it was planned.
- * Changing the object is safe, because each such operation has its own, and that object is recorded even if the operation is cut
- * off.
+ * Names an operation after the HTTP method that the user's `request()` has chosen, because the method was not known when the
+ * operation was planned. Changing the object is safe, because each such operation has its own object. That object is what gets
+ * recorded, so the name also applies if the operation is cut off.
  */
 function listUnder(method: string, operation: NumberedAction): void {
   Object.assign(operation, { operation: method, isRead: onlyReads(method) });
 }
 
-/** Reports the wait for an async `request()`, such as for a token, as a pause, because it is not the server's time. */
+/**
+ * Reports the wait for an async `request()`, such as for a token, as a pause, because that wait is not part of the server's
+ * response time.
+ */
 function afterPause(caller: Caller, pausedMs: number): Caller {
   return {
     signal: caller.signal,

@@ -40,13 +40,13 @@ export interface ExchangeContext {
 /** Error codes that mean that the server had closed the connection. */
 const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
 
-/** The body of this status is not decompressed, because it is only a range of the compressed bytes. */
+/** HTTP status 206. The body of such a response is not decompressed, because it is only a range of the compressed bytes. */
 const PARTIAL_CONTENT = 206;
 
 export interface HttpCaller extends Caller {
   /**
    * Called instead of `answered` for a redirect whose status the request does not expect. Only callers that follow redirects have
-   * it.
+   * this method.
    */
   redirected?(status: number, location: string, exchange: Exchange): void;
 }
@@ -158,14 +158,14 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   onResponseError(_controller: Controller | null, error: Error): void {
     const nowMs = this.#context.clock.now();
     if (this.#controller !== undefined) this.#connection?.ended(nowMs);
-    // Defer the failure, because the caller may send its next request on this connection at once. undici would throw, since it
-    // has not finished handling the error.
+    // Defer the failure, because the caller may send its next request on this connection at once. undici would then throw, since
+    // undici has not finished handling the error.
     queueMicrotask(() => this.#fail(error, nowMs));
   }
 
   #fail(latest: Error, nowMs: number): void {
     if (this.#isOver) return;
-    // If the second attempt could not even connect, report the error that ended the first one.
+    // If the second attempt could not even connect, report the error that ended the first attempt.
     const error = this.#controller === undefined ? (this.#closed ?? latest) : latest;
     const code = codeOf(error);
     if (this.#connection !== undefined && this.#mayBeSentAgain(code, nowMs)) {
@@ -241,7 +241,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   #judge(check: HttpCheck, sent: Buffer, done: (answer: Answer) => void): void {
     const [status, headers] = [this.#status, this.#headers];
     const { maxAnswerBytes } = this.#context;
-    // An async check holds the body while it waits, so the body counts towards the memory limit until then.
+    // An async check holds the body while it waits, so the body counts towards the memory limit until the check has finished.
     const room = new AnswerRoom(maxAnswerBytes);
     let body = sent;
     try {

@@ -33,7 +33,7 @@ export class IdleCloses {
 
   /**
    * Whether a connection that broke without a response had been closed before the request arrived. Returns true only if:
-   * - it was idle for a plausible keep-alive timeout, and longer than any connection that still worked;
+   * - it was idle for a plausible keep-alive timeout, and longer than any connection that still worked afterwards;
    * - the close arrived sooner than a response could, so it was already in transit;
    * - the server has not dropped other requests recently.
    * @param sentMs when the request was sent

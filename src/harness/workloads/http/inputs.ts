@@ -30,13 +30,12 @@ export interface HttpAnswer {
 /**
  * HTTP requests to the system's endpoints in turn, or to a URL. Connections are reused.
  *
- * An unexpected status is an error with a code such as HTTP_503. It is a definite failure, except
- * for 500, 502, 504 and the like, after which the request may have been carried out. The same is
- * true of timeouts and broken connections, but not if there was no connection. A failed GET or HEAD
- * is always a definite failure.
+ * An unexpected status is an error with a code such as HTTP_503. It is a definite failure, except for 500, 502, 504 and the like,
+ * after which the request may have been carried out. The same is true of timeouts and broken connections, unless no connection
+ * was made at all. A failed GET or HEAD is always a definite failure.
  *
- * Requests are sent once. Only a GET or HEAD is repeated, once, if the server closed an idle
- * connection before the request arrived.
+ * Requests are sent once. Only a GET or HEAD is repeated, once, if the server closed an idle connection before the request
+ * arrived.
  */
 export interface HttpWorkload extends HttpTransportOptions {
   readonly kind: 'http';
@@ -53,15 +52,18 @@ export interface HttpWorkload extends HttpTransportOptions {
    * JSON. Forms and JSON get their content type unless `headers` has one.
    */
   readonly body?: unknown;
-  /** Makes each request. Results list a request under its own method. If the function is async, the wait for it is not timed. */
+  /**
+   * Makes each request. Results list a request under its own method. If the function is async, the wait for its result is not
+   * timed.
+   */
   readonly request?: (context: IterationContext) => HttpRequest | PromisedRequest;
   /** Statuses that count as ok, such as ['2xx', 404]. Default: 200 to 299. */
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
   /** Follows up to 20 redirects, and times them as one operation. Default false. */
   readonly followRedirects?: boolean;
   /**
-   * Checks a response with an expected status. If it throws, or returns false, null, 0, NaN or a text that says what is wrong,
-   * the operation is an error with the code CHECK_FAILED. Returning nothing passes, for checks that only assert.
+   * Checks a response with an expected status. If the check throws, or returns false, null, 0, NaN or a text that says what is
+   * wrong, the operation is an error with the code CHECK_FAILED. Returning nothing passes, for checks that only assert.
    */
   readonly check?: (answer: HttpAnswer) => unknown;
   /** Limit in bytes for the body that `check` receives, before and after decompression. Default 32 MiB. */

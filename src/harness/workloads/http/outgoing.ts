@@ -16,7 +16,7 @@ import type { ValidHttpTransport } from './transport-options.ts';
 import { withUserAgent } from './user-agent.ts';
 
 type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus'> & {
-  /** The options of the transport that will send the request, because a proxy changes its form. */
+  /** The options of the transport that will send the request, because a proxy changes the form of the request. */
   readonly transport: ValidHttpTransport;
   readonly origin: string;
   readonly path: string;
@@ -158,8 +158,8 @@ export function sentBody({ content }: HttpBody): Buffer | BlobContent | Readable
   spent.add(content);
   const sent = Readable.from(content);
   if (content instanceof Readable) {
-    // Nothing reads the stream before there is a connection. An early error would end the process, and a
-    // request that is never sent would leave its file open.
+    // Nothing reads the stream before there is a connection, so it needs two listeners. Without the first, an early error would
+    // end the process. Without the second, a request that is never sent would leave its file open.
     content.on('error', () => {});
     sent.once('close', () => content.destroy());
   }

@@ -10,7 +10,7 @@ import type { Outgoing } from './outgoing.ts';
 import { RedirectChain } from './redirect-chain.ts';
 import { MAX_REDIRECTS } from './redirect-rules.ts';
 
-/** Starts a request. Throws an Error if it cannot. */
+/** Starts a request. Throws an Error if the request cannot be started. */
 export type StartExchange = (outgoing: Outgoing, caller: HttpCaller, deadlines: Deadlines) => HttpExchange;
 
 export class RedirectedOperation extends Timed implements HttpCaller {

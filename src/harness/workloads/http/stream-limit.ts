@@ -1,4 +1,4 @@
-// Reads how many streams an HTTP/2 server allows. undici obeys that limit, but does not publish it.
+// Reads how many streams an HTTP/2 server allows. undici obeys that limit, but has no API that reports it.
 
 import type { ClientHttp2Session } from 'node:http2';
 import { createRequire } from 'node:module';

@@ -53,8 +53,8 @@ const proxy = proxyText.check(({ value, issues }) => {
 
 function findProxyProblem(url: string): string | undefined {
   if (!url.startsWith('http://')) return MUST_BE_PROXY;
-  // Refuse these characters before the '@'. They end the host, so the password would be parsed as a path or query, and not be
-  // masked.
+  // Refuse these characters before the '@'. These characters end the host part of a URL, so the password would be parsed as a
+  // path or query, and not be masked.
   if (/[/?#].*@/s.test(url.slice('http://'.length))) return "must have '/', '?' and '#' percent-encoded in its name and password";
   return URL.canParse(url) ? undefined : 'must be a URL';
 }

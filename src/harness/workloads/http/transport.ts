@@ -56,7 +56,7 @@ export class HttpTransport {
     return connections;
   }
 
-  /** Returns the deadline list for this timeout. It times out all requests with that timeout with a single timer. */
+  /** Returns the deadline list for this timeout. The list uses a single timer for all requests that have this timeout. */
   deadlinesFor(timeoutMs: number): Deadlines {
     let deadlines = this.#deadlinesByTimeoutMs.get(timeoutMs);
     if (deadlines === undefined) {

@@ -35,7 +35,7 @@ export async function connectMix(
     async invoke(operation, signal): Promise<Answer> {
       const { kind, driver } = choiceOf(operation);
       if (kind.requestSpan === undefined) return driver.invoke(operation, signal);
-      // Pass a copy, because the http driver renames an operation after its method.
+      // Pass a copy, because the http driver would replace the operation's name with the HTTP method.
       const send = () => driver.invoke({ ...operation }, signal);
       const trace = RequestTrace.begin(context.tracer, kind.requestSpan, operation.operation);
       const answer = await (trace === undefined ? send() : withContext(trace.context, send));

@@ -50,13 +50,14 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
         return { outcome: 'ok' };
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        // Keep the message, because the code alone says too little about a user's statement: 'constraint', but not which one.
+        // Keep the message, because the code alone says too little about a user's statement: the code 'constraint' does not say
+        // which constraint.
         return { ...toAnswer(error, isRead), message: error.message };
       }
     },
     invoker({ sql, operations }) {
       const support = known(sql, 'a valid workload has a client for SQL');
-      // Cache the last client. The operations of a load have the same signal and timeout, so they can share it.
+      // Cache the last client. The operations of a load have the same signal and timeout, so they can share one client.
       let last: { readonly signal: AbortSignal; readonly limitMs: number; readonly client: unknown } | undefined;
       return async (operation, signal, limitMs = timeoutMs) => {
         if (last?.signal !== signal || last.limitMs !== limitMs)

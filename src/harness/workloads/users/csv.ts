@@ -1,6 +1,5 @@
-// Reads CSV as spreadsheets and people save it. `csv-records.ts` has the syntax. This finds the
-// delimiter and the header, and refuses what could be read in two ways. Messages quote no row,
-// because rows hold passwords.
+// Reads CSV as spreadsheets and people save it. `csv-records.ts` has the syntax. This file finds the delimiter and the header,
+// and refuses what could be read in two ways. Messages quote no row, because rows hold passwords.
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { plural } from '../../../runtime/numbers.ts';
@@ -182,7 +181,10 @@ function headerAt(lines: readonly Line[]): number {
   );
 }
 
-/** Validates the header. A column may lack a name only if it is empty or is the first, where pandas writes row numbers. */
+/**
+ * Validates the header. A column may lack a name only if it has no values, or if it is the first column, where pandas writes row
+ * numbers.
+ */
 function checkNames(names: readonly string[], line: number, filledColumns: readonly boolean[]): void {
   const advice = 'name the line of the header with headerLine, or the columns of a file without one with columns';
   if (names.some((name) => /^[^\s@]+@[^\s@]+\.\w+$/.test(name)) || isNumeric(names))
@@ -212,7 +214,7 @@ function widthProblem(line: number, cells: readonly string[], needed: number, de
   );
 }
 
-/** Finds the column with this name, or else the only one that differs from it in letter case. */
+/** Finds the column with this name, or else the only column whose name differs just in letter case. */
 function columnOf(name: string, names: readonly string[]): string | undefined {
   const alike = names.filter((each) => each.toLowerCase() === name.toLowerCase());
   return names.includes(name) ? name : alike.length === 1 ? alike[0] : undefined;

@@ -40,6 +40,9 @@ export interface TokenOptions {
   readonly name?: string;
   /** Whether each virtual user has a token, or all users of a load in a generator share one. Default 'user'. */
   readonly per?: 'user' | 'generator';
-  /** A token value that the server has refused. The token is renewed, unless that has happened already. */
+  /**
+   * A token value that the server has refused. The token is renewed, unless it was already renewed since this value was handed
+   * out.
+   */
   readonly refused?: string;
 }

@@ -72,7 +72,7 @@ export class LoadUsers {
 
   #ownOf(user: number): OwnOfUser {
     let own = this.#users.get(user);
-    // Give a user new state if it was cut off in a ramp-down. It has lost its cookies, so it must log in again.
+    // Give a user new state if a ramp-down has cancelled its operation. The user has lost its cookies, so it must log in again.
     if (own === undefined || own.clients?.use.isCancelled === true) {
       let tokens: Tokens | undefined;
       const token: OwnOfUser['token'] = (renew, options = {}) =>

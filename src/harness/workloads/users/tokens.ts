@@ -5,7 +5,7 @@ import { parseDuration } from '../../../runtime/duration.ts';
 import { rememberValue } from '../../../runtime/hidden-values.ts';
 import type { Token, TokenOptions } from './inputs.ts';
 
-/** Share of a token's lifetime after which it is renewed, so that no request carries an expired one. */
+/** Share of a token's lifetime after which it is renewed, so that no request carries an expired token. */
 const RENEW_AFTER = 0.9;
 
 interface Held {
@@ -28,7 +28,8 @@ export class Tokens {
     const held = this.#held.get(name);
     const isRefused = refused !== undefined && held?.value === refused;
     if (held !== undefined && !isRefused && this.#clock.now() < held.renewAtMs) return held.promise;
-    // Count the token's lifetime from the moment of the request, because the server may have started it that early.
+    // Count the token's lifetime from the moment of the request, because the server may have started the lifetime as early as
+    // that.
     const askedMs = this.#clock.now();
     const promise = (async () => checked(await renew()))().then(
       ({ value, lifeMs }) => {

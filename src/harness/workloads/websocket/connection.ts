@@ -62,7 +62,7 @@ export class Connection {
     return this.#unread.length > 0;
   }
 
-  /** The reason why the connection has ended. A server's close frame counts even if its socket is still open. */
+  /** The reason why the connection has ended. A server's close frame counts as the end, although the socket may still be open. */
   get endReason(): Error | undefined {
     return this.#ended ?? (this.#socket.readyState === WebSocket.CLOSING ? coded(WS_CLOSED, 'closed by the server') : undefined);
   }

@@ -34,7 +34,10 @@ export class WebSocketDriver implements Driver<NumberedAction> {
   readonly #nextUrl: () => string;
   /** The open connections, by user. */
   readonly #connections = new Map<number, Connection>();
-  /** The users whose connection is idle, each with its last operation. If the connection is lost, the failure gets that name. */
+  /**
+   * The users whose connection is idle, each with its last operation. If the connection is lost, the failure is counted under
+   * that operation's name.
+   */
   readonly #idle = new Map<number, NumberedAction>();
   #onFailure: FailureListener<NumberedAction> | undefined;
   /** One function for each operation in flight, which makes it stop waiting and fail with the given reason. */
@@ -74,7 +77,10 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     this.close();
   }
 
-  /** Reports a failure if the user's idle connection has ended. The user may run no further operation that would notice it. */
+  /**
+   * Reports a failure if the user's idle connection has ended. The loss might otherwise go unnoticed, because the user may never
+   * run another operation.
+   */
   #reportIfLost(user: number): void {
     const [operation, reason] = [this.#idle.get(user), this.#connections.get(user)?.endReason];
     if (operation === undefined || reason === undefined || this.#onFailure === undefined) return;
@@ -110,7 +116,7 @@ export class WebSocketDriver implements Driver<NumberedAction> {
       this.#idle.set(operation.user, operation);
     } catch (error) {
       answer = { ...failureOf(error), outcome: progress.isSent ? 'info' : 'fail' };
-      // Close the connection, because a late reply could be mistaken for that of the next operation.
+      // Close the connection, because a late reply could be mistaken for the reply to the next operation.
       progress.connection?.end(error as Error);
       if (this.#connections.get(operation.user) === progress.connection) this.#connections.delete(operation.user);
     }
@@ -143,7 +149,8 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     const options = { ...this.#options, headers: { ...(traceparent !== undefined && { traceparent }), ...headers } };
     const connection = new Connection(this.#nextUrl(), protocols, options);
     this.#connections.set(user, (progress.connection = connection));
-    // If the connection ends with unread messages, let operations receive those first. The next operation after them fails.
+    // If the connection ends with unread messages, let operations receive those messages first. Once the messages are used up,
+    // the next operation fails.
     connection.onEnd = () => void (connection.hasUnread || this.#reportIfLost(user));
     await connection.open();
     await this.#written.opened?.({

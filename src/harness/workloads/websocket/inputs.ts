@@ -23,11 +23,11 @@ export interface OpenedWebSocket {
 }
 
 /**
- * Each virtual user keeps one connection, which its first operation opens. With `send`, an operation
- * is a `round-trip`. With only `until`, it is a `receive` of what the server pushes. With neither,
- * it is a `ping`. Opening a connection is the step `connect`, and is not service time.
+ * Each virtual user keeps one connection, which its first operation opens. With `send`, an operation is a `round-trip`. With only
+ * `until`, it is a `receive` of what the server pushes. With neither, it is a `ping`. Opening a connection is the step `connect`,
+ * and is not service time.
  *
- * A connection that the server closes fails one operation with WS_CLOSED. The next one reconnects.
+ * A connection that the server closes fails one operation with WS_CLOSED. The next operation reconnects.
  */
 export interface WebSocketWorkload {
   readonly kind: 'websocket';

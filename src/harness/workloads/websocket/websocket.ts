@@ -22,7 +22,7 @@ export const websocket: WorkloadKind<WebSocketWorkload, z.output<typeof schema>,
   hasFunctions: ({ hasUntil, hasOpened }) => hasUntil || hasOpened,
   problems(path, { url, service, operation, hasUntil }, { httpEndpoints, services }) {
     const problems = serviceProblems(path, service, services);
-    // Without `until`, any greeting or broadcast would count as the reply, and all later times would be wrong.
+    // Require `until`. Without it, any greeting or broadcast would count as the reply, and all later times would be wrong.
     if (operation === 'round-trip' && !hasUntil)
       problems.push(`${path}.send requires until, which recognises the reply: until: (message, sent) => message.text === sent`);
     if (!url.startsWith('/') && service !== undefined)
@@ -32,7 +32,7 @@ export const websocket: WorkloadKind<WebSocketWorkload, z.output<typeof schema>,
     return problems;
   },
   files: { paths: ({ tls }) => pemFiles(tls), moved: (workload, place) => ({ ...workload, tls: tlsAt(workload.tls, place) }) },
-  // Browsers cannot set headers, so many servers take a token as a subprotocol.
+  // Subprotocols may be secrets. Browsers cannot set headers, so many servers take a token as a subprotocol.
   secretOptions: ['protocols'],
   // With an `opened` function, any error code is possible, because that function may throw anything.
   errorCodes: ({ hasOpened, hasUntil }) =>

@@ -36,7 +36,8 @@ export function answerHeadOf(text: string): AnswerHead {
   if (status === undefined) throw notHttp('the status line is missing');
   const headers = headersOf(lines);
   const head = { status: Number(status), headers, length: lengthOf(headers), keepsMs: keepsMsOf(headers, minor === '1') };
-  // Do not cache a head with repeated headers. Their values are arrays, which one response could change for all that share them.
+  // Do not cache a head with repeated headers. Their values are arrays, and a change to such an array would affect all responses
+  // that share the head.
   if (Object.keys(headers).length === lines.length) [lastText, lastHead] = [text, head];
   return head;
 }

@@ -47,7 +47,10 @@ interface Postponed {
 /** The client reconnects this long before the server's announced keep-alive timeout would close the connection. */
 const KEEP_ALIVE_MARGIN_MS = 500;
 
-/** Read buffer that all connections of a thread share. Each has finished with it before the next one reads. */
+/**
+ * Read buffer that all connections of a thread share. Sharing is safe, because each connection has finished with the buffer
+ * before the next connection reads.
+ */
 const RECEIVED = Buffer.allocUnsafeSlow(64 * 2 ** 10);
 
 /** Connects with the first request, and again after either side has closed the connection. */
@@ -82,7 +85,7 @@ export class Http1Client implements Controller, AnswerListener {
 
   /** Sends a request. Call it only when no request is in flight. */
   send(request: RequestText, traceparent: string | undefined, handler: RequestHandler): void {
-    // Postpone the write, because it is slow and would add to the latency of responses that are waiting to be read.
+    // Postpone the write, because writing is slow and would add to the latency of responses that are waiting to be read.
     if (this.#hasJustAnswered) this.#next = { request, traceparent, handler };
     else this.#begin(request, traceparent, handler);
   }
