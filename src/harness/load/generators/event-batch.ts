@@ -1,5 +1,5 @@
 // Carries a generator's events to the thread that counts for all generators: numbers in one buffer, and the strings they refer
-// to. This keeps histograms exact, and lets the thread that runs the faults assign the phases.
+// to. Counting in one thread keeps histograms exact. That thread also runs the faults, so it knows the phase of each event.
 
 import { assert, known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -29,7 +29,7 @@ export interface EventBatch {
   readonly values: Float64Array<ArrayBuffer>;
   /**
    * `loads` and `labels` hold the load names and labels that are new in this batch. Events refer to them by their index among all
-   * that the generator has sent so far.
+   * the names or labels that the generator has sent so far.
    */
   readonly loads: readonly string[];
   readonly labels: readonly Label[];
@@ -73,7 +73,7 @@ const FIRST_CAPACITY = 4_096;
 const MAX_LABELS = { ok: 2_000, fail: 1_000, info: 1_000 } as const;
 
 interface Ending {
-  /** Index of the cached label that has no message. `messages` has the indexes of the labels with one. */
+  /** Index of the cached label that has no message. `messages` has the indexes of the labels that have a message. */
   at: number | undefined;
   readonly messages: Map<string, number>;
 }
@@ -179,7 +179,10 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#values[this.#size++] = redirected === undefined ? ABSENT : this.#redirects.push(redirected) - 1;
   }
 
-  /** Returns the index of a request line. Requests of a load mostly share one object, so only the last one is compared. */
+  /**
+   * Returns the index of a request line. Requests of a load mostly share one object, so the line is compared only with the
+   * previous line.
+   */
   #lineOf(line: RequestLine): number {
     if (this.#lines.at(-1) !== line) this.#lines.push(line);
     return this.#lines.length - 1;

@@ -14,7 +14,7 @@ export function generatorThread(data: GeneratorData): GeneratorWire {
   shareLoadSecrets();
   const worker = new Worker(entryPoint(new URL('./generator-worker.ts', import.meta.url), import.meta.url), {
     workerData: data,
-    // Flags of this process, such as --input-type and --inspect, are not for its threads.
+    // Flags of this process, such as --input-type and --inspect, must not be passed on to its threads.
     execArgv: [],
   });
   const exited = Promise.withResolvers<void>();

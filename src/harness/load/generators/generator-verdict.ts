@@ -11,8 +11,8 @@ import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 
 /**
  * Combines the generators' measurements of themselves.
- * @param lag how late all operations began, in microseconds. It is needed because the generators' own percentiles cannot be
- * combined
+ * @param lag how late all operations began, in microseconds. This histogram is needed because the generators' own percentiles
+ * cannot be combined
  */
 export function instrumentOf(lag: LatencyHistogram, generators: readonly GeneratorInstrument[]): Instrument {
   const most = (measure: (generator: GeneratorInstrument) => number) => Math.max(0, ...generators.map(measure));
@@ -33,10 +33,10 @@ export function instrumentOf(lag: LatencyHistogram, generators: readonly Generat
 const BUSY = 0.85;
 
 /**
- * Names closed loops that were limited by the generators and not by the system. A user sends its next request after seeing a
- * response, so a busy generator sees responses late and sends too few requests. Open loops have a schedule and are judged by
- * their lag. Only moments entirely within the time of a load count. Loads without any success are skipped, because refusals are
- * quick.
+ * Returns a message for each closed-loop load whose rate was limited by the generators and not by the system. A user sends its
+ * next request after seeing a response, so a busy generator sees responses late and sends too few requests. Open loops have a
+ * schedule and are judged by their lag. Only those samples of a generator count that lie entirely within the time of the load.
+ * Loads without any success are skipped, because refused requests return so quickly that they keep any generator busy.
  */
 export function limitedLoads(
   generators: readonly GeneratorInstrument[],
@@ -66,8 +66,8 @@ const IDLE_CPU = 0.5;
 
 /**
  * Returns the reasons why the generators make the run invalid. One bad generator is enough.
- * @param wholeP99Ms p99 of the lag of all operations. It is used for a generator that has too few operations for its own p99, if
- * its maximum lag reaches this value. Otherwise a run could become valid just by having more generators.
+ * @param wholeP99Ms p99 of the lag of all operations. A generator with too few operations for its own p99 is judged by this
+ * value, provided that its maximum lag reaches the value. Otherwise a run could become valid just by having more generators.
  */
 export function generatorProblems(
   generators: readonly GeneratorInstrument[],

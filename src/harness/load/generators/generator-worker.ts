@@ -100,7 +100,7 @@ class GeneratorHost {
     const { scenario, addresses, seed, share, drivers, folder, historyPart } = data;
     await loadOwnKinds(scenario);
     const random = new Random(seed);
-    // Give each generator its own random stream. With a shared one, all generators would retry at the same moments.
+    // Give each generator its own random stream. With a shared stream, all generators would retry at the same moments.
     const clientRandom = random.fork(share.of === 1 ? 'client' : `client/${share.index}`);
     const functionRandom = random.fork('client');
     const connect = drivers === undefined ? connectDrivers : await importDrivers(drivers);
@@ -137,7 +137,7 @@ class GeneratorHost {
       case 'hook':
         return this.#post({ type: 'hook-ended', ...(await this.#drivers.runHook?.(message.name)) });
       case 'set-up':
-        // Register the secrets in the result of `setup`, so that they are masked here too. It may have run on another agent.
+        // Register the secrets in the result of `setup`, so that they are masked here too. `setup` may have run on another agent.
         if (this.#data.isRemote === true) rememberSecretsOfSetup(message.value);
         this.#setup.value = frozen(message.value);
         return;

@@ -37,7 +37,9 @@ export interface GeneratorOptions {
   readonly clock: Clock;
   /** Time limit for connecting. */
   readonly startLimitMs: number;
-  /** How long a connected generator may send nothing before it counts as stuck. A working one sends many batches a second. */
+  /**
+   * How long a connected generator may send nothing before it counts as stuck. A working generator sends many batches a second.
+   */
   readonly silenceLimitMs: number;
 }
 
@@ -170,8 +172,8 @@ export class Generator {
   }
 
   /**
-   * Fails a generator that has been silent for too long. That takes two checks, because this process itself may have been
-   * blocked.
+   * Fails a generator that has been silent for too long. The generator fails only at the second check that finds it silent. At
+   * the first check, this process itself may have been blocked, and may not have read the generator's messages yet.
    */
   #checkSilence(): void {
     const silentMs = this.#clock.now() - this.#heardAtMs;

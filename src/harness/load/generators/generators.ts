@@ -49,11 +49,11 @@ export interface GeneratorsOptions {
   readonly drivers?: DriversModule;
   /** Time for a generator to connect. Default 90 s, as the system may take 30 s to become ready. */
   readonly startLimitMs?: number;
-  /** How long a generator may send nothing before it counts as stuck. Default 30 s, so that slow ones are not failed. */
+  /** How long a generator may send nothing before it counts as stuck. Default 30 s, so that slow generators are not failed. */
   readonly silenceLimitMs?: number;
 }
 
-/** Gives access to the spans that one generator has recorded. It keeps them only for a short time. */
+/** Gives access to the spans that one generator has recorded. The generator keeps its spans only for a short time. */
 export interface GeneratorSpans {
   readonly resource: ResourceAttributes;
   /** Returns and forgets the spans of these traces. */
@@ -74,7 +74,7 @@ export interface GenerateOptions {
   readonly recorder: Recorder;
   /** Called for every ended operation that has a trace. */
   readonly onTrace?: (event: Ended, trace: OperationTrace) => void;
-  /** Called for each second that all generators have reported, and for the shorter last one. */
+  /** Called for each second that all generators have reported, and for the last, incomplete second. */
   readonly onSecond: (second: Second) => void;
   /** When aborted, no new operations begin. Operations in flight get their graceful stop. */
   readonly signal: AbortSignal;
@@ -113,7 +113,7 @@ export class Generators {
 
   /**
    * Starts and connects all generators.
-   * @throws GeneratorError if one cannot connect; all are then terminated
+   * @throws GeneratorError if any generator cannot connect; all generators are then terminated
    */
   static async start(options: GeneratorsOptions): Promise<Generators> {
     const {

@@ -54,7 +54,7 @@ export interface GeneratorTracing {
  * Messages to a generator, in this order: setup, warm-up, begin, stop, read-back, teardown, close. Most of them may be left out.
  */
 export type ToGenerator =
-  /** Runs the scenario's `setup` or `teardown`. Only one generator is asked. */
+  /** Runs the scenario's `setup` or `teardown`. This message goes to only one generator. */
   | { readonly type: 'hook'; readonly name: HookName }
   /** Delivers the result of `setup`. */
   | { readonly type: 'set-up'; readonly value: unknown }
@@ -85,7 +85,10 @@ export type FromGenerator =
   | { readonly type: 'spans'; readonly spans: readonly Span[] }
   /** Metrics of the generator and its client, in Prometheus text format. Sent once a second. */
   | { readonly type: 'metrics'; readonly text: string }
-  /** Fingerprints of the secrets that an agent's load has seen. They precede messages that may quote them. */
+  /**
+   * Fingerprints of the secrets that an agent's load has seen. The fingerprints are sent before any message that may quote those
+   * secrets.
+   */
   | { readonly type: 'secrets'; readonly fingerprints: Int32Array }
   /** Every operation has ended and was reported. */
   | {

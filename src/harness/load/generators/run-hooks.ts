@@ -56,7 +56,10 @@ export class RunHooks {
     }
   }
 
-  /** Runs `teardown` in this thread, because the system must be cleaned up even if a flow has crashed every generator. */
+  /**
+   * Runs `teardown` in this thread, as a fallback. A flow may have crashed every generator, and the system must still be cleaned
+   * up.
+   */
   async #tearDownHere() {
     const scenario = { ...this.#scenario, loads: {} };
     const setup = { value: this.#value };

@@ -10,13 +10,13 @@ import type { GeneratorInstrument, Saturation, ThresholdResult } from '../../res
 import type { ValidSaturation } from '../../scenario/valid-scenario.ts';
 
 /**
- * A step counts as sustained only if this share of its due operations completes within it. The margin allows for step boundaries
- * and Poisson arrivals.
+ * A step of the rising load counts as sustained only if this share of its due operations completes during the step. The margin
+ * allows for step boundaries and Poisson arrivals.
  */
 const KEEPS_UP = 0.95;
 /**
- * Largest share of failed operations in a step that counts as sustained. Failures need this limit because they have no response
- * time.
+ * Largest share of failed operations in a step that counts as sustained. Failures have no response time, so the limit on response
+ * times would not catch them.
  */
 const MAX_ERRORS = 0.01;
 
@@ -49,8 +49,8 @@ export function saturationOf(
 }
 
 /**
- * Classifies the result of the saturation test. A sustained step counts even if the generator was late, because response times
- * include its delays. A step that was not sustained says nothing about the system if the generator was late.
+ * Classifies the result of the saturation test. A late generator does not invalidate a sustained step, because response times
+ * include the generator's delays. A step that was not sustained says nothing about the system if the generator was late.
  */
 function outcomeOf(steps: readonly SaturationStep[], knee: number | undefined): Saturation['outcome'] {
   if (steps.length === 0) return 'not-measured';
@@ -67,7 +67,7 @@ function judged(step: MeasuredStep, limitMs: number): Omit<SaturationStep, 'gene
   const [p50, p99] = [inMs(responseTime.percentile(50)), inMs(responseTime.percentile(99))];
   const max = responseTime.count === 0 ? undefined : responseTime.max / 1_000;
   const reasons: string[] = [];
-  // With too few operations for a p99, all of them must be below the limit.
+  // With too few operations for a p99, the slowest operation must be below the limit.
   const [name, slowest] = p99 === undefined ? (['max', max] as const) : (['p99', p99] as const);
   if (slowest === undefined) reasons.push('no operation succeeded');
   else if (slowest >= limitMs) reasons.push(`${name} ${formatDuration(slowest)}`);
@@ -100,8 +100,8 @@ function generatorTrouble(
   if (lagMs > latenessMs) return `started late by ${formatDuration(lagMs)}`;
   for (const { moments } of generators) {
     const inside = moments.filter(({ atMs }) => atMs >= startMs && atMs < endMs);
-    // Use the median of the event loop delays. A single long pause is ignored here, because it shows in the schedule lag if it
-    // mattered.
+    // Use the median of the event loop delays. A single long pause is ignored here, because a pause that delayed operations
+    // already shows in the schedule lag.
     const delayMs = highMedianOf(inside.map(({ eventLoopDelay }) => eventLoopDelay.p99));
     if (delayMs > latenessMs) return `event loop late by ${formatDuration(delayMs)}`;
     const cpu = highMedianOf(inside.map((moment) => moment.cpu));
@@ -111,8 +111,8 @@ function generatorTrouble(
 }
 
 /**
- * Returns why the run is invalid, if the generator reached its limit before the system did. The run stays valid if the lower
- * bound for the knee satisfies the thresholds.
+ * Returns why the run is invalid, if the generator reached its limit before the system reached its own. Then only a lower bound
+ * for the knee (the highest sustained rate) is known. The run stays valid if that bound satisfies the thresholds.
  */
 export function saturationProblems({ outcome, knee, steps }: Saturation, thresholds: readonly ThresholdResult[]): string[] {
   if (outcome !== 'generator-limited') return [];

@@ -1,5 +1,5 @@
-// Warms up a system that was already running. Extra requests could affect such a system, so it gets only the scheduled ones. The
-// first part of the schedule is the warm-up, until response times stop falling.
+// Warms up a system that was already running. Extra requests could affect such a system, so the system gets only the scheduled
+// requests. The first part of the schedule is the warm-up, until response times stop falling.
 
 import type { Second, WarmUp } from '../../result/schema.ts';
 import type { PhaseTracker } from '../../scenario/phases.ts';
@@ -53,8 +53,8 @@ export class ScheduledWarmUp {
 }
 
 /**
- * Returns the longest allowed warm-up. A load that ends within the scenario's own warm-up, such as one that fills a cache, does
- * not limit it.
+ * Returns the longest allowed warm-up. The limit ignores loads that end within the scenario's own warm-up, such as a load that
+ * fills a cache.
  */
 function limitOf({ loads, warmupMs, warmupLimitMs, totalDurationMs }: ValidScenario): number {
   const measured = Object.values(loads).filter((load) => isCounted(load) || load.startTimeMs + load.durationMs > warmupMs);
@@ -62,7 +62,8 @@ function limitOf({ loads, warmupMs, warmupLimitMs, totalDurationMs }: ValidScena
 }
 
 /**
- * Whether the warm-up may be extended. Faults and steps of a ramp have scheduled times, and need a `baseline` of fixed length.
+ * Whether the warm-up may be extended. It may not be extended in a scenario with faults or a saturation test. Those have
+ * scheduled times, so a longer warm-up would shorten the phase `baseline`.
  */
 function isFlexible({ system, faults, nemesis, saturation, warmupMs }: ValidScenario): boolean {
   return (

@@ -11,7 +11,7 @@ const IMPROVEMENT = 0.1;
  * Whether response times are still falling: the median of the last `look` windows is clearly lower than that of the `look`
  * windows before them.
  * @param medians the medians of consecutive time windows, in any unit
- * @param look >= 1; larger values react later, but a disturbed window misleads them less
+ * @param look >= 1; larger values react later, but a disturbed window affects the result less
  */
 export function isFalling(medians: readonly number[], look: number): boolean {
   if (medians.length < 2 * look) return true;

@@ -1,5 +1,5 @@
-// Tests whether a baseline was steady. If response times rise or fall throughout, they measure a transient effect, such as JIT
-// compilation, a filling cache or a growing queue.
+// Tests whether a baseline was steady. If response times rise or fall throughout, the times reflect a transient effect, such as
+// JIT compilation, a filling cache or a growing queue.
 
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';

@@ -1,6 +1,6 @@
-// Puts load on separate tables before the scenario starts. No statistic counts it. New processes compile their code under their
-// first requests: on two cores the median of `steady` fell from 300 ms to 6 ms within 12 seconds, so its numbers measured JIT
-// compilation. A closed loop is used, because requests at an arrival rate would pile up.
+// Puts load on separate tables before the scenario starts. No statistic counts this load. New processes compile their code under
+// their first requests: on two cores the median response time of the scenario `steady` fell from 300 ms to 6 ms within 12
+// seconds, so its numbers measured JIT compilation. A closed loop is used, because requests at an arrival rate would pile up.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
@@ -21,7 +21,9 @@ import { isFalling, WindowedMedian } from './settling.ts';
 export const WARM_UP_NAMESPACE = '_warm_up';
 
 const WINDOW_MS = 500;
-/** The warm-up ends when response times have not improved for this many windows. On two cores, that takes 6 to 10 seconds. */
+/**
+ * The warm-up ends when response times have not improved for this many windows. On two cores, the warm-up takes 6 to 10 seconds.
+ */
 const LOOK = 6;
 
 const EACH = { executor: 'constant-vus', vus: 8, gracefulStop: '2s' };
@@ -55,7 +57,7 @@ export interface WarmUpOptions {
 
 /**
  * Runs the warm-up. Failures are reported, but no threshold judges them, because these operations are not the scenario's and may
- * be more demanding.
+ * be more demanding than the scenario's own.
  * @throws errors of `connect`
  */
 export async function warmUp({ scenario, addresses, share, random, connect, tracer, signal }: WarmUpOptions): Promise<WarmUp> {

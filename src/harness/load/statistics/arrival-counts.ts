@@ -22,7 +22,7 @@ export class ArrivalCounts {
     return Math.max(0, ...this.#secondsOf(load).map(({ due }) => due));
   }
 
-  /** Returns the largest total of dropped arrivals over consecutive seconds that all had drops. */
+  /** Returns the largest number of arrivals that were dropped in one unbroken sequence of seconds with drops. */
   longestQueue(load: string): number {
     let [longest, queue] = [0, 0];
     for (const { dropped } of this.#secondsOf(load)) {

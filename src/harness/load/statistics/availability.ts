@@ -5,7 +5,10 @@ import { InstantSet } from './instants.ts';
 /** Measures unavailable time. All instants are milliseconds from the start of the scenario, >= 0. */
 export class Availability {
   readonly #due = new InstantSet();
-  /** The instants at which ended operations began to wait for the system. Unlike in `#due`, think time is excluded. */
+  /**
+   * For each operation that has ended, the instant at which it began to wait for the system. Unlike in `#due`, think time is
+   * excluded.
+   */
   readonly #waited = new InstantSet();
   readonly #succeeded = new InstantSet();
   #underWay = 0;
@@ -24,7 +27,8 @@ export class Availability {
   settled(dueMs: number, pausedMs = 0, succeededMs = Number.POSITIVE_INFINITY): void {
     this.#underWay--;
     this.#hasPauses ||= pausedMs > 0;
-    // Skip an operation that succeeded in the millisecond in which it was due. It would look like a wait after that success.
+    // Skip an operation that succeeded in the same millisecond in which it was due. Instants are stored to the millisecond, so
+    // the operation would look as if it were still waiting after its own success.
     if (Math.floor(dueMs) < Math.floor(succeededMs)) this.#waited.add(dueMs);
   }
 

@@ -40,7 +40,7 @@ export class DiskRecorder {
     const all = this.#readings;
     const [first, last] = [all[0], all.at(-1)];
     const step = Math.ceil(all.length / MAX_INTERVALS);
-    // Leave out the final reading, which may be too close to the one before it to give a meaningful rate.
+    // Leave out the final reading, which may be too close to the previous reading to give a meaningful rate.
     const shown = all.slice(0, -1).filter((_, at) => at % step === 0);
     return {
       model: this.#disks.model,
@@ -62,7 +62,7 @@ export class DiskRecorder {
         const counts = await Promise.all(this.#disks.members.map((member) => this.#disks.countsInService(member)));
         this.#readings.push({ atMs: this.#elapsedMs(), counts });
       })
-      // Ignore errors, because a disk that fails reports that itself, as an event.
+      // Ignore errors, because a disk that fails reports its failure itself, as an event.
       .catch(() => {});
   }
 }

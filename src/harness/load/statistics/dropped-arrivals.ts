@@ -1,5 +1,5 @@
-// Judges arrivals that were never sent, because all virtual users of their load were waiting. They would have waited longest, so
-// without them a slow system looks faster than it is.
+// Judges arrivals that were never sent, because all virtual users of their load were waiting. These arrivals would have waited
+// longest, so without their times a slow system looks faster than it is.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { sum } from '../../../runtime/sum.ts';
@@ -19,8 +19,8 @@ export interface ArrivalRecord {
 }
 
 /**
- * Returns why the run is invalid: dropped arrivals that no threshold judges. Drops in the warm-up do not count, because its times
- * are not used.
+ * Returns why the run is invalid: dropped arrivals that no threshold judges. Drops in the warm-up do not count, because the
+ * warm-up's times are not used.
  */
 export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord): string[] {
   return Object.entries(scenario.loads).flatMap(([name, load]) => {
@@ -64,8 +64,8 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
 }
 
 /**
- * Whether a threshold or a saturation test judges the drops of this load and phase. A threshold on one phase also covers drops
- * around faults, unless that phase is the warm-up.
+ * Whether a threshold or a saturation test judges the drops of this load and phase. A threshold on any phase except the warm-up
+ * also covers the drops in all other phases except the baseline.
  */
 function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase: Phase): boolean {
   const covers = (judged: Phase = phase) => judged === phase || (judged !== 'warmup' && phase !== 'baseline');
@@ -81,9 +81,9 @@ function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase
 const QUEUEING = 2;
 
 /**
- * Estimates how many virtual users would have avoided all drops. If concurrency does not slow the system, it needs a user for
- * each arrival within one response time (Little's law). If operations queue, each dropped arrival would have waited too, at most
- * until its deadline.
+ * Estimates how many virtual users would have avoided all drops. If concurrency does not slow the system, the load needs a user
+ * for each arrival within one response time (Little's law). If operations queue, each dropped arrival would have waited too, at
+ * most until its deadline.
  */
 export function enoughUsers(
   load: string,

@@ -26,8 +26,8 @@ export interface Ended {
 }
 
 /**
- * Returns how statistics count an operation. A refusal, such as a compare-and-set that found another value, counts as a
- * successful read, because it does not show that the system accepts writes.
+ * Returns how statistics count an operation. A refusal, such as a compare-and-set that found another value, counts as a success.
+ * It counts as a read, because a refusal does not show that the system accepts writes.
  */
 export function countedAs({
   operation,

@@ -1,5 +1,5 @@
 // Counts failures by code and message, in bounded memory. Every failure is counted, but only some codes and messages are kept,
-// because they may contain an id or a time.
+// because an id or a time in the text can make every failure distinct.
 
 import { assert } from '../../../runtime/assert.ts';
 import type { Failure, Phase } from '../../result/schema.ts';
@@ -10,7 +10,7 @@ import { NameLimit } from './name-limit.ts';
 export const MAX_CODES = 50;
 /** Maximum number of distinct messages for failures with the same load, operation, outcome and code. */
 export const MAX_MESSAGES = 5;
-/** Once a load has this many distinct messages, only the first message of each error code is kept. */
+/** Once a load has this many distinct messages, a further message is kept only if it is the first one of its error code. */
 const MAX_MESSAGES_OF_LOAD = 100;
 
 /** Failures with the same load, operation, outcome and code. */

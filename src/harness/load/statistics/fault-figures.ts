@@ -61,7 +61,10 @@ export function faultFigures(source: FigureSource, elections: readonly Election[
   });
 }
 
-/** Whether the fault caused the election: it removed that service's leader, and no other fault explains the election better. */
+/**
+ * Whether the fault caused the election: the fault removed the leader of the elected member's service, and no other fault
+ * explains the election better.
+ */
 function isCauseOf({ node, atMs }: Election, own: Window, all: readonly Window[]): boolean {
   const mayBe = ({ span, windowEndMs }: Window) =>
     atMs >= span.startMs && atMs <= windowEndMs && span.threat?.successors.includes(node) === true;
@@ -74,7 +77,8 @@ function isCauseOf({ node, atMs }: Election, own: Window, all: readonly Window[]
 /**
  * Returns the wait for the first successful write that was sent after the fault took effect. Earlier writes do not show how the
  * system copes. Injecting a fault may take seconds, and the instant of its effect is unknown: early for a kill, late for a packet
- * rule. Choosing the instant with the longest wait hides no outage, and includes no preparation time.
+ * rule. So the wait is measured from every instant of the injection, and the longest wait is used. That hides no outage, and
+ * leaves out the time in which the fault was only being prepared.
  */
 function waitForWrite({ startMs, carriedOutMs }: FaultSpan, { writes }: FigureSource, untilMs: number): Wait & Figure {
   return {
@@ -84,8 +88,8 @@ function waitForWrite({ startMs, carriedOutMs }: FaultSpan, { writes }: FigureSo
 }
 
 /**
- * Returns when the fault took effect, to time the election from it. That is the start of the write outage, if a long one began
- * before the election, and otherwise the start of the fault.
+ * Returns when the fault took effect, which is the instant from which the election is timed. If a long outage of writes began
+ * before the election, the result is the start of that outage. Otherwise it is the start of the fault.
  */
 function effectBefore(electedMs: number, { startMs }: FaultSpan, { sinceMs, ms }: Wait): number {
   return ms > UNAVAILABLE_GAP_MS && sinceMs <= electedMs ? sinceMs : startMs;

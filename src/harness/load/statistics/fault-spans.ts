@@ -11,9 +11,14 @@ export interface FaultName {
 /** The times and counts of one fault. All instants are milliseconds from the start of the scenario. */
 export interface FaultSpan extends FaultName {
   readonly startMs: number;
-  /** When the injection finished. For example, killing a container takes about 30 ms, during which it still responds. */
+  /**
+   * When the injection finished. For example, killing a container takes about 30 ms, during which the container still responds.
+   */
   readonly carriedOutMs: number | undefined;
-  /** The leaders that the fault threatens, which decides the elections that it can explain. Absent until it has been injected. */
+  /**
+   * The leaders that the fault may remove. Used to decide which elections the fault can have caused. Absent until the fault has
+   * been injected.
+   */
   readonly threat?: ThreatToLeaders;
   /** When the fault ended. Undefined while it lasts. */
   readonly endMs: number | undefined;

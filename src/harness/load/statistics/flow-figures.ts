@@ -8,14 +8,17 @@ import type { RunningTime } from './load-times.ts';
 import { listed, matches, type Measurements, type Observation, runningMsOf } from './operation-figures.ts';
 import { isEvent, type SampleCell, totalOf } from './sample-recorder.ts';
 
-/** Returns the measurements with each flow replaced by the requests that it made, if it made any. */
+/**
+ * Returns the measurements with each flow replaced by the requests that it made, if it made any. A flow without requests stays in
+ * the measurements.
+ */
 export function asRequests(measurements: Measurements): Measurements {
   const keyOf = ({ load, operation }: { readonly load: string; readonly operation: string }) => `${load} ${operation}`;
   const operations = measurements.measured();
   const inFlows = (measurements.steps?.() ?? []).filter(({ isRequest }) => isRequest);
   const ofFlows = new Set(inFlows.map(keyOf));
   const flowLoads = new Set(inFlows.map(({ load }) => load));
-  // Keep the operations that are requests themselves. A `mix` workload may have those beside its flows.
+  // Keep the operations that are requests themselves. A `mix` workload may have such operations beside its flows.
   const plain = new Set(operations.filter(({ isRequest }) => isRequest).map(keyOf));
   const isPlain = (cell: Parameters<typeof keyOf>[0]) => !flowLoads.has(cell.load) || plain.has(keyOf(cell));
   return {
@@ -29,8 +32,9 @@ export function asRequests(measurements: Measurements): Measurements {
 }
 
 /**
- * Explains that a threshold on requests has judged whole iterations, because a flow sends its requests
- * with `fetch` or a library. @param requests the result of `asRequests`
+ * Returns a note if a threshold on requests has judged whole iterations instead. That happens if a flow sends its requests with
+ * `fetch` or a library, because the harness does not see those requests.
+ * @param requests the result of `asRequests`
  */
 export function uncountedRequests(requests: Measurements, tags: ThresholdTags): string | undefined {
   const flows = requests.measured().filter((cell) => cell.operation === 'function' && matches(cell, tags));

@@ -10,8 +10,8 @@ import type { LoadTimes } from './load-times.ts';
 import type { Dropped, Recorder } from './recorder.ts';
 
 /**
- * One row per phase, in order, each followed by a row per load if there are several. The operations and failures of the warm-up
- * count in the baseline, but its times do not. Without a baseline, the warm-up has its own row.
+ * One row per phase, in order, each followed by a row per load if there are several. The baseline's row includes the warm-up's
+ * counts of operations and failures, but not the warm-up's times. Without a baseline, the warm-up has its own row.
  * @param phases the phases so far
  */
 export function headlineOf(

@@ -20,7 +20,7 @@ function loadsByPhase(recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>): 
   };
 }
 
-/** Results per load, in scenario order. The rate leaves out the warm-up, unless a load ended in it. */
+/** Results per load, in scenario order. The rate leaves out the warm-up, unless the load ended during the warm-up. */
 export function loadResults(
   scenario: Pick<ValidScenario, 'loads'>,
   recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>,

@@ -1,5 +1,5 @@
-// Tracks the period in which each load began operations, which is the time base of rates. It leaves out the rest of the scenario
-// and the wait for the last responses.
+// Tracks the period in which each load began operations, because rates are computed over that period. The period leaves out the
+// rest of the scenario and the wait for the last responses.
 
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { ThresholdTags } from '../../scenario/thresholds.ts';

@@ -1,4 +1,4 @@
-// Limits how many different names a load may have, because each costs memory and a row in results.
+// Limits how many different names a load may have, because each name costs memory and a row in results.
 
 import { cut } from '../../result/text-limits.ts';
 
@@ -6,8 +6,8 @@ import { cut } from '../../result/text-limits.ts';
 export const OTHER = '(other)';
 
 /**
- * Tells whether a threshold refers to an operation name or an error code. Such names and codes are counted separately even when
- * the limit on their number is reached.
+ * Tells whether a threshold refers to an operation name or an error code. Such names and codes are always counted separately. The
+ * limit on the number of names and codes does not apply to them.
  */
 export interface Judged {
   readonly operation: (name: string) => boolean;

@@ -1,5 +1,5 @@
 // Computes the values that thresholds on operations judge. Counts and shares cover the whole run. Times and rates per second
-// leave out the warm-up, in which slow responses are allowed, but failures are not.
+// leave out the warm-up. The reason is that slow responses are allowed in the warm-up, but failures are not.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Failure, Phase, ThresholdResult } from '../../result/schema.ts';
@@ -24,7 +24,7 @@ export interface Measurements {
 
 /**
  * The observed value of a threshold. With `undecided`, the threshold has neither passed nor failed, and `note` says why.
- * Otherwise it is judged by `observed`, and fails without it.
+ * Otherwise the threshold is judged by `observed`, and fails if `observed` is absent.
  */
 export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided' | 'untimed'>;
 
@@ -49,7 +49,7 @@ export function droppedFor(measurements: Measurements, tags: ThresholdTags): num
   return totalCount(measurements.droppedByPhase().filter((cell) => matches(cell, ofArrivals)));
 }
 
-/** Returns the tags that select the operations after the warm-up, unless they name a phase. */
+/** Returns the tags that select the operations after the warm-up, or `tags` unchanged if they name a phase. */
 export function withoutWarmup(tags: ThresholdTags): ThresholdTags {
   return tags.phase === undefined ? { ...tags, afterWarmup: true } : tags;
 }
@@ -86,7 +86,7 @@ export function operationsFigure(
   const cells = cellsFor(measurements, tags);
   if (runningMs <= 0) return undefined;
   if (kind === 'count') return totalCount(cells);
-  // In a rate of failures, also count those that ended after their load had ended.
+  // In a rate of failures, also count the failures that ended after their load had ended.
   const isOfFailures = tags.outcome === 'fail' || tags.outcome === 'info';
   return (sum(cells, (cell) => (isOfFailures ? cell.count : cell.completed)) * 1_000) / runningMs;
 }
@@ -127,7 +127,10 @@ function doubtAbout(tag: string, failures: readonly Failure[]): Observation | un
   return { undecided: true, note };
 }
 
-/** Counts the failed operations that a threshold on the times of successes leaves out. */
+/**
+ * Counts the failed operations that a threshold on times leaves out. Unless it names an outcome, such a threshold judges only
+ * successes.
+ */
 export function untimedOperations(measurements: Measurements, tags: ThresholdTags): number {
   return tags.outcome === undefined ? totalCount(cellsFor(measurements, tags).filter(({ outcome }) => outcome !== 'ok')) : 0;
 }

@@ -9,8 +9,8 @@ import type { Ended } from './ended.ts';
 import { OTHER } from './name-limit.ts';
 
 /**
- * Maximum number of operations that get their own time series, and likewise of steps. More lines in a chart could not be told
- * apart.
+ * Maximum number of operations that get their own time series. The same limit applies to steps. More lines in a chart could not
+ * be told apart.
  */
 const MAX_NAMES = 11;
 /** Limit on the intervals of a series. Beyond it, neighbouring intervals are merged. */

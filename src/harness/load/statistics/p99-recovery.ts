@@ -1,8 +1,8 @@
 // Finds when response times were back to normal after a fault: p99 within 20 % of the baseline.
-//
-// An operation is slow if it exceeded that limit, failed, was dropped or has no response yet. Only due and fast operations are
-// counted, and the difference is slow. One second has too few samples for a p99, so the test is whether significantly more than 1
-// % were slow.
+// 
+// An operation is slow if it exceeded that limit, failed, was dropped or has no response yet. The number of slow operations is
+// the number of due operations minus the number of fast ones. One second has too few samples for a p99, so the test is whether
+// significantly more than 1 % were slow.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
@@ -20,7 +20,7 @@ const HOLD_SLICES = 20;
 const FEWEST_PER_SECOND = 20;
 /** Minimum operations for a baseline p99. */
 const FEWEST_IN_BASELINE = 100;
-/** A normal window is classified as slow by chance once in this many cases. */
+/** Accepted rate of false alarms: one in this many normal windows is classified as slow by chance. */
 const FALSE_ALARMS = 1_000;
 
 export type RecoveryTime =
@@ -37,8 +37,8 @@ export class P99Recovery {
   #baselineFromMs = Number.POSITIVE_INFINITY;
   #baselineToMs = 0;
   /**
-   * Longest response time that counts as fast, in microseconds. It is fixed by the first success that was due after a fault
-   * began.
+   * Longest response time that counts as fast, in microseconds. The limit stops changing at the first success of an operation
+   * that was due after a fault began.
    */
   #limitUs: number | undefined;
   /** Number of operations that were due in each 100 ms slice after the baseline. A day takes 7 MB. */
@@ -56,8 +56,8 @@ export class P99Recovery {
   }
 
   /**
-   * Counts an operation that had think time as due at `dueMs` instead of at its scheduled time, because `answered` counts it
-   * there.
+   * Moves an operation that had think time from its scheduled time to `dueMs`. `answered` counts the operation at `dueMs`, and
+   * both counts must be in the same slice.
    */
   postponed(dueMs: number, pausedMs: number): void {
     this.#hasPauses = true;
@@ -125,7 +125,7 @@ export class P99Recovery {
 
   /**
    * Classifies the one-second window that begins at `slice`. A window with few operations counts as slow, because users are then
-   * waiting for responses, unless they may be in think time.
+   * waiting for responses. If the load has think time and all these operations were fast, the window counts as idle instead.
    */
   #judgeWindow(slice: number): 'normal' | 'slow' | 'idle' {
     let [due, fast] = [0, 0];
@@ -167,8 +167,8 @@ function grown(counts: Uint32Array<ArrayBuffer>, length: number): Uint32Array<Ar
 }
 
 /**
- * Returns the largest number of slow operations that is plausible if each is slow with probability 1 %. Chance exceeds it in
- * under 1 of 1,000 cases.
+ * Returns the largest number of slow operations that is plausible if each is slow with probability 1 %. By chance, this number is
+ * exceeded in under 1 of 1,000 cases.
  */
 export function mostSlowByChance(operations: number): number {
   const share = 0.01;

@@ -10,8 +10,8 @@ export interface PercentileWindow {
   /** Response time at the percentile, in microseconds. */
   readonly us: number;
   /**
-   * Number of seconds that the window's samples span. It exceeds the window's length if samples were borrowed from the one
-   * before.
+   * Number of seconds that the window's samples span. It exceeds the window's length if samples were borrowed from the previous
+   * window.
    */
   readonly seconds: number;
 }
@@ -25,8 +25,8 @@ interface Chunk {
 const CHUNKS = 8;
 
 /**
- * Divides each phase into windows, so that none mixes times before and during a fault. The last window of a phase is open until
- * it has enough samples, and borrows samples from the one before.
+ * Divides each phase into windows, so that no window mixes times before and during a fault. The last window of a phase is open
+ * until it has enough samples, and borrows samples from the previous window.
  */
 export class PercentileWindows {
   readonly #percentile: number;

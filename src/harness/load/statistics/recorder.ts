@@ -1,5 +1,5 @@
-// Records what was scheduled, and how every operation ended. Its memory does not depend on the
-// rate, nor on the duration, apart from a few numbers per second.
+// Records what was scheduled, and how every operation ended. Memory use does not depend on the rate. It grows with the duration
+// only by a few numbers per second.
 
 import { sum } from '../../../runtime/sum.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
@@ -94,7 +94,7 @@ export class Recorder {
   readonly operations = new OperationRecorder();
   readonly recovery: P99Recovery;
   readonly samples: SampleRecorder;
-  /** The times of faults. The caller must report to it when faults begin and end. */
+  /** The times of faults. The caller must tell this object when faults begin and end. */
   readonly faults: FaultSpans;
   #hasWrites = false;
   readonly #listeners: readonly Listener[];

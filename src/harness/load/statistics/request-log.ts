@@ -66,7 +66,8 @@ export class RequestLog {
   #waiting = '';
   #count = 0;
   /**
-   * Positions at which the file can be truncated. The oldest is the last one at least RESERVE_BYTES before the end, or the start.
+   * Positions at which the file can be truncated. The first entry is the latest position that lies at least RESERVE_BYTES before
+   * the end. In a shorter file, it is the start of the file.
    */
   readonly #marks: Mark[] = [{ bytes: 0, requests: 0 }];
   #problem: RequestLogError | undefined;
@@ -117,7 +118,7 @@ export class RequestLog {
     };
   }
 
-  /** Writes the buffered lines. A failure is reported only by `close`, so that it does not end the run. */
+  /** Writes the buffered lines. A failure is reported only by `close`, so that a write error does not end the run. */
   flush(): void {
     const text = this.#waiting;
     this.#waiting = '';

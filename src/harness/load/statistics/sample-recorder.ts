@@ -101,7 +101,7 @@ export function totalOf(cells: readonly SampleCell[], field: 'count' | 'sum'): n
   );
 }
 
-/** Merges the values of the cells. The warm-up is left out, unless all values are from it. */
+/** Merges the values of the cells. The warm-up is left out, unless all values are from the warm-up. */
 export function valuesOf(cells: readonly SampleCell[]): ValueHistogram {
   const later = cells.filter(({ phase }) => phase !== 'warmup');
   const merged = new ValueHistogram();

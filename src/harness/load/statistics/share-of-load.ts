@@ -3,8 +3,9 @@ import type { Share } from '../../workloads/executors/share.ts';
 import type { ValidLoad } from '../../scenario/valid-scenario.ts';
 
 /**
- * Part of a load that a generator issues, if any: a load with few users needs fewer generators. The
- * n-th load starts with the n-th generator, so that small loads do not all land on the first.
+ * Returns the part of a load that a generator issues. Undefined if the generator has no part, because the load has fewer users
+ * than there are generators. The n-th load starts with the n-th generator, so that small loads do not all land on the first
+ * generator.
  * @param position index of the load in the scenario
  */
 export function shareOfLoad(load: ValidLoad, position: number, generator: Share): Share | undefined {

@@ -1,5 +1,5 @@
-// Finds times in which operations of a load failed and none succeeded. A closed loop sends little
-// while it waits, so neither its percentiles nor its share of failures show such times.
+// Finds times in which operations of a load failed and none succeeded. A closed loop sends little while it waits, so such times
+// hardly show in its percentiles or in its share of failures.
 
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -14,7 +14,7 @@ interface Load {
   readonly firstMs: number;
   lastMs: number;
   successMs: number;
-  /** When the first of the failures since the last success was sent; undefined without any. */
+  /** Send time of the first operation that has failed since the last success. Undefined if no operation has failed since then. */
   unansweredMs: number | undefined;
   ended: number;
   failed: number;
@@ -51,7 +51,7 @@ export class Silences {
   }
 }
 
-/** A period without a success is reported if it takes this share of a load's duration. Shorter ones are left to thresholds. */
+/** A period without a success is reported if it takes this share of a load's duration. Shorter periods are left to thresholds. */
 const LONG = 0.1;
 /**
  * If this share of a load's operations failed, periods without a success are not reported, because the default threshold fails

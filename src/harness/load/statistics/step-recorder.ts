@@ -14,8 +14,8 @@ export interface MeasuredStep extends RateStep {
   readonly errors: number;
   readonly dropped: number;
   /**
-   * Response times, in microseconds, of the successes that were due in the step. If an operation was chosen, only that one
-   * counts.
+   * Response times, in microseconds, of the successes that were due in the step. If the constructor was given an operation name,
+   * only operations with that name count.
    */
   readonly responseTime: LatencyHistogram;
   /** Microseconds by which operations due in the step began late. */

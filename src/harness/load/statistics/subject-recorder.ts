@@ -1,5 +1,5 @@
-// Counts the successes and failures of every subject (operation, step, request or check), in each period between the starts and
-// ends of faults.
+// Counts the successes and failures of every named operation, step, request and check, which this file calls subjects. A new
+// counting period begins whenever a fault starts or ends.
 
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { identify, type Period, type Subject, type SubjectId } from '../../result/subjects.ts';
@@ -24,7 +24,10 @@ export class SubjectRecorder implements Listener {
   readonly #tracker: Pick<PhaseTracker, 'periodOf'>;
   readonly #loads: Readonly<Record<string, LoadSubjects>>;
   readonly #codes: NameLimit;
-  /** Subjects by load and name. There are three maps, because operations, their parts and checks may have the same names. */
+  /**
+   * The counts by load and name. There are three maps, because an operation, a step or request, and a check may all have the same
+   * name.
+   */
   readonly #operations = new Map<string, Map<string, Subject>>();
   readonly #parts = new Map<string, Map<string, Subject>>();
   readonly #checks = new Map<string, Map<string, Subject>>();
@@ -39,7 +42,7 @@ export class SubjectRecorder implements Listener {
     const { load, operation, exchange, code, scheduledMs, pausedMs = 0 } = event;
     const { isFlow = false, connections } = this.#loads[load] ?? {};
     const subject = findOrAdd(this.#operations, load, operation, isFlow ? 'iteration' : 'operation');
-    // An operation with network measurements is a plain request. A `mix` workload may have those beside its flows.
+    // An operation with network measurements is a plain request. A `mix` workload may have such operations beside its flows.
     if (exchange !== undefined) subject.kind = 'operation';
     const startMs = scheduledMs - pausedMs;
     const isLost = connections !== undefined && code === connections.lostCode;
@@ -65,7 +68,7 @@ export class SubjectRecorder implements Listener {
   }
 
   dropped(): void {
-    // A dropped arrival was never sent, so it counts for no subject.
+    // A dropped arrival was never sent, so it is neither a success nor a failure of any operation.
   }
 
   subjects(): Subject[] {
@@ -83,8 +86,8 @@ export class SubjectRecorder implements Listener {
 
   /**
    * Handles a connection that the server has closed: the step that opened the oldest connection now counts as failed. Returns the
-   * time at which the failed operation counts as begun. That may be the start of a fault, because an idle user notices only later
-   * that the fault has closed its connection.
+   * time at which the failed operation counts as begun. That time may be the start of a fault, because an idle user notices only
+   * later that the fault has closed its connection.
    */
   #loseConnection(event: Ended, step: string, startMs: number): number {
     const connections = this.#parts.get(event.load)?.get(step);

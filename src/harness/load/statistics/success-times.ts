@@ -5,8 +5,8 @@ import { InstantSet } from './instants.ts';
 import { firstWhere } from '../../../runtime/bisect.ts';
 
 /**
- * Maximum number of successes that are kept, which take 4 MB. Beyond it, they are thinned out: only those sent at least 1 ms
- * apart are kept, then 2 ms, and so on.
+ * Maximum number of successes that are kept. That many take 4 MB. Beyond the limit, the successes are thinned out: only those
+ * sent at least 1 ms apart are kept, then 2 ms, and so on.
  */
 const MAX_FIRSTS = 262_144;
 
@@ -19,8 +19,8 @@ export interface Wait {
 export class SuccessTimes {
   readonly #ended = new InstantSet();
   /**
-   * Send times, ascending, of the successes that were sent later than every success that ended before them. Only these are needed
-   * to find the first success among the operations sent after any instant.
+   * Send times of successes, ascending. A success is kept only if it was sent later than all successes that ended before it. Only
+   * these are needed to find the first success among the operations sent after any instant.
    */
   #sentMs: number[] = [];
   #endedMs: number[] = [];
@@ -37,7 +37,7 @@ export class SuccessTimes {
 
   /**
    * Returns when the first success ended, among the operations sent at or after `ms`. Once the successes have been thinned out
-   * (see MAX_FIRSTS), one that was sent shortly after `ms` may be overlooked.
+   * (see MAX_FIRSTS), a success that was sent shortly after `ms` may be overlooked.
    */
   firstSentAfter(ms: number): number | undefined {
     return this.#endedMs[firstIndex(this.#sentMs, (sentMs) => sentMs >= ms)];
@@ -83,7 +83,7 @@ export class SuccessTimes {
     const at = firstIndex(this.#endedMs, (ms) => ms > endedMs);
     const before = this.#sentMs[at - 1];
     if (before !== undefined && (sentMs <= before || sentMs < before + this.#resolutionMs)) return;
-    // Successes that ended later but were not sent later are no longer needed.
+    // Drop the stored successes that ended after the new success but were not sent after it. No search can return them now.
     let next = at;
     while (next < this.#sentMs.length && (this.#sentMs[next] as number) <= sentMs) next++;
     if (at === this.#sentMs.length) {

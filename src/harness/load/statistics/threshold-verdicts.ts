@@ -73,9 +73,8 @@ export interface Knee {
 }
 
 /**
- * Evaluates the thresholds in order. Times are those of successes, unless they say otherwise.
- * Without any measurement, a threshold fails and `observed` is absent. With too little evidence, it
- * is undecided.
+ * Evaluates the thresholds in order. A threshold on times judges only successes, unless it names an outcome. Without any
+ * measurement, a threshold fails and `observed` is absent. With too little evidence, it is undecided.
  * @param aborted thresholds that ended the run, from LiveThresholds
  */
 export function evaluateThresholds(
@@ -155,7 +154,7 @@ function observeAtEnd(
 ): Observation | undefined {
   const { name, tags } = threshold.selector;
   if (!isTimed(threshold) || !isOnlyInWarmup(measurements, tags)) return observe(threshold, measurements, runningTime, findings);
-  // If the load still ran after the warm-up, its rate there is really 0, so do not fall back to the warm-up.
+  // If the load still ran after the warm-up, its rate after the warm-up is really 0, so do not fall back to the warm-up.
   if ((name === 'operations' || name === 'requests') && runningTime(tags) > 0)
     return observe(threshold, measurements, runningTime, findings);
   const ofWarmup = { ...threshold, selector: { name, tags: { ...tags, phase: 'warmup' } } } as const;
@@ -254,7 +253,7 @@ function kneeFor(knee: Knee | undefined, { operator }: ThresholdExpression): num
   return knee.exact || operator === '>' || operator === '>=' ? knee.rate : undefined;
 }
 
-/** Aggregates a figure over the faults. Undefined if any of them lacks a final figure, so that the threshold fails. */
+/** Aggregates a figure over the faults. Undefined if any fault lacks a final figure, so that the threshold fails. */
 function ofFaults(
   metric: FaultMetric,
   tags: ThresholdTags,
@@ -322,9 +321,9 @@ function figureOfTrend(merged: Ranked, expression: ThresholdExpression, scale: S
 }
 
 /**
- * With fewer than 10 samples above it, a percentile is too noisy, so the threshold is judged by
- * bounds. It holds if every sample meets it, and fails if so many break it that the true percentile
- * does too, with 97.5 % confidence. In between, it is undecided.
+ * Returns a percentile, or a bound for it. A percentile with fewer than 10 samples above it is too noisy, so the threshold is
+ * then judged by bounds. The threshold holds if every sample meets it. The threshold fails if so many samples break it that the
+ * true percentile breaks it too, with 97.5 % confidence. Otherwise the threshold is undecided.
  */
 function percentileOrBound(
   histogram: Ranked,
@@ -361,7 +360,10 @@ function withUntimed(observation: Observation | undefined, untimed: number): Obs
   return untimed === 0 ? observation : { ...observation, untimed };
 }
 
-/** Marks a percentile as a lower bound if arrivals were dropped, because those would have waited as long or longer. */
+/**
+ * Marks a percentile as a lower bound if arrivals were dropped, because the dropped arrivals would have waited at least as long
+ * as the measured operations.
+ */
 function withDrops(observation: Observation | undefined, dropped: number): Observation | undefined {
   if (observation === undefined || dropped === 0) return observation;
   const { bound, note, ...rest } = observation;

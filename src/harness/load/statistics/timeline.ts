@@ -60,7 +60,7 @@ export class Timeline {
     (second.distribution ??= new Distribution()).record(responseUs);
   }
 
-  /** Closes and returns the next second. Operations that end later must belong to a later one. */
+  /** Closes and returns the next second. Operations that end later must belong to a later second. */
   finishNext(): Second {
     const at = this.#finished++;
     const second = this.#at(at * 1_000);
@@ -88,7 +88,8 @@ export class Timeline {
   }
 
   /**
-   * Sets the percentiles of the seconds in a window. A second without a success gets none, because that would hide the outage.
+   * Sets the percentiles of the seconds in a window. A second without a success gets no percentiles, because values from its
+   * neighbours would hide the outage.
    */
   #takePercentiles(at: number, times: LatencyHistogram | undefined): void {
     for (const { name, windows } of this.#percentiles) {
@@ -96,7 +97,7 @@ export class Timeline {
       if (window === undefined) continue;
       for (const { latencies } of this.#seconds.slice(window.fromS, window.toS)) {
         if (latencies?.max === undefined) continue;
-        // Cap the value at this second's maximum, so that a slow neighbour does not make it look slow.
+        // Cap the value at this second's maximum, so that a slow second in the same window does not make this second look slow.
         latencies[name] = Math.min(latencies.max, window.us / 1_000);
         latencies.windows = { ...latencies.windows, [name]: window.seconds };
       }

@@ -1,4 +1,5 @@
-// Reads everything back after the load: from every member until they agree, then as any client would.
+// Runs the final reads after the load. First it reads from every member until the members agree. Then it reads once more through
+// an ordinary client.
 
 import { known } from '../../../runtime/assert.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
@@ -35,7 +36,7 @@ const MAX_DRAIN_TIMEOUTS = 10;
 const DECLINES = /\bHTTP_(30\d|421)\b|\bMOVED\b|not.{0,12}(leader|primary|master)/i;
 
 /**
- * Runs the final reads, and appends them to the history. Resolves with a description of the problem, if one could not be done.
+ * Runs the final reads, and appends them to the history. Resolves with a description of the problem, if a read could not be done.
  */
 export async function readBack(reads: readonly PlannedOperation[], context: FinalReadContext): Promise<string | undefined> {
   const calls = reads.filter((read) => read.kind === 'call');
@@ -69,7 +70,7 @@ class FinalReads {
     this.#clock = context.clock;
     this.#options = workload as FinalReadOptions;
     this.#model = workloadKind(workload.kind).checked?.history(workload).model ?? 'own';
-    // Members are not compared for a user's own model, because it is unknown when two of its results are equivalent.
+    // Members are not compared for a user's own model, because it is unknown when two results of that model are equivalent.
     const asksMembers = this.#model !== 'own' && this.#options.compareMembers !== false;
     this.#readers = (asksMembers ? context.drivers?.get(load)?.members?.(context.members) : undefined) ?? [];
   }
@@ -99,13 +100,14 @@ class FinalReads {
       await Promise.all(replicas.map((replica) => this.#ask(replica, open)));
       replicas = replicas.filter(({ reader }) => reader.wasReached());
       const answering = replicas.filter(({ failed }) => failed === undefined);
-      // Restart the deadline when a member responds for the first time, so that one that comes back late has the whole time to
-      // catch up.
+      // Restart the deadline when a member responds for the first time, so that a member that comes back late has the whole time
+      // to catch up.
       if (answering.some((replica) => !heard.has(replica))) untilMs = roundMs + (convergeWithin ?? CONVERGE_WITHIN_MS);
       for (const replica of answering) heard.add(replica);
       const isAwaited = replicas.some(({ failed }) => failed?.declines === false);
       const differing = open.filter((read) => new Set(answering.map(({ answers }) => answers.get(read)?.content)).size > 1);
-      // Give up only after a round that began after the deadline, because only that shows that the time was too short.
+      // Give up only after a round that began after the deadline, because only such a round shows that the members still differed
+      // at the deadline.
       const mayConverge = differing.length > 0 && roundMs < untilMs;
       if (!mayConverge && !(isAwaited && this.#clock.now() < startMs + timeoutMs)) break;
       if (!isAwaited) open = differing;
@@ -119,7 +121,7 @@ class FinalReads {
 
   async #ask(replica: Replica, reads: readonly FinalRead[]): Promise<void> {
     replica.failed = undefined;
-    // Drop earlier responses, so that they are not compared with later ones of other members.
+    // Drop earlier responses, so that they are not compared with later responses of other members.
     for (const read of reads) replica.answers.delete(read);
     for (const read of reads) {
       const answer = await replica.reader.invoke(read, this.#signal, replica.limitMs);

@@ -1,4 +1,4 @@
-// Writes histories of a generator, one per kind of workload, because each has its own model.
+// Writes histories of a generator, one per kind of workload, because each kind has its own model.
 
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';

@@ -7,7 +7,9 @@ import type { LatencyHistogram } from '../../result/histogram.ts';
 import type { GeneratorInstrument, GeneratorMoment, Instrument } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 
-/** Sampling period of the event loop's delay. Node's histogram includes it, so it is subtracted. */
+/**
+ * Sampling period of the event loop's delay. Each delay in Node's histogram includes this period, so the period is subtracted.
+ */
 const DELAY_RESOLUTION_MS = 10;
 
 /** Event loop delay in ms, and CPU time in us, of the thread that generates load. */
@@ -72,7 +74,7 @@ export class InstrumentProbe {
     sources.recentDelays.enable();
   }
 
-  /** Forgets earlier measurements: the generator's warm-up does not count against it. */
+  /** Forgets earlier measurements: the generator's warm-up must not make the generator look overloaded. */
   begin(): void {
     this.#startedAtMs = this.#clock.now();
     this.#cpuAtStart = this.#sources.cpuMicros();
@@ -136,19 +138,20 @@ export interface InstrumentLimits {
 }
 
 /**
- * Allows a lateness of 1/40 of an operation's timeout (50 ms by default), which is still far from what the scenario itself calls
- * slow, but at least 10 ms, which is normal on any busy machine.
+ * Allows a lateness of 1/40 of an operation's timeout (50 ms by default). That is still far below what the scenario itself calls
+ * slow. The limit is never below 10 ms, because such lateness is normal on any busy machine.
  *
- * It is generous on purpose. On a CI machine with 2 cores, the cluster runs beside the generator, and all processes wait for
- * 10-25 ms while a node restarts. This hides nothing, because response times count from the schedule, and the lag is reported.
+ * The limit is generous on purpose. On a CI machine with 2 cores, the cluster runs beside the generator, and all processes wait
+ * for 10-25 ms while a node restarts. This hides nothing, because response times count from the schedule, and the lag is
+ * reported.
  */
 export function defaultLimits({ operationTimeoutMs }: Pick<ValidScenario, 'operationTimeoutMs'>): InstrumentLimits {
   return { latenessMs: Math.max(10, operationTimeoutMs / 40), cpu: 0.95 };
 }
 
 /**
- * Returns why a generator makes the run invalid. Dropped iterations count here only if the generator was late as well: it may
- * have been too slow to free its users. Otherwise, dropped-arrivals.ts judges them.
+ * Returns why a generator makes the run invalid. Dropped iterations count here only if the generator was late as well: the
+ * generator may have been too slow to free its users. Otherwise, dropped-arrivals.ts judges them.
  * @param who name of the generator
  */
 export function instrumentProblems(

@@ -1,5 +1,5 @@
 // Gives every operation a trace. Few traces are ever read, so an operation stores only a number. All ids of its trace are derived
-// from that number, here and where its spans are made later.
+// from that number, both in this file and later, when the operation's spans are built.
 
 import { type BinaryTraceparent, traceIdOf } from '../../../telemetry/binary-traceparent.ts';
 import { sentFlagOf } from '../../../telemetry/sent-context.ts';
@@ -21,8 +21,8 @@ function scatter(number: number): number {
 }
 
 /**
- * Trace ids of one generator. Their last 64 bits are random, because samplers compare the last 56
- * (W3C Trace Context level 2) or the first 63 of these with a threshold.
+ * Trace ids of one generator. Their last 64 bits are random, because samplers compare these bits with a threshold: either the
+ * last 56 of them (W3C Trace Context level 2) or the first 63.
  */
 export class OperationIds {
   readonly #generator: string;
@@ -50,7 +50,10 @@ export class OperationIds {
     return traceIdOf(this.contextOf(number, false));
   }
 
-  /** Whether a trace is sampled. Collectors' samplers use other bits, so they still keep the share that they want. */
+  /**
+   * Whether a trace is sampled. Samplers in trace collectors decide by other bits of the trace id. Their decision is therefore
+   * independent of this one, and they still keep their configured share.
+   */
   isSampled(number: number): boolean {
     return scatter(number ^ this.#keys[2]) < this.#sampledBelow;
   }

@@ -1,5 +1,5 @@
-// Builds spans from the recorded times of an operation: its own span, and that of its request if it is a single request. All
-// other spans are measured where they happen.
+// Builds spans from the recorded times of an operation: the operation's own span and, if the operation is a single request, the
+// request's span. All other spans are measured where they happen.
 
 import { drawRequest, type RequestSpan } from '../../workloads/request-span.ts';
 import type { Span, SpanEvent } from '../../../telemetry/span.ts';

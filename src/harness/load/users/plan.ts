@@ -31,7 +31,7 @@ export interface UniqueValues {
 
 /**
  * Creates the plan of one load.
- * @param random decides the operations (but see registers.ts on what a cas expects)
+ * @param random decides the operations (but see registers.ts on the value that a compare-and-set expects)
  */
 export function planOf(
   load: string,

@@ -39,7 +39,7 @@ export interface RunLoadsOptions {
   readonly share?: Share;
   /** Receives the events for the history, in order. An `invoke` has the time of the call. */
   readonly sink?: (event: LoadEvent) => void;
-  /** Called after each second, and at the end for the last one, which is shorter. */
+  /** Called after each second, and at the end for the last, incomplete second. */
   readonly onSecond?: (second: Second) => void;
   /** When aborted, no new operations begin. Operations in flight get their graceful stop. */
   readonly signal?: AbortSignal;

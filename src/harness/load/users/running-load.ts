@@ -25,11 +25,19 @@ export interface LoadSummary {
   /** Operations that were started. scheduled = started + dropped. */
   readonly started: number;
   readonly dropped: number;
-  /** Operations still in flight after the graceful stop or ramp-down, recorded as `info` unless they were pausing. */
+  /**
+   * Operations still in flight after the graceful stop or ramp-down, which are recorded as `info` unless they were in think time.
+   */
   readonly cutOff: number;
-  /** Iterations of flows among `cutOff` that were pausing and are recorded as `ok`, although their remaining steps never ran. */
+  /**
+   * Iterations of flows among `cutOff` that were in think time and are recorded as `ok`, although their remaining steps never
+   * ran.
+   */
   readonly cutOffInPause: number;
-  /** Time at which this generator took its last row of data, if that ended the load before its time or iterations. */
+  /**
+   * Time at which this generator took its last row of data, if that ended the load before its duration was over or its iterations
+   * were complete.
+   */
   readonly rowsRanOutAtMs?: number;
   readonly virtualUsers: number;
 }
@@ -61,7 +69,7 @@ export class RunningLoad {
   readonly #abort = new AbortController();
   /** Maps the index of an operation in this generator to its index in the whole load. */
   readonly #iterationOf: (at: number) => number;
-  /** Number of iterations of the whole load, if it has one. */
+  /** Number of iterations of the whole load, if the load has a fixed number. */
   readonly #plannedIterations: number | undefined;
   #isOutOfRows = false;
   #rowsRanOutAtMs: number | undefined;
@@ -100,7 +108,7 @@ export class RunningLoad {
     if (event.type === 'invoke' && only !== 'history') this.#stopWithoutRow();
   };
 
-  /** Stops the executor if the next iteration would have no row of data. Returns whether it did. */
+  /** Stops the executor if the next iteration would have no row of data. Returns whether the executor was stopped. */
   #stopWithoutRow(): boolean {
     this.#isOutOfRows = this.#iterationOf(this.#scheduled - this.#dropped) >= (this.#load.rows ?? Infinity);
     if (!this.#isOutOfRows) return false;
@@ -109,7 +117,10 @@ export class RunningLoad {
     return true;
   }
 
-  /** Whether the load would begin another iteration. A file may have exactly as many rows as the load needs. */
+  /**
+   * Whether the load would begin another iteration. If not, using up the rows has not shortened the load: a file may have exactly
+   * as many rows as the load needs.
+   */
   #hasMoreToBegin(): boolean {
     if (this.#plannedIterations !== undefined) return this.#plannedIterations > (this.#load.rows ?? Infinity);
     const { ratePerSecond } = executorOf(this.#load).demand(this.#load);
@@ -161,7 +172,8 @@ export class RunningLoad {
   }
 
   /**
-   * Records a failure between operations as an operation of zero duration. It goes into no history, because it called nothing.
+   * Records a failure between operations as an operation of zero duration. It goes into no history, because no call to the system
+   * was made.
    */
   readonly #recordLateFailure: FailureListener = (operation, { outcome, code, message, stack }) => {
     const context = this.#context;

@@ -35,8 +35,8 @@ interface Work {
 
 /**
  * The users of one load. Invariants: (1) a user has at most one operation; (2) an operation that began is recorded as ended
- * exactly once, when its result arrives or it is cut off; (3) `busy` counts the operations in flight, and the users that pause
- * after theirs.
+ * exactly once, when its result arrives or it is cut off; (3) `busy` counts the operations in flight, and the users that are in
+ * think time after an operation.
  */
 export class VirtualUsers implements Users {
   readonly #context: UserContext;
@@ -130,7 +130,8 @@ export class VirtualUsers implements Users {
       const call = () =>
         driver.invokeWhenReady?.(operation, this.#signal, () => this.#enterHistory(user, operation)) ??
         driver.invoke(operation, this.#signal);
-      // A single request uses its own span as the context. Otherwise, each call makes a child span of the operation's.
+      // If the operation is a single request, the trace context is that request's span. Otherwise it is the operation's span, and
+      // each call makes a child span.
       answer = trace === undefined || ids === undefined ? call() : withContext(ids.contextOf(trace, this.#isRequest), call);
     } catch (error) {
       answer = Promise.reject(error);
@@ -138,12 +139,15 @@ export class VirtualUsers implements Users {
     answer.then(user.onAnswer, user.onRejection);
   }
 
-  /** Ends every operation in flight, as `info` unless it is pausing. Later results are ignored. */
+  /** Ends every operation in flight, as `info` unless the operation is in think time. Later results are ignored. */
   cutOff(): void {
     for (const user of this.#users) if (user.operation !== undefined) this.#cutOff(user);
   }
 
-  /** Cuts the user off and replaces it, so that a late result cannot reach another operation. */
+  /**
+   * Ends the user's operation without waiting for its result, and returns a new user in its place, so that a late result cannot
+   * reach another operation.
+   */
   replace(user: VirtualUser): VirtualUser {
     this.#cutOff(user);
     const successor = new VirtualUser(user.index, user.process, this.#signal, this.#ended);
@@ -217,7 +221,8 @@ export class VirtualUsers implements Users {
       exchange,
       steps: answer.steps?.map((step) => recordedStep(step, user.sentMs)),
     });
-    // Use a new process number, because the last operation may still take effect, concurrently with the next one.
+    // Use a new process number, because an operation with an unknown outcome may still take effect, concurrently with the user's
+    // next operation.
     if (answer.outcome === 'info') user.process = this.#context.nextProcess();
   }
 }

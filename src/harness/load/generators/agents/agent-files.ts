@@ -96,7 +96,8 @@ function checkSize(paths: readonly string[]): void {
 }
 
 /**
- * Whether generators must load the scenario's module. They need it only for its code, because everything else is sent as data.
+ * Whether generators must load the scenario's module. They need the module only for its code, because everything else is sent as
+ * data.
  */
 function isModuleNeeded({ loads, hooks }: ValidScenario): boolean {
   const hasCode = ({ executor, workload }: ValidScenario['loads'][string]) =>
@@ -110,7 +111,10 @@ function shipped(found: ImportedPackage, below: (path: string) => string): Shipp
   return { name, version, path, isEager, shippedTo: isLinked ? below(folder) : undefined };
 }
 
-/** Generates a tsconfig.json for each folder that uses aliases. The user's own is not sent, because it may extend other files. */
+/**
+ * Generates a tsconfig.json for each folder that uses aliases. The user's own tsconfig.json is not sent, because it may extend
+ * other files.
+ */
 function aliasFiles(): ShippedFile[] {
   return [...usedAliases()].map(([folder, found]) => {
     const paths = Object.entries(found).map(([specifier, path]) => [specifier, [`./${relative(folder, path)}`]] as const);
@@ -119,11 +123,15 @@ function aliasFiles(): ShippedFile[] {
   });
 }
 
-/** Returns a link to the agent's Windtunnel folder, because scenarios in a checkout of Windtunnel import its modules by path. */
+/**
+ * Returns a link to the agent's Windtunnel folder, because scenarios in a checkout of Windtunnel import Windtunnel's modules by
+ * path.
+ */
 function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
   const way = relative(root, OUR_FOLDER).split(sep);
-  // Make no link if Windtunnel is outside the root, or is an installed package, which the agent links already. Also make none if
-  // a shipped file lies inside it, because no file may be written through a link.
+  // Make no link if Windtunnel is outside the root. Make no link if Windtunnel is an installed package, because the agent links
+  // packages already. Make no link if a file to send lies inside Windtunnel's folder, because no file may be written through a
+  // link.
   if (way.includes('..') || way.includes('node_modules') || paths.some((path) => path.startsWith(OUR_FOLDER))) return [];
   return [{ path: OUR_FOLDER, content: 'windtunnel' }];
 }

@@ -40,8 +40,8 @@ export interface AgentReport extends PackageReport {
 /**
  * Returns notes on the packages that differ.
  * @param scenario path of its module, for the advice
- * @throws GeneratorError if an agent lacks a package. A package that is only imported dynamically may never be needed, so it gets
- * just a note, except in an image, which should have all packages.
+ * @throws GeneratorError if an agent lacks a package. A package that is only imported dynamically may never be needed, so its
+ * absence causes only a note. In a container image its absence is an error too, because an image should have all packages.
  */
 export function judgePackages(reports: readonly AgentReport[], scenario: string | undefined): string[] {
   const [problems, notes] = [new Map<string, string[]>(), new Map<string, string[]>()];
@@ -61,8 +61,8 @@ export function judgePackages(reports: readonly AgentReport[], scenario: string 
 }
 
 /**
- * Adds advice to a generator's error about a missing package, whose import was not found when the scenario's files were
- * collected.
+ * Adds advice to a generator's error about a missing package. Such an error occurs if the import was not detected when the
+ * scenario's files were collected.
  */
 export function withPackageAdvice(error: unknown, scenario: string | undefined): unknown {
   if (!(error instanceof GeneratorError)) return error;
@@ -79,7 +79,7 @@ function rebuild(scenario = 'SCENARIO'): string {
 }
 
 /**
- * Makes one sentence of each text, which names the agents to which the text applies.
+ * Turns each text into a sentence that also names the agents to which the text applies.
  * @param texts the names of the agents, by text
  */
 function sentences(texts: ReadonlyMap<string, readonly string[]>): string[] {

@@ -1,6 +1,5 @@
-// Messages between a run and an agent, on one gRPC stream. They use Node's own serialization,
-// because generators send many typed arrays. That is safe, as both ends know the run's token before
-// either reads a message.
+// Messages between a run and an agent, on one gRPC stream. They use Node's own serialization, because generators send many typed
+// arrays. Deserializing is safe, as both ends know the run's token before either reads a message.
 
 import { deserialize, serialize } from 'node:v8';
 import type { ServiceDefinition } from '@grpc/grpc-js';
@@ -21,7 +20,9 @@ export interface ShippedPackage {
   readonly path: string;
   /** Whether the package is imported statically. If not, it may never be needed. */
   readonly isEager: boolean;
-  /** The package's folder, if it is the user's own and is sent with the files. Otherwise the agent must have the package. */
+  /**
+   * The package's folder, if the package is the user's own and is sent with the files. Otherwise the agent must have the package.
+   */
   readonly shippedTo?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-// An agent generates load for runs on other machines. Each run is one stream, and ends with it.
+// An agent generates load for runs on other machines. Each run is one stream, and the run ends when the stream ends.
 
 import { createReadStream } from 'node:fs';
 import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
@@ -25,12 +25,15 @@ export interface AgentOptions {
   readonly tls?: ServerTls | undefined;
   readonly version: string;
   readonly clock: Clock;
-  /** Time without a run after which `idle` resolves. After a run that broke off, it is at most 30 s. Default: no limit. */
+  /** Time without a run after which `idle` resolves. After a run that broke off, this time is at most 30 s. Default: no limit. */
   readonly idleLimitMs?: number | undefined;
   readonly onRun: (text: string) => void;
 }
 
-/** How long the agent waits for a new run after one broke off. The controlling process is probably gone, or reconnects soon. */
+/**
+ * How long the agent waits for a new run after a run broke off. The wait is short, because the controlling process is either gone
+ * or will reconnect soon.
+ */
 const LOST_LIMIT_MS = 30_000;
 
 /** Name of the subfolder of a run's folder that holds the scenario's files. */
@@ -155,7 +158,8 @@ class AgentRun {
     const inFiles = (path: string) => this.#inFolder(join(FILES, path));
     await linkOwnPackages(this.#folder);
     const report = await linkPackages(packages, inFiles);
-    // Skip files inside linked packages. The agent's package has them, and nothing may be written through a link.
+    // Skip files inside linked packages. The agent's own copy of the package has those files, and nothing may be written through
+    // a link.
     const isLinked = (path: string) => packages.some((each) => path.startsWith(`${each.path}/`));
     for (const { path, content } of files.filter((each) => !isLinked(each.path))) {
       const file = inFiles(path);

@@ -21,8 +21,8 @@ export interface AgentAddress {
   /** Name of the agent's pod, if `endpoint` is a tunnel to it. */
   readonly pod?: string | undefined;
   /**
-   * Asks the platform that runs the agent, such as Kubernetes, why it has stopped. Resolves with undefined if that is not known.
-   * Never rejects.
+   * Asks the platform that runs the agent, such as Kubernetes, why the agent has stopped. Resolves with undefined if that is not
+   * known. Never rejects.
    */
   readonly whyGone?: (() => Promise<string | undefined>) | undefined;
 }
@@ -32,7 +32,7 @@ const READINGS = 30;
 const READ_EVERY_MS = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
 const FILES_TIMEOUT_MS = 90_000;
-/** Flow-control window for an agent. HTTP/2's 64 KiB allow only 350 operations per round trip. */
+/** Flow-control window for an agent. HTTP/2's default of 64 KiB would carry the events of only 350 operations per round trip. */
 const WINDOW_BYTES = 1 << 20;
 
 const AgentClient = makeClientConstructor(agentService, 'Agent');

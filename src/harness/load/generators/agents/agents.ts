@@ -26,7 +26,7 @@ export type AgentsSource = (context: AgentsContext) => Promise<AgentsOptions & A
 /** Largest allowed drift of an agent's clock during a run. Beyond it, times from different machines cannot be compared. */
 const MAX_DRIFT_MS = 5;
 
-/** Connects to all agents. If one cannot be reached, no connection stays open. @throws GeneratorError */
+/** Connects to all agents. If any agent cannot be reached, no connection stays open. @throws GeneratorError */
 export async function connectAgents(
   { addresses, version }: AgentsOptions,
   clock: Clock,
@@ -42,7 +42,7 @@ export async function connectAgents(
 
 /**
  * Checks the system's addresses.
- * @throws GeneratorError if one is a loopback address and an agent is on another machine
+ * @throws GeneratorError if an address is a loopback address and an agent is on another machine
  */
 export function checkReach(agents: readonly Agent[], { endpoints, httpEndpoints }: SystemAddresses): void {
   const here = [...endpoints, ...httpEndpoints].find(isLoopback);
@@ -54,7 +54,8 @@ export function checkReach(agents: readonly Agent[], { endpoints, httpEndpoints 
 }
 
 /**
- * Sends the agents the scenario's files. Returns the scenario as they have it, and notes on their packages.
+ * Sends the agents the scenario's files. Returns the scenario with the paths that it has on the agents, and notes on the agents'
+ * packages.
  * @throws GeneratorError if an agent lacks a package, or is gone
  */
 export async function supplyAgents(

@@ -1,5 +1,5 @@
-// Indexes the data files of a run on an agent. That takes seconds, in which the agent's main thread must keep responding to the
-// run.
+// Indexes the data files of a run on an agent. This runs in a worker thread, because indexing takes seconds, in which the agent's
+// main thread must keep responding to the run.
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { folderOf, type ValidScenario } from '../../../scenario/valid-scenario.ts';
