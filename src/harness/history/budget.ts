@@ -6,7 +6,10 @@ import { type Cancel, type Clock, LONGEST_TIMER_MS, systemClock } from '../../ru
 import { formatDuration } from '../../runtime/duration.ts';
 import { garbageCollector } from '../../runtime/garbage-collector.ts';
 
-/** The error for a history that could not be processed for lack of time or memory. It says nothing about its correctness. */
+/**
+ * The error for a history that could not be processed for lack of time or memory. This error does not say whether the history is
+ * correct.
+ */
 export class BudgetError extends Error {
   override readonly name = 'BudgetError';
 }
@@ -21,9 +24,12 @@ const { heap_size_limit: heapLimit } = getHeapStatistics();
 export const MAX_HEAP_BYTES = Math.max(heapLimit - YOUNG_BYTES, heapLimit / 3) / 2;
 /** Limit on the resident size of the whole process: half the memory of the machine or container. */
 const MAX_RESIDENT_BYTES = Math.min(process.constrainedMemory() || Infinity, totalmem()) / 2;
-/** Factor by which the heap may exceed its limit before garbage is collected, so that this does not happen at every chunk. */
+/**
+ * Factor by which the heap may exceed its limit before garbage is collected, so that a garbage collection does not run for every
+ * chunk.
+ */
 const SLACK = 1.2;
-/** Only one check in this many reads the resident size, because that reads a file. */
+/** Only one check in this many reads the resident size, because getting that size requires reading a file. */
 const RESIDENT_EVERY = 16;
 
 /** Estimated heap that a checker needs for each operation. */

@@ -11,7 +11,7 @@ export const NEMESIS = 'nemesis';
 /** First number for clients whose names contain no number. */
 const FIRST_FREE = 1_000;
 
-/** Numbers the clients of one history. It must receive the events in their order. */
+/** Assigns a number to each client of one history. This class must receive the events in their order. */
 export class Clients {
   readonly #numbers = new Map<string, number>();
   readonly #taken = new Set<number>();

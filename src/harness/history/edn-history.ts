@@ -39,7 +39,10 @@ class Parser {
   #close: ']' | ')' | undefined;
   #begun = false;
   #ended = false;
-  /** Text length to wait for before parsing again. It doubles, so that one huge value is not parsed for every chunk. */
+  /**
+   * Text length to wait for before parsing again. This length doubles after each incomplete parse, so that one huge value is not
+   * parsed for every chunk.
+   */
   #wanted = 0;
 
   constructor(name: string) {

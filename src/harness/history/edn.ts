@@ -71,7 +71,9 @@ export class EdnReader {
   #depth = 0;
   // Cache of keywords, because histories repeat a few of them millions of times.
   readonly #keywords: Map<string, string>;
-  /** For each map key, the key that came after it last time. It predicts the next key, because most maps have the same order. */
+  /**
+   * For each map key, the key that came after it last time. Used to predict the next key, because most maps have the same order.
+   */
   readonly #followers = new Map<string, string>();
 
   /** @param keywords keywords that an earlier reader of the same history has seen */

@@ -3,7 +3,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Jepsen's names for a history file. It writes several forms, of which the first one found is read. */
+/**
+ * Jepsen's names for a history file. Jepsen writes the same history in several forms. Only the first file that is found is read.
+ */
 const JEPSEN = ['history.edn', 'history.edn.gz', 'history.json', 'history.jsonl', 'history.txt', 'history.txt.gz'];
 const OURS = /^history-.+\.jsonl(\.gz)?$/;
 const ANY = /\.(edn|jsonl?)(\.gz)?$/;
@@ -11,8 +13,9 @@ const ANY = /\.(edn|jsonl?)(\.gz)?$/;
 const BY_KEY = 'independent';
 
 /**
- * Returns the path itself if it is not a folder, or else all histories in and below a folder, sorted. If none has a name that
- * Jepsen or Windtunnel gives, every EDN and JSON file in it counts. Links, such as Jepsen's `latest`, are not followed.
+ * Returns the path itself if it is not a folder, or else all histories in and below a folder, sorted. If no file has a name that
+ * Jepsen or Windtunnel uses for histories, every EDN and JSON file in the folder counts. Links, such as Jepsen's `latest`, are
+ * not followed.
  * @throws Node's error when a folder cannot be read
  */
 export function findHistories(path: string): string[] {

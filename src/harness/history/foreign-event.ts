@@ -5,10 +5,13 @@ import type { EventType, HistoryEvent } from './event.ts';
 import { MISPLACED_HEADER } from './event.ts';
 import { largeNumberIn, nameOf } from './value.ts';
 
-/** Placeholder process for an event that names none. It is valid only in a history without any invocation. */
+/** Placeholder process for an event that names no process. The placeholder is valid only in a history without any invocation. */
 const NO_PROCESS = Number.NaN;
 
-/** Placeholder function for an event that names none, such as a transaction, whose steps say what it does. */
+/**
+ * Placeholder function for an event that names no function. For example, a transaction needs none, because its steps say what it
+ * does.
+ */
 export const NO_FUNCTION = '';
 
 export class NotAnEventError extends Error {

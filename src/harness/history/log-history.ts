@@ -23,7 +23,7 @@ const MAP = /(?:#[\w.]{1,200})?\{/;
 /** Match a fragment of an operation: as a line of words (0 :invoke :write 4), and as a map of any notation. */
 const PART_OF_WORDS = /(?<!type\s{1,9}):(invoke|ok|fail|info)\s+:[a-z]/;
 const PART_OF_MAP = /[:/"'{]type\\?["']?[\s:]{1,9}\\?["']?:?(invoke|ok|fail|info)\b/i;
-/** Matches an operation in words that is cut off before its function. */
+/** Matches an operation that is written as words (0 :invoke :write 4) and ends before the function's name. */
 const CUT_WORDS = /(^|\s)\d+\s+:(i|in|inv|invo|invok|invoke|o|ok|f|fa|fai|fail|inf|info)?(\s+:)?$/;
 /** Matches a second operation on the same line, before any string or map in which it could be quoted. */
 const JOINED = /^[^"{]*\d\s+:(invoke|ok|fail|info)\s+:[a-z]/;
@@ -35,8 +35,8 @@ export function mentionsOperation(line: string): boolean {
 
 /**
  * Skips the lines that are not operations, and reports them to `skipped`.
- * @throws HistoryFormatError for a line that may be a damaged operation. If it were skipped, a wrong result would count as a
- * missing one.
+ * @throws HistoryFormatError for a line that may be a damaged operation. If that line were skipped, a wrong result would count as
+ * a missing one.
  */
 export async function* readLog(
   source: HistorySource,
@@ -46,7 +46,10 @@ export async function* readLog(
   // How the log writes its operations. A log with lines of words may also contain multi-line maps, because Jepsen prints its test
   // and its analysis.
   let notation: 'words' | 'maps' | undefined;
-  /** The first line with a fragment of a map. It is an error, unless the log turns out to have its operations in words. */
+  /**
+   * The first line with a fragment of a map. That line is an error, unless the log turns out to write its operations as lines of
+   * words (0 :invoke :write 4).
+   */
   let suspect: Line | undefined;
   for await (const batch of readLineBatches(source, last)) {
     const events: HistoryEvent[] = [];
@@ -133,8 +136,8 @@ function valuesIn(text: string, type: EventType): [value: unknown, error: string
 }
 
 /**
- * Interprets an outcome in the etcd log. A `:fail` without an error is etcd's own response. With one, it is only the client's
- * guess.
+ * Interprets an outcome in the etcd log. A `:fail` without an error is etcd's own response. With an error, the `:fail` is only
+ * the client's guess.
  */
 function etcdOutcome(type: EventType, f: string, error: string | undefined): { type: EventType; error?: string } {
   if (type === 'fail' && f === 'cas' && error === undefined) return { type, error: MISMATCH };

@@ -13,7 +13,8 @@ import { HistoryWriter } from './writer.ts';
  * took effect in this order.
  *
  * @param parts at least one, with the same model and seed; the header is that of the first
- * @param errorsNs largest error of each part's clock, in nanoseconds. Closer operations count as concurrent. Default: 0
+ * @param errorsNs largest error of each part's clock, in nanoseconds. Operations that are closer together than this error count
+ * as concurrent. Default: 0
  * @throws HistoryFormatError for a malformed part; HistoryWriteError when the file cannot be written
  */
 export async function mergeHistories(parts: readonly string[], into: string, errorsNs: readonly number[] = []): Promise<void> {
@@ -48,8 +49,8 @@ export async function mergeHistories(parts: readonly string[], into: string, err
 const LANE = 2 ** 40;
 
 /**
- * Makes operations begin earlier and end later by `errorNs`. Those of one client may then overlap,
- * so each client gets as many processes as it needs.
+ * Makes operations begin earlier and end later by `errorNs`. The operations of one client may then overlap, so each client gets
+ * as many processes as it needs.
  */
 async function* widened(events: AsyncGenerator<HistoryEvent, void>, errorNs: number): AsyncGenerator<HistoryEvent, void> {
   if (errorNs === 0) return yield* events;

@@ -53,8 +53,8 @@ const FIRST_LOOK_EVENTS = 5_000;
 /**
  * Opens a history, and streams it if its beginning is enough to detect the model. A file without content is an empty history.
  * @param from a path ('-': standard input), or a source
- * @throws HistoryFormatError for an unknown format, operations that fit no model, and damage; what the source throws. While
- * iterating, also MisfitError, after which the same source can be opened as a `whole`.
+ * @throws HistoryFormatError for an unknown format, operations that fit no model, and a corrupt file; what the source throws.
+ * While iterating, also MisfitError, after which the same source can be opened as a `whole`.
  */
 export async function openHistory(from: string | HistorySource, options: OpenOptions = {}): Promise<OpenedHistory> {
   const source = typeof from === 'string' ? sourceOf(from) : from;

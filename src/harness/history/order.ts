@@ -12,7 +12,7 @@ export function isClient({ process }: HistoryEvent): boolean {
   return typeof process === 'number';
 }
 
-/** Numbers the events from `from`, and returns the next number. */
+/** Gives the events consecutive indexes that start at `from`, and returns the next number. */
 export function number(events: readonly HistoryEvent[], from: number): number {
   for (const [at, event] of events.entries()) (event as { index: number }).index = from + at;
   return from + events.length;
@@ -37,7 +37,7 @@ export function hasOwnOrder(events: readonly HistoryEvent[]): boolean {
 
 /**
  * Orders the events, and adds missing invocations.
- * @throws MisfitError if something is missing, or for two histories; what the budget throws
+ * @throws MisfitError if something is missing, or if the file contains two histories; what the budget throws
  */
 export function arrange(all: readonly HistoryEvent[], budget: Budget): readonly HistoryEvent[] {
   const own = all.filter(isClient);
@@ -65,7 +65,7 @@ function hasIndexes(events: readonly HistoryEvent[]): boolean {
   return indexes.size === events.length && !indexes.has(Number.NaN);
 }
 
-/** Throws if the file contains two histories, because the writes of one would hide wrong reads in the other. */
+/** Throws if the file contains two histories, because the writes of one history would hide wrong reads in the other. */
 function refuseSecondHistory(events: readonly HistoryEvent[]): void {
   const invoked = new Map<number | string, number>();
   for (const event of events) {

@@ -11,7 +11,7 @@ export const ISOLATION_LEVELS = [
   'read-uncommitted',
 ] as const;
 
-/** The isolation levels without real-time order at which a bank's total is preserved. */
+/** The isolation levels that preserve a bank's total, but do not promise real-time order. */
 export const WHOLE_SNAPSHOTS = ['serializable', 'repeatable-read', 'snapshot-isolation'] as const;
 
 /** Session guarantees, which restrict what one client may see. The first guarantee implies the others. */

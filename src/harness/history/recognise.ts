@@ -106,8 +106,8 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
       const pairsOnly = [...usages.values()].every(
         ({ someGiven, someAnswered }) => someGiven.every(isAsked) && someAnswered.every(isVersioned),
       );
-      // Pairs alone do not prove this model, because a compare-and-set from nil has a pair too. A read or a result must confirm
-      // it.
+      // Arguments that are pairs do not prove this model, because a compare-and-set from nil has a pair too. A read or a result
+      // must confirm the model.
       return (
         pairsOnly &&
         (reads.some(({ given }) => given.has('list')) ||
@@ -148,7 +148,8 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
       others.every(({ someGiven, someAnswered }) => someAnswered.every((value) => value === 1 || someGiven.includes(value))),
   },
   {
-    // Without read results, a history counts as a counter if it adds the same number more than once.
+    // Without read results, a history counts as a counter if it adds the same number more than once. The elements of a set would
+    // be unique.
     model: 'counter',
     fits: ({ answered, given, others }) =>
       answered.size === 0 && only(given, 'number') && others.some(({ someGiven }) => new Set(someGiven).size < someGiven.length),
@@ -182,7 +183,7 @@ function isForeignToReads({ given, reads }: Seen): boolean {
   return elements.length > 0 && only(given, 'number', 'text') && !elements.some(isScalar);
 }
 
-/** Whether a read returns a map whose set of keys no single write had, so that it combines several writes. */
+/** Whether a read returns a map that must combine several writes, because no single write had the same set of keys. */
 function isPutTogether(others: readonly Usage[], reads: readonly Usage[]): boolean {
   const keysOf = (value: unknown) => (typeof value === 'object' && value !== null ? Object.keys(value).sort().join() : '');
   const written = new Set(others.flatMap(({ someGiven }) => someGiven.map(keysOf)));

@@ -1,5 +1,5 @@
-// Helpers for the final reads that query one member each. Their events have the process name 'replica', so other checkers skip
-// them.
+// Helpers for the final reads that query one member each. Their events have the process name 'replica', so that only the
+// comparison of members uses them, and the other checkers skip them.
 
 import type { HistoryModel } from './event.ts';
 import { elementsOf } from './value.ts';

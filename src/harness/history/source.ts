@@ -78,7 +78,8 @@ class Pipe {
   #readers = 0;
   #arriving: AsyncIterator<Buffer> | undefined;
   /**
-   * The chunks, by position. They are promises, because an abandoned reader may still wait for a chunk that the next one needs.
+   * The chunks, by position. They are promises, because an abandoned reader may still wait for a chunk that the next reader
+   * needs.
    */
   readonly #kept = new Map<number, Promise<IteratorResult<Buffer>>>();
 

@@ -37,8 +37,8 @@ export function translate(event: HistoryEvent, { model, keys, functions }: Workl
 }
 
 /**
- * Prefixes the key of a transaction's step with its object. Independent objects share one history, and their keys must not
- * collide.
+ * Prefixes the key of a transaction's step with the name of the object that the transaction works on. Independent objects share
+ * one history, and their keys must not collide.
  */
 function withinKey([f, ...[key, value]]: readonly unknown[], object: string | undefined): unknown[] {
   return [f, [object, key], value];

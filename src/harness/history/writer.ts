@@ -20,7 +20,10 @@ export interface HistoryWriterOptions {
   readonly chunkSize?: number;
   /** Characters that may wait for a slow disk before `append` returns false. Default: 16 Mi. */
   readonly maxBuffered?: number;
-  /** Longest time that an event stays in memory, where it is lost if the harness is killed. Default: 200. */
+  /**
+   * Longest time that an event stays in memory, before it is written. Events in memory are lost if the harness is killed.
+   * Default: 200.
+   */
   readonly flushEveryMs?: number;
   readonly clock?: Clock;
   /** Creates a file that must not exist. Default: on disk. */
@@ -119,7 +122,7 @@ export class HistoryWriter {
   }
 
   /**
-   * Flushes, syncs and closes the file. Repeated calls wait for the first.
+   * Flushes, syncs and closes the file. Repeated calls wait for the first call.
    * @throws HistoryWriteError when any write failed: the file then has only the beginning
    */
   close(): Promise<void> {
