@@ -9,7 +9,7 @@ import { readSavedText } from '../runtime/saved-text.ts';
 export interface OptionSpec {
   readonly short?: string;
   /**
-   * Former names that still work, and that help and the reference do not show. The command sees only the
+   * Former names of the option. They still work, but the help text and the reference do not show them. The command sees only the
    * current name. Giving both names is like giving the option twice.
    */
   readonly aliases?: readonly string[];
@@ -89,7 +89,7 @@ export class UsageError extends ExpectedError {
 
 /**
  * Parses a command's arguments.
- * @throws UsageError that names the wrong flag and, if possible, suggests the right one
+ * @throws UsageError that names the wrong flag and, if possible, suggests the right flag
  */
 export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, argv: readonly string[]): Invocation {
   const accepted = withAliases(command.options);
@@ -135,7 +135,9 @@ function currentName(options: OptionSpecs, nameOrAlias: string): string {
   return Object.keys(options).find((name) => options[name]?.aliases?.includes(nameOrAlias)) ?? nameOrAlias;
 }
 
-/** Collects the values by option name. A repeatable option gets all of its values, in order. Any other gets its last value. */
+/**
+ * Collects the values by option name. A repeatable option gets all of its values, in order. Any other option gets its last value.
+ */
 function collectValues(options: OptionSpecs, typed: readonly TypedOption[]): Invocation['options'] {
   const values: Record<string, string | boolean | readonly string[]> = {};
   for (const [name, uses] of Map.groupBy(typed, (option) => option.name))

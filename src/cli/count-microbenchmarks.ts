@@ -12,7 +12,9 @@ import type { Microbenchmark } from '../harness/result/schema.ts';
 
 const NOT_SYNCHRONOUS = 'only synchronous functions can be counted';
 
-/** Counts the instructions of each timed benchmark. Each gets `instructions` or `notCounted`, or is marked as failed. */
+/**
+ * Counts the instructions of each timed benchmark. Each benchmark gets `instructions` or `notCounted`, or is marked as failed.
+ */
 export async function countMicrobenchmarks(
   timed: readonly Microbenchmark[],
   selection: Selection,

@@ -42,8 +42,8 @@ export async function enterNamespaces(plan: Entering): Promise<Relay | undefined
   for (const scenario of scenarios) await checkMachineFor(scenario);
   const needsRelay =
     needs.includes('network') && [collector, uiPort, metricsAddress, ...outside].some((each) => each !== undefined);
-  // Check the trace collector before the restart. Afterwards it is reached through the relay to the host's network, where a
-  // missing collector looks like one that closes the connection.
+  // Check the trace collector before the restart. Afterwards the collector is reached through the relay to the host's network,
+  // where a missing collector looks like a collector that closes the connection.
   if (needsRelay && collector) await checkDestination(collector);
   return restartAs(inNamespaces(needs, command), needsRelay ? await startRelay() : {});
 }
@@ -63,7 +63,10 @@ function portOf(url: string): number {
   return Number(port || (protocol === 'https:' ? 443 : 80));
 }
 
-/** Refuses to combine a private network, which has no route out, with agents or with scenarios that use the host's network. */
+/**
+ * Refuses to combine a private network with agents, or with scenarios that use the host's network. A private network has no route
+ * to the outside.
+ */
 function refuseOutsiders(scenarios: readonly ValidScenario[], hasAgents: boolean): void {
   const inside = scenarios.find((each) => namespaceNeeds(each).includes('network'));
   if (inside === undefined) return;

@@ -59,7 +59,7 @@ export async function runValidation(invocation: Invocation): Promise<number> {
   return EXIT.invalid;
 }
 
-/** Formats a validation as JSON with one gate run per line, because each has many numbers. */
+/** Formats a validation as JSON with one gate run per line, because each run has many numbers. */
 function layOutValidation({ gates, ...head }: Validation): string {
   const opening = JSON.stringify(head, null, 2).replace(/\n\}$/, ',\n  "gates": [');
   return `${opening}\n${gates.map((gate) => JSON.stringify(gate)).join(',\n')}\n]}\n`;

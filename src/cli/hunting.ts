@@ -54,21 +54,21 @@ export interface HuntOrder extends Wishes {
 const HUNT_FILE = 'hunt.json';
 const SMALLEST_FILE = 'smallest.scenario.ts';
 /**
- * The hunt also runs the scenario as written, with its own faults, if that takes at most this share of the hunt's time budget, or
- * at most `AS_WRITTEN_ALWAYS_MS`.
+ * The hunt also runs the scenario as written, with its own faults, if that run takes at most this share of the hunt's time
+ * budget, or at most `AS_WRITTEN_ALWAYS_MS`.
  */
 const AS_WRITTEN_SHARE = 0.25;
 const AS_WRITTEN_ALWAYS_MS = 60_000;
 const COMMENT_WIDTH = 97;
 
-/** Resolves with the exit code. @throws ScenarioError, ConfigurationError before any try */
+/** Resolves with the exit code. @throws ScenarioError, ConfigurationError before the hunt has run the scenario at all */
 export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const clock = systemClock;
   const target = await loadHuntTarget(order.scenario);
   const { space, notDrawn } = await survey(target, order);
   const id = `hunt-${resultId(clock.wallTime(), undefined).replace(/-.*/, '')}`;
-  // Use the folder's real path. Each try imports the scenario by a relative path, and Node resolves symbolic links in module
-  // paths.
+  // Use the folder's real path. Each run of the hunt imports the scenario by a relative path, and Node resolves symbolic links in
+  // module paths.
   const folder = await realpath((await createResultFolder(order.results, id)).folder);
   using interruption = catchInterrupts(() =>
     say('interrupted: stopping, and keeping what was found (press Ctrl-C again to exit at once)'),
@@ -128,7 +128,7 @@ async function survey(
   const isUsual = order.kinds?.includes(USUAL) ?? valid.nemesis === undefined;
   const harsh = isUsual ? harshKinds(valid, wanted) : [];
   const reason = `a sound system may break under them; ask with --faults ${USUAL},${harsh[0]}`;
-  // With --faults the user wants no other kinds, so the scenario's own fault schedule is not run.
+  // With --faults the user wants no other kinds of faults, so the scenario's own fault schedule is not run.
   const asWrittenUpToMs = order.kinds === undefined ? Math.max(AS_WRITTEN_ALWAYS_MS, order.budgetMs * AS_WRITTEN_SHARE) : 0;
   return {
     space: createSearchSpace(target, { choices, majorities: order.majorities, durationMs: order.durationMs, asWrittenUpToMs }),
@@ -136,7 +136,10 @@ async function survey(
   };
 }
 
-/** Writes hunt.json and the smallest failing scenario. Called after every try, so that a killed hunt leaves its results. */
+/**
+ * Writes hunt.json and the smallest failing scenario. Called after every run of the scenario, so that a killed hunt leaves its
+ * results.
+ */
 async function keep(target: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
     attempt(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));

@@ -20,8 +20,8 @@ import { resultsFolder, shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 
 /**
- * Default number of turns of the validation. With ten benchmarks, two turns give 20 comparisons with added work and 100 with
- * unchanged work.
+ * Default number of turns (repetitions over all benchmarks) of the validation. With ten benchmarks, two turns give 20 comparisons
+ * with added work and 100 with unchanged work.
  */
 export const DEFAULT_TURNS = 2;
 

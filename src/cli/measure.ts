@@ -74,7 +74,9 @@ export interface Plan {
   readonly requests?: string | undefined;
   /** Address at which the harness serves its own metrics. If absent, they are not served. */
   readonly metricsAddress?: ListenAddress | undefined;
-  /** URL of a Prometheus or collector to push metrics to. If absent, they go to `windtunnel stack` if it runs. */
+  /**
+   * URL of a Prometheus or collector to push metrics to. If absent, the metrics go to `windtunnel stack` if the stack is running.
+   */
   readonly pushTo?: string | undefined;
   /** Port of the live page; 0 picks a free one. If absent, there is no live page. */
   readonly uiPort?: number | undefined;
@@ -162,7 +164,10 @@ function closeRequests(requests: RequestLog): boolean {
   }
 }
 
-/** Measures the plan's parts in order. Saves the unfinished run after each, in case this process is killed. */
+/**
+ * Measures the plan's parts in order. Saves the unfinished run after each part, so that the results so far survive if this
+ * process is killed.
+ */
 async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroundings): Promise<void> {
   const { signal, progress, ui } = surroundings;
   using ownTime = new OwnTime(systemClock);

@@ -6,9 +6,9 @@ import { EXIT } from '../runtime/exit-code.ts';
 const READER_IS_GONE = new Set(['EPIPE', 'EIO']);
 
 /**
- * Keeps the process alive when output fails. Otherwise it would leave processes behind and lose
- * results. A missing reader is not an error. Other problems, such as a full disk, are reported once
- * on the other stream and make a passing command fail.
+ * Keeps the process alive when output fails. Otherwise the command would exit at once, leave child processes behind and lose
+ * results. A missing reader is not an error. Other problems, such as a full disk, are reported once on the other stream and make
+ * a passing command fail.
  */
 export function outliveReaders(): void {
   const failed = new Set<NodeJS.WriteStream>();

@@ -81,7 +81,8 @@ export class OutsideTools {
   /** Sends traces to the stack's Jaeger, unless tracing is off or already has a destination. */
   tracesOf(traces: TraceOptions | undefined, scenarios: readonly ValidScenario[]): TraceOptions | undefined {
     if (traces === undefined || this.#running?.answers.jaeger !== true) return traces;
-    // Do not export by default if the system was already running. That would make it trace every request, so it needs a flag.
+    // Do not export by default if the system was already running. Exporting would make that system trace every request, so the
+    // user must ask for it with a flag.
     const hasSpans = traces.receive !== undefined || scenarios.every(({ system }) => factsOf(system).isLaunched);
     if (!hasSpans || (traces.destination ?? traces.readFrom) !== undefined) return traces;
     const { stack } = this.#running;
@@ -108,7 +109,8 @@ export class OutsideTools {
 
   /**
    * Returns lines to print: where the metrics went, and whether any were lost.
-   * @param hidesQueries whether the lines go to standard error, where masking secrets would break the query of a link
+   * @param hidesQueries whether the lines go to standard error, where secrets are masked. Masking would break the query part of a
+   * link
    */
   end(wallMs: number, hidesQueries: boolean): string[] {
     if (this.#run === undefined) return [];

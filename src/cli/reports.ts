@@ -50,8 +50,8 @@ export function isPrinted({ reporter, file = reporter.defaultFile }: Report): bo
 }
 
 /**
- * Checks that the named report files can be written, and creates their folders. Removes old reports, so that CI does not mistake
- * them for this run's if the run is killed.
+ * Checks that the named report files can be written, and creates their folders. Removes old reports, because this run may be
+ * killed before it writes its own. CI would then mistake the old reports for new ones.
  * @throws UsageError
  */
 export async function prepareFiles(reports: readonly Report[]): Promise<void> {

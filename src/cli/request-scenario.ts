@@ -128,7 +128,8 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
     process.stderr.write(`wrote ${file}; run it again: npx --no-install windtunnel run ${asArgument(file)}\n`);
   }
   process.stderr.write(`${scenario.description}\n`);
-  // Warn about --connections alone. In autocannon and wrk it sets the load, but here it is only a limit.
+  // Warn if --connections is given without a flag that sets the load. In autocannon and wrk, --connections sets the load, but
+  // here it is only a limit.
   const connections = text(invocation, 'connections');
   if (connections !== undefined && ['vus', 'rate', 'iterations', 'stage'].every((name) => invocation.options[name] === undefined))
     process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
@@ -164,7 +165,7 @@ export function requestScenario(request: Request, invocation: Invocation, file?:
 const FAILURES: ThresholdInput[] = ['rate<0.01', { threshold: 'rate<1', abortOnFail: true, delayAbortEval: '3s' }];
 
 /**
- * Returns the given thresholds, plus those for failures if none are given.
+ * Returns the given thresholds, plus the default thresholds for failures unless the user has given a threshold for failures.
  * @throws UsageError
  */
 function thresholdsOf(invocation: Invocation): Readonly<Record<string, readonly ThresholdInput[]>> {

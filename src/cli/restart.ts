@@ -5,7 +5,9 @@ import { ConfigurationError } from '../runtime/exit-code.ts';
 
 let isAllowed = false;
 
-/** Marks this process as the windtunnel CLI, which may be replaced. A program that imports Windtunnel may not. */
+/**
+ * Marks this process as the windtunnel CLI, which may be replaced. A program that only imports Windtunnel must never be replaced.
+ */
 export function allowRestart(): void {
   isAllowed = true;
 }

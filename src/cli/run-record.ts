@@ -32,7 +32,10 @@ export interface Saved {
 const SAVE_EVERY_MS = 2_000;
 /** Share of this thread's time that saving an unfinished run should take. */
 const SAVING_SHARE = 0.01;
-/** If saving is slow, saves become rarer, but the time between two saves grows to at most this share of the run's time so far. */
+/**
+ * If saving is slow, saves become rarer. The time between two saves then grows to at most this share of the run's time so far,
+ * which limits what a killed run loses.
+ */
 const LOSABLE_SHARE = 0.1;
 
 type Known = Pick<Run, 'id' | 'startedAt' | 'command' | 'profile' | 'environment'>;
@@ -119,8 +122,8 @@ export class RunRecord {
   }
 
   /**
-   * Replaces run.json with the run so far, in case this process is killed. Synchronous, so that the write ends before the next
-   * benchmark or signal handler runs. On failure, the previous file is kept.
+   * Replaces run.json with the run so far, so that the results survive if this process is killed. Synchronous, so that the write
+   * ends before the next benchmark or signal handler runs. On failure, the previous file is kept.
    */
   saveUnfinished(): void {
     const startMs = this.#clock.now();

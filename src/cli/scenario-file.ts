@@ -58,7 +58,8 @@ function ownModule(): string {
 }
 
 /**
- * Whether Windtunnel is installed in the project of this file. Modules that Windtunnel itself loads can import it in any case.
+ * Whether Windtunnel is installed in a node_modules folder above this file. It looks for the folder instead of resolving the
+ * import, because in modules that Windtunnel itself loads, the import works without an installation.
  */
 function isInstalledFor(path: string): boolean {
   const folders = createRequire(path).resolve.paths(PACKAGE) ?? [];

@@ -26,14 +26,14 @@ export function safeForTerminal(text: string, { isTerminal, hasColour }: { isTer
 
 function withoutControls(text: string): string {
   const shown = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  // Escape the control characters above 127 first. They are valid in JSON, so sequences that begin with one are shown, not
-  // removed.
+  // Escape the control characters above 127 first. JSON may contain these characters unescaped, so a sequence that begins with
+  // such a character must be shown, not removed.
   return stripVTControlCharacters(text.replaceAll(/[\u0080-\u009f]/g, shown)).replaceAll(CONTROL, shown);
 }
 
 /**
  * Passes all later output through `safeForTerminal`, including that of threads and users' functions. Known secrets are masked on
- * standard error only: standard output may be a file that needs them, such as a manifest.
+ * standard error only: standard output may be a file that needs the secrets, such as a manifest.
  */
 export function guardTerminal(): void {
   guard(process.stdout, (text) => text);

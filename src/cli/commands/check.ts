@@ -131,13 +131,13 @@ async function historiesOf(word: string): Promise<string[]> {
     const { findRun } = await import('../../harness/result/find.ts');
     path = shortPath(dirname(await findRun(word, resultsFolder(), { clock: systemClock })));
   }
-  // Skip run.json, which every result folder has, even one without histories.
+  // Skip run.json, which every result folder has, including folders without histories.
   const found = findHistories(path).filter((file) => file === path || basename(file) !== 'run.json');
   if (found.length > 0) return found;
   throw new UsageError(`no history in ${path}: it has no history.edn, history.txt, history-*.jsonl or other EDN or JSON file`);
 }
 
-/** Yields verdicts in file order. Checks several files in parallel, or shows progress for one. */
+/** Yields verdicts in file order. Checks several files in parallel, or shows progress if there is only one file. */
 async function* judgements(paths: readonly string[], options: AskedOfFile, signal: AbortSignal): AsyncGenerator<Judgement> {
   const isShared = paths.length > 1 && !paths.includes(STANDARD_INPUT);
   if (isShared) {

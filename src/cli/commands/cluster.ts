@@ -116,7 +116,8 @@ async function up(invocation: Invocation): Promise<number> {
     random: new Random(freshSeed()),
     nodeArguments: tls?.nodeArguments,
     tracing: { destination: undefined },
-    // A new cluster needs all nodes to start: until all have responded, it looks like a cluster that lost its data.
+    // A new cluster needs all nodes to start: until all nodes have responded, a new cluster cannot be told from a cluster that
+    // has lost its data.
     onFailedStart: isNew ? undefined : (_, error) => print(`${error.message}\nThe other nodes serve without it.`),
   });
   try {
@@ -152,7 +153,7 @@ async function serve(
     if (event.type === 'role' && event.role === 'leader') print(`${event.member} leads in term ${event.term}`);
     tellOfRecovery(event, print);
     if (event.type === 'exited' && !event.expected && !signal.aborted && !restarting.has(event.member)) {
-      // Restart the node, because users may kill one on purpose to watch the cluster recover.
+      // Restart the node, because users may kill a node on purpose to watch the cluster recover.
       print(`${event.member} ended (${event.how}); starting it again`);
       restarting.add(event.member);
       const options = { restart: (node: string) => running.processes.restart(node), print, clock: systemClock, signal };
@@ -180,7 +181,7 @@ function tellOfRecovery(event: ClusterEvent, print: (line: string) => void): voi
 }
 
 /**
- * Refuses a node count that differs from the one in the data folder, because that would lose
+ * Refuses a node count that differs from the count recorded in the data folder, because starting with another count would lose
  * writes. Returns whether the cluster is new.
  */
 async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {

@@ -118,7 +118,7 @@ function urlOf(word: string): URL {
   return url;
 }
 
-/** Removes 'name:password@' from a URL, because it is sent as a header. */
+/** Removes 'name:password@' from a URL and returns it, because these credentials are sent in a header. */
 function userIn(url: URL): string | undefined {
   const { username, password } = url;
   url.username = '';

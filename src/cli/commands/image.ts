@@ -75,12 +75,16 @@ function namedPackage(name: string): WantedPackage {
   return { ...found, specifiers: [] };
 }
 
-/** Returns the packages that the scenarios import, except linked ones such as workspaces, which each run sends itself. */
+/**
+ * Returns the packages that the scenarios import, except linked packages such as workspaces. Each run sends those to its agents
+ * itself.
+ */
 async function importedBy(scenarios: readonly string[]): Promise<WantedPackage[]> {
   const files = scenarios.filter((path) => /\.[cm]?[jt]s$/.test(path) && existsSync(path));
   const warnings: string[] = [];
   for (const scenario of scenarios) {
-    // Loading the scenario finds variants and computed imports. Loading may fail without the environment variables of a run.
+    // Loading the scenario finds variants and computed imports. Ignore errors, because loading may fail without the environment
+    // variables of a run.
     await loadScenarios([scenario], packageFolder('scenarios')).catch((error: unknown) => {
       if (!files.includes(scenario)) throw error;
       warnings.push(`${errorMessage(error)}\n  So its imports are read from its text alone.`);

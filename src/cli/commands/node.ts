@@ -124,14 +124,14 @@ export const node: CommandDefinition = {
     }
     const code = await ended;
     injections?.end();
-    // A disk or statement that never finishes must not keep the process alive. Killing it is like a
-    // crash, which loses nothing.
+    // A disk or statement that never finishes must not keep the process alive. Killing the process is safe: it is like a crash,
+    // and a crash loses no data.
     const cancelKill = systemClock.schedule(STOP_TIMEOUT_MS, () => {
       say({ event: 'stopped', reason: `the node did not end within ${STOP_TIMEOUT_MS} ms, so it was killed` });
       process.kill(process.pid, 'SIGKILL');
     });
     await restart;
-    // Export the sampled traces before stopping, because a leader can fetch its followers' spans only while it runs.
+    // Export the sampled traces before stopping, because a leader can fetch its followers' spans only while the leader runs.
     traced?.tracing.exportSampled();
     if (endsAlone) await running?.handOver();
     await running?.stop();

@@ -37,7 +37,8 @@ Exit codes: 0 nothing was found, 95 an invariant was violated, 105 interrupted. 
       return EXIT.passed;
     }
     const name = text(invocation, 'mutant');
-    // Install one signal handler for all searches. With one for each, a signal between two searches would kill the process.
+    // Install one signal handler for all searches. With one handler for each search, a signal between two searches would kill the
+    // process.
     using interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
     const { signal } = interruption;
     if (name === 'all') return await huntAll(invocation, signal);

@@ -1,5 +1,6 @@
-// Generates a scenario for a compose file. The only fault that it enables is a crash, whose effect can be proven on any system.
-// The effect of a network fault can be proven only if the load crosses that network.
+// Generates a scenario for a compose file. The only fault that it enables is a crash, because a run must observe the effect of
+// each fault, and a crash can be observed on any system. The effect of a network fault can be observed only if the load crosses
+// that network.
 
 import { frontOf, isStorePort } from '../../harness/systems/compose/front.ts';
 import type { ComposeModel } from '../../harness/systems/compose/model.ts';
@@ -123,7 +124,7 @@ function connections(front: ServiceOutline | undefined): WrittenWorkload {
   };
 }
 
-/** Returns the path that the service's health check requests on its main port, unless it may need a secret. */
+/** Returns the path that the service's health check requests on its main port, unless that request may need a secret. */
 function healthPath({ name, ports: [main] }: ServiceOutline, { services = {} }: ComposeModel): string | undefined {
   const { healthcheck } = services[name] as { healthcheck?: { test?: string | string[] } };
   const command = [healthcheck?.test ?? []].flat().join(' ');

@@ -24,7 +24,7 @@ export function requestSource(visit: Visit, origin: string, values: Values): str
   const headers = headerFields(request, body?.[0] === 'body', values, expressionFor);
   const isStream = isEventStream(last);
   const { status } = last.response;
-  // Do not expect a recorded 304. It depends on the browser's cache, and the flow has no cache, so it gets a 200.
+  // Do not expect a recorded 304. That status depends on the browser's cache. The flow has no cache, so the flow gets a 200.
   const expected = status < 300 || status === 304 ? undefined : status;
   const options: (Field | undefined)[] = [
     path.name === undefined ? undefined : ['name', quote(`${request.method} ${path.name}`)],

@@ -61,8 +61,8 @@ export class Values {
     const value = String(given);
     if (value === '') return undefined;
     const isSecret = this.#isSecret(name, value);
-    // Take a value from an earlier response only if the browser has not sent it before. Otherwise the user typed it, and the
-    // response only repeats it.
+    // Take a value from an earlier response only if the browser has not sent the value before. Otherwise the user typed the
+    // value, and the response only repeats it.
     const earlier = this.#sent.has(value) ? undefined : this.#fromAnswer(name, value, isSecret);
     if (earlier !== undefined) return earlier;
     if (value.length >= DISTINCT || isSecret) this.#sent.add(value);
@@ -151,7 +151,10 @@ function pathTo(json: unknown, isWanted: (key: string, value: unknown) => boolea
   return undefined;
 }
 
-/** Finds the value in a response's final URL, headers or body. Returns a generator of the code that reads it there. */
+/**
+ * Finds the value in a response's final URL, headers or body. Returns a function that writes the code for reading the value from
+ * that place.
+ */
 function readingOf({ chain }: Visit, text: string, value: string): ((reply: string) => string) | undefined {
   const { request, response } = chain.at(-1) as Entry;
   const [parameter] = (chain.length > 1 ? [...new URL(request.url).searchParams] : []).find(([, found]) => found === value) ?? [];

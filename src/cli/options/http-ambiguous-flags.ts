@@ -6,7 +6,10 @@ import { type Invocation, UsageError } from '../command.ts';
 /** Matches the durations that autocannon, wrk and k6 take after -d: '10', '1.5s', '1m30s', '2 minutes'. */
 const DURATION = /^\d+(\.\d+)?( ?(ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(\d+(ms|s|m))*)?$/i;
 
-/** Matches the value that -d gets when a user types hey's -disable-keepalive or vegeta's -dns-ttl. */
+/**
+ * Matches the rest of hey's -disable-keepalive or vegeta's -dns-ttl. The parser reads such a flag as -d, with this rest as the
+ * value.
+ */
 const REST_OF_A_FLAG = /^(isable-[a-z]+|ns-ttl)(=|$)/;
 
 /** @throws UsageError that says how to write either meaning */
@@ -28,7 +31,8 @@ export function refuseAmbiguousFlags({ typed = [] }: Invocation): void {
         `-u ${bare} is ambiguous: it is a name to log in with in curl, and the number of users in k6. Nothing was sent. ` +
           `For ${bare} users, write --vus ${bare}; to log in, write -u ${bare}:PASSWORD`,
       );
-    // The message does not quote the value, which may be a secret. curl would prompt for a password; ab would upload a file.
+    // The message does not quote the value, which may be a secret. For -u without a colon, curl would prompt for a password, and
+    // ab would upload a file.
     if (rawName === '-u' && !value.includes(':'))
       throw new UsageError(
         '-u takes NAME:PASSWORD, or NAME: for an empty password; to upload a file as in ab, write -X PUT --data-binary @FILE',

@@ -34,12 +34,12 @@ export async function contentOf(invocation: Invocation, { url, user, http2 }: Ta
   const { given, removed } = await headersOf(invocation);
   const implied = Object.entries(await impliedHeaders(invocation, url)).filter(([name]) => !removed.has(name));
   const login = user === undefined ? {} : { authorization: `Basic ${Buffer.from(user).toString('base64')}` };
-  // To remove the User-Agent, set it to '', because the workload otherwise adds its default one.
+  // To remove the User-Agent, set it to '', because the workload otherwise adds its default User-Agent.
   const all = withHeaders(
     withHeaders({ ...Object.fromEntries(implied), ...(removed.has('user-agent') && { 'user-agent': '' }) }, given),
     login,
   );
-  // Drop headers that "Copy as cURL" includes but that depend on the body or are forbidden in HTTP/2.
+  // Drop headers that depend on the body or are forbidden in HTTP/2. A browser's "Copy as cURL" includes such headers.
   const stray = http2 ? /^(content-length|connection|keep-alive|proxy-connection|upgrade)$/i : /^content-length$/i;
   const headers = Object.fromEntries(Object.entries(all).filter(([name]) => !stray.test(name)));
   const type = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1];
@@ -99,7 +99,7 @@ async function headersOf(invocation: Invocation): Promise<{ given: Record<string
     }
     const value = asSent(rest?.trim() ?? '');
     const known = Object.keys(given).find((other) => other.toLowerCase() === name.toLowerCase());
-    // Several headers of one name equal one with all values (RFC 9110, section 5.3).
+    // Several headers with the same name are equivalent to one header that lists all their values (RFC 9110, section 5.3).
     const separator = name.toLowerCase() === 'cookie' ? '; ' : ', ';
     given[known ?? name] = known === undefined ? value : `${given[known]}${separator}${value}`;
   }

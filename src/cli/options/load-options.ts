@@ -10,7 +10,7 @@ import { type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 export const DEFAULT_RATE = 100;
 export const DEFAULT_DURATION = '20s';
 export const DEFAULT_VUS = 10;
-/** Limits concurrent requests for --rate without --vus, because each may need a connection. */
+/** Limits concurrent requests for --rate without --vus, because each request may need a connection. */
 const MAX_VUS = 10_000;
 
 export interface DescribedLoad {
@@ -65,7 +65,10 @@ export function loadOf(workload: HttpWorkload | GrpcWorkload, invocation: Invoca
 
 const TIME_WORDS: Readonly<Record<string, string>> = { '1s': 'a second', '1m': 'a minute', '1h': 'an hour' };
 
-/** Builds the load for --stage. Targets count users, as in k6, or requests if a target has a unit or --rate is given. */
+/**
+ * Builds the load for --stage. By default, a stage's target is a number of users, as in k6. Targets are request rates if any
+ * target has a unit, or if --rate is given.
+ */
 function rampOf(
   invocation: Invocation,
   vus: number | undefined,

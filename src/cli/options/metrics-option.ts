@@ -1,4 +1,4 @@
-// The flags that serve the harness's own metrics, and push those of a run.
+// The flags that serve the harness's own metrics, and push a run's metrics.
 
 import type { ListenAddress } from '../../harness/observe/metrics/metrics-server.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
