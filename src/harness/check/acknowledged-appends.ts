@@ -1,5 +1,5 @@
-// Checks that the final reads of lists and sets have every acknowledged append. Models without real time
-// allow any read to be stale, so they cannot tell a lost write from a late one.
+// Checks that the final reads of lists and sets contain every acknowledged append. This needs its own check: a consistency model
+// that ignores real time allows any read to be stale, so its checker cannot tell a lost write from a late one.
 
 import type { HistoryEvent } from '../history/event.ts';
 import { elementsOf, nameOf } from '../history/value.ts';

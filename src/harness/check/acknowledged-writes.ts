@@ -43,8 +43,8 @@ export type AcknowledgedWritesResult =
 const SAMPLES = 10;
 
 /**
- * Checks `add` operations against the last successful `read-all`. Adds that were in flight when it began may be
- * missing. Returns `unknown` without a final read, or if no add was acknowledged.
+ * Checks `add` operations against the last successful `read-all`. Adds that were in flight when that read began may be missing
+ * from its result. Returns `unknown` without a final read, or if no add was acknowledged.
  * @throws HistoryStructureError for other functions, or for a `read-all` that is not an array
  */
 export function checkAcknowledgedWrites(operations: readonly Operation[]): AcknowledgedWritesResult {
@@ -67,7 +67,7 @@ export function checkAcknowledgedWrites(operations: readonly Operation[]): Ackno
   return judge(examined, () => explanationOf(examined, adds, elements, finalRead));
 }
 
-/** Keeps one add per element: the first acknowledged one, otherwise one of unknown outcome. */
+/** Keeps one add per element. Prefers the first acknowledged add, then an add of unknown outcome, then a failed add. */
 function addOnce(adds: Map<number, Operation>, element: number, operation: Operation): void {
   const earlier = adds.get(element);
   const says = ({ outcome, returnedAt }: Operation) => (outcome === 'ok' ? -1 / (returnedAt + 2) : outcome === 'unknown' ? 0 : 1);

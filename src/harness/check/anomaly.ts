@@ -1,4 +1,4 @@
-// Names violations of a register in common words, such as 'stale read'.
+// Gives a register's violation a familiar name, such as 'stale read'.
 
 import { showName } from '../history/value.ts';
 import type { Explanation } from './explanation.ts';
@@ -37,7 +37,7 @@ export function anomalyOf(operations: readonly Operation[], explanation: Explana
   const latest = missed.at(-1);
   if (latest === undefined) return undefined;
   const name = nameOf(read, latest, operations);
-  // Each missed write contradicts the read, so name one that the explanation shows.
+  // Each write that the read missed contradicts the read. Prefer to name a write that the explanation already shows.
   const inWitness = new Set(explanation.witness.map(({ operation }) => operation.index));
   const shown = missed.findLast(({ index }) => inWitness.has(index));
   const newer = shown ?? latest;

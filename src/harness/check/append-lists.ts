@@ -2,8 +2,8 @@
 // unique, so the longest list shows the order of all appends and reads. One pass checks that this
 // order agrees with real time.
 //
-// Comparing pairs is enough. Place each operation at the latest call among itself and those that
-// must precede it. This is before its return, unless one of those was called after that return.
+// Why it is enough to compare pairs of operations: let each operation take effect at the latest call time among itself and its
+// predecessors in that order. This moment is before the operation's return, unless a predecessor was called after that return.
 
 import { systemClock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
@@ -82,7 +82,7 @@ export async function checkAppendLists(
   }
   options.onProgress?.(progress);
   if (operations.length === 0) return { ...examined(), verdict: 'unknown', reason: 'the history has no operations' };
-  // Without a read, nothing could have been wrong.
+  // Only a read can reveal a violation, so a history without a successful read proves nothing.
   if (lists.every(({ reads }) => reads.length === 0)) return { ...examined(), verdict: 'unknown', reason: 'no read succeeded' };
   return { ...examined(), verdict: 'valid' };
 }
@@ -116,7 +116,7 @@ function addOnce({ appends }: List, append: Operation): void {
   appends.set(element, append);
 }
 
-/** Returns how many acknowledged appends are in no list, although a read began later. */
+/** Returns how many acknowledged appends no read has shown, although a read began after their acknowledgement. */
 function lostAppends({ appends, reads }: List): number {
   const lastCall = reads.at(-1)?.calledAt ?? -1;
   const longest = reads.find(({ output }) => output instanceof ListPrefix)?.output as ListPrefix | undefined;
@@ -169,7 +169,9 @@ function impossibleElement({ appends, reads }: List, longest: readonly unknown[]
   return undefined;
 }
 
-/** Returns a read whose list includes position `at`: the shortest, and of those the first. */
+/**
+ * Returns the read with the shortest list that includes position `at`. If several lists are that short, returns the first read.
+ */
 function shortestBeyond(reads: readonly Operation[], at: number): Operation {
   let best: Operation | undefined;
   for (const read of reads) {
@@ -182,9 +184,9 @@ function shortestBeyond(reads: readonly Operation[], at: number): Operation {
 }
 
 /**
- * Finds an operation that must precede another but was called after that had returned. Ranks show
- * the order: a read of n elements has 2n, the append at position n has 2n + 1, and unread appends
- * come last.
+ * Finds an operation that must precede another operation, but was called after the other had returned. The required order is
+ * given by ranks: a read of n elements has rank 2n, the append at position n has rank 2n + 1, and appends that no read saw come
+ * last.
  */
 function outOfOrder({ appends, reads }: List, longest: readonly unknown[]): Contradiction | undefined {
   const ranks: Operation[][] = Array.from({ length: 2 * longest.length + 2 }, () => []);

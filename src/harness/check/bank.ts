@@ -20,7 +20,7 @@ import { sum } from '../../runtime/sum.ts';
 export type BankStart = ReadonlyMap<string, number>;
 
 interface BankOptions extends Pick<LinearizabilityOptions, 'timeLimitMs' | 'clock' | 'signal'> {
-  /** If true, reads only have to keep the total, and a final read must have all transfers. */
+  /** If true, a read only has to show the right total. A final read must still include all transfers. */
   readonly allowsStaleReads?: boolean;
 }
 
@@ -53,7 +53,9 @@ const MAX_TRIES = 20_000;
 const BREATHE_AFTER_READS = 200;
 /** Step limit of the search for a total order of a small history. Takes less than a second. */
 const MAX_STEPS = 200_000;
-/** Maximum transfers in flight during the first read, if the initial balances are unknown. */
+/**
+ * If the initial balances are unknown, all possibilities are tried only if at most this many transfers overlap the first read.
+ */
 const MAX_UNDECIDED = 8;
 
 /** Parses a history's `initial` into account balances. @throws HistoryStructureError if it is missing or invalid */
@@ -91,7 +93,8 @@ export async function checkBank(
     first ??= verdict;
   }
   if (isComplete) return known(first, 'there is at least one start');
-  // The true initial balances may not have been tried, so check only what must hold for any initial balances.
+  // Not all possible initial balances were tried, so the violation may come from a wrong guess. Check only what must hold for any
+  // initial balances.
   return new Bank(operations, money, known(starts[0], 'there is at least one start'), options).check(false);
 }
 
@@ -106,7 +109,7 @@ function moneyOf(operations: readonly Operation[], start: BankStart | undefined)
   const decimals = [...amounts, ...balances].reduce<number>((most, each) => Math.max(most, decimalsOf(each)), 0);
   const shown = start === undefined ? reads.flatMap(({ output }) => Object.keys(output as object)) : start.keys();
   const names = new Set(shown);
-  // Some systems show an account only while it holds money.
+  // Also take account names from the transfers, because some systems leave empty accounts out of their reads.
   if (start === undefined) for (const each of moved) for (const name of accountsOf(each, names)) names.add(name);
   const positions = new Map([...names].map((name, position) => [name, position]));
   return { names: [...names], positions, coins: 10 ** Math.min(decimals, MAX_DECIMALS) };
@@ -305,7 +308,7 @@ function accountsOf({ input }: Operation, names: { has(name: string): boolean })
   });
 }
 
-/** Returns transfers that may have taken effect. Failed ones may name unknown accounts. */
+/** Returns the transfers that may have taken effect. Failed transfers are not parsed, because they may name unknown accounts. */
 function transfersOf(operations: readonly Operation[], money: Money): Transfer[] {
   return operations
     .filter(({ f, outcome }) => f === 'transfer' && outcome !== 'fail')
@@ -322,7 +325,7 @@ function transferOf(operation: Operation, money: Money): Transfer {
   throw new HistoryStructureError(operation.index, reason);
 }
 
-/** Applies a transfer to `balances` in place, or undoes it, and returns them. */
+/** Applies a transfer to `balances` in place, or undoes it, and returns `balances`. */
 function move(balances: number[], { from, to, amount }: Transfer, direction: 1 | -1 = 1): number[] {
   balances[from] = (balances[from] as number) - direction * amount;
   balances[to] = (balances[to] as number) + direction * amount;
@@ -348,7 +351,7 @@ class Ledger {
     this.#settled = [...start];
   }
 
-  /** Whether some of the transfers in flight explain the balances. Undefined if there are too many. */
+  /** Whether some of the transfers in flight explain the balances. Undefined if there are too many combinations to try. */
   explains({ operation, balances }: BalancesRead): boolean | undefined {
     const underWay = this.#advance(operation);
     const missing = balances.map((balance, account) => balance - (this.#settled[account] as number));
@@ -359,7 +362,10 @@ class Ledger {
     return { settled: this.#applied, underWay: this.#advance(read).map(({ operation }) => operation) };
   }
 
-  /** Whether some transfers lead from one read to the other. Undefined if there are too many. */
+  /**
+   * Whether some set of transfers turns the earlier read's balances into the later read's. Undefined if there are too many
+   * combinations to try.
+   */
   leadsTo(earlier: BalancesRead, later: BalancesRead): boolean | undefined {
     const { certain, possible } = this.between(earlier.operation, later.operation);
     const missing = later.balances.map((balance, account) => balance - (earlier.balances[account] as number));
@@ -367,7 +373,7 @@ class Ledger {
     return choose(possible, missing);
   }
 
-  /** Returns the transfers that certainly took effect between two reads, and possible ones. */
+  /** Returns the transfers that certainly took effect between two reads, and the transfers that may have. */
   between(
     earlier: Operation,
     later: Operation,

@@ -6,8 +6,8 @@ import type { Operation } from './operation.ts';
 import type { CheckerVerdict } from './verdict.ts';
 
 /**
- * Checks each key separately, and adds up the counts. The result is violated if any key is. It is valid if one key is valid and
- * the others have no evidence either way.
+ * Checks each key separately, and adds up the counts. The verdict is `violated` if any key has a violation. It is `valid` if at
+ * least one key is valid and the other keys have no evidence either way.
  */
 export async function checkByKey(
   operations: readonly Operation[],
@@ -24,7 +24,7 @@ export async function checkByKey(
   }
   const worst =
     verdicts.find(({ verdict }) => verdict.verdict === 'violated') ??
-    // Next comes a key that is unknown for the requested consistency model, but satisfies a weaker one.
+    // If no key has a violation, report a key whose verdict is `unknown` although it satisfies a weaker consistency model.
     verdicts.find(({ verdict }) => verdict.verdict === 'unknown' && (verdict.satisfies?.length ?? 0) > 0) ??
     verdicts.find(({ verdict }) => verdict.verdict === 'valid') ??
     verdicts[0];

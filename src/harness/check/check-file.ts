@@ -81,7 +81,9 @@ export interface CheckedFile {
   readonly summary: string;
 }
 
-/** Minimum share of successful operations. With fewer, a history shows how a system fails, not whether it is correct. */
+/**
+ * Minimum share of successful operations. With a smaller share, a history shows how a system fails, not whether it is correct.
+ */
 export const MIN_SUCCESSES = 0.1;
 
 /**
@@ -205,7 +207,8 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
   const pairing = new Pairing(examination.sink);
   const isOwn = history.format === 'windtunnel';
   const replicas = isOwn ? new Replicas(history.model) : undefined;
-  // Lists and sets need a separate check for lost appends, except under linearizability, whose checker counts losses itself.
+  // Lists and sets need a separate check for lost appends. The exception is the linearizability check of a single list or set,
+  // which counts losses itself.
   const isWeak = consistency !== 'strict-serializable';
   const hasLists = history.model === 'list-append' || (isWeak && (history.model === 'append' || history.model === 'set'));
   const appends = hasLists && isOwn ? new AcknowledgedAppends() : undefined;

@@ -23,8 +23,8 @@ import type { RunningSystem } from '../systems/running-system.ts';
 const MAX_EXPLAINED = 500;
 
 /**
- * Returns the results for each history, in order, then those of checks that workloads and the
- * scenario define. @throws ScenarioError if the scenario's module cannot be loaded again
+ * Returns the results for each history, in order. The results of the checks that workloads and the scenario define follow.
+ * @throws ScenarioError if the scenario's module cannot be loaded again
  */
 export async function checkHistories(scenario: ValidScenario, paths: readonly string[], limits: Limits): Promise<CheckResult[]> {
   const checks: CheckResult[] = [];
@@ -39,7 +39,7 @@ async function checkHistory(path: string, { timeLimitMs, clock }: Limits): Promi
     const { model, results, operations } = checked;
     if (model === 'own') return [];
     const promise = await promiseOf(checked, { timeLimitMs, clock });
-    // Reading the file counts towards the first checker. The others take almost no time.
+    // Attribute the whole duration, including reading the file, to the first checker. The other checkers take almost no time.
     return results.map((result, at) => ({
       ...entryOf(result, operations, at === 0 ? clock.now() - startMs : 0),
       workload: workloadOf(path),

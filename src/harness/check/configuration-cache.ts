@@ -24,8 +24,9 @@ const WORDS = 3;
 const FIELDS = 4;
 
 /**
- * A set of configurations with subsumption. If two differ only in their optional operations, the
- * one that used fewer can do all that the other can, so the other need not be explored.
+ * A set of configurations with subsumption. Suppose that two configurations differ only in their optional operations, and the
+ * first has used a subset of those that the second has used. Then the first can do all that the second can, so the second need
+ * not be explored.
  *
  * Uses open addressing over offsets into one array. It stores only the words between the lowest
  * missing and the highest linearized operation, so an entry takes tens of bytes in any history.

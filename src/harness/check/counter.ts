@@ -1,5 +1,5 @@
-// Checks that a counter's reads are between what was certainly added and what may have been. This
-// explains an error with two operations. A search for an order would need hundreds.
+// Checks that a counter's reads are between what was certainly added and what may have been. This check can explain a violation
+// with two operations, whereas the explanation from a search for an order would list hundreds.
 
 import { describeValue } from './model.ts';
 import type { Operation } from './operation.ts';
@@ -13,7 +13,7 @@ interface Move {
 }
 
 /**
- * Returns the first read that is out of bounds. Without one, the history may still be wrong.
+ * Returns a violation for the first read that is out of bounds. A history without such a read may still be wrong.
  * @param operations `add` of numbers and `read`, on one counter
  * @param initial value of the counter before the first operation
  */
@@ -51,7 +51,9 @@ function sums(moves: readonly Move[]): (position: number) => number {
   return (position) => totals[firstWhere(inOrder, ({ at }) => at >= position)] as number;
 }
 
-/** Returns an earlier read that saw more, otherwise the last acknowledged addition. */
+/**
+ * Returns the operation that shows why `read` is too low: an earlier read that saw more, or else the last acknowledged addition.
+ */
 function lastBefore(read: Operation, reads: readonly Operation[], adds: readonly Operation[]): Operation[] {
   const ended = ({ returnedAt }: Operation) => returnedAt < read.calledAt;
   const sawMore = reads.findLast((other) => ended(other) && (other.output as number) > (read.output as number));

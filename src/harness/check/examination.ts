@@ -23,7 +23,7 @@ export function examine(question: Question<Consistency>): Examination {
   throw new UnsupportedConsistencyError(`the model ${model} cannot be checked for ${consistency}: it supports ${possible}`);
 }
 
-/** Returns what a model can be checked for, besides the default. */
+/** Returns the consistency models that a history model can be checked for, besides the default (linearizability). */
 function weakerOf(model: HistoryModel): readonly Consistency[] {
   const checker = CHECKERS[model];
   return checker.examineWeaker === undefined ? [] : (checker.weaker ?? CONSISTENCY_MODELS);

@@ -37,7 +37,9 @@ export interface Explanation {
   readonly witness: readonly ExplainedOperation[];
   /** Extra fact needed to see that `witness` is impossible. */
   readonly note: string | undefined;
-  /** Whether `witness` is impossible in every initial state, and so explains itself. */
+  /**
+   * Whether `witness` is impossible in every initial state, so that a reader needs no earlier operations to see the violation.
+   */
   readonly selfContained: boolean;
 }
 
@@ -56,7 +58,7 @@ export interface Violation {
 
 /**
  * Step budget for each of the three searches of an explanation: the stuck operation, the order before it, and the minimal
- * conflict. It lasts about half a second.
+ * conflict. A search uses up this budget in about half a second.
  */
 const BUDGET_STEPS = 2_000_000;
 const BREATHE_AFTER_STEPS = 20_000;
@@ -124,8 +126,8 @@ class Explainer {
   }
 
   /**
-   * Finds the operation whose return made the history impossible. The search stops early, so it
-   * knows only a lower bound.
+   * Finds the operation whose return made the history impossible. The search stops early, so the operation at which it got stuck
+   * is only a lower bound for that return.
    */
   async #firstStuck(): Promise<Operation> {
     this.#refill();
@@ -169,7 +171,8 @@ class Explainer {
 
   /**
    * Returns the shortest suffix of `part` that is impossible from every starting state, or undefined if there is none. The
-   * starting state stands for all operations that returned earlier. Operations in flight at the cut become optional.
+   * starting state stands for all operations that returned earlier. Operations that are in flight where the suffix begins become
+   * optional.
    */
   async #cutBegin(part: Part): Promise<Part | undefined> {
     const from = (at: number): Part => {
@@ -209,7 +212,7 @@ class Explainer {
         if (smaller !== kept && (await this.#isViolated(smaller, anyStart))) kept = smaller;
       }
       if (this.#budget <= 0 || (chunk === 1 && kept === before)) return kept;
-      // Removing a read can make the write that it saw superfluous, so try until nothing changes.
+      // Repeat until nothing changes: once a read is removed, the write that the read saw may be removable too.
       chunk = Math.max(1, chunk >>> 1);
     }
   }
@@ -227,7 +230,7 @@ class Explainer {
       const numbers = [...all.keys()];
       const asked = numbers.filter((at) => dropped.has(all[at] as Operation));
       const kept = numbers.filter((at) => !dropped.has(all[at] as Operation));
-      // A candidate that is put back may itself need another one. Repeat until no more are put back.
+      // A candidate that is put back may only be possible with the help of another candidate. Repeat until no more are put back.
       machine.helpful(asked, kept).forEach((helpful, at) => helpful && dropped.delete(all[asked[at] as number] as Operation));
     }
     if (dropped.size === 0) return part;

@@ -1,6 +1,6 @@
-// Checks a first-in, first-out queue. If values are unique and all outcomes known, the checks of
-// queue.ts and the order of any two values are enough (T. Henzinger, A. Sezgin, V. Vafeiadis:
-// Aspect-oriented linearizability proofs, CONCUR 2013). A search decides other small histories.
+// Checks a first-in, first-out queue. If values are unique and all outcomes known, it is enough to run the checks of queue.ts and
+// to check that no value overtakes another (T. Henzinger, A. Sezgin, V. Vafeiadis: Aspect-oriented linearizability proofs, CONCUR
+// 2013). Other histories are decided by a search, if they are small.
 
 import { checkLinearizability } from './linearizability.ts';
 import type { LinearizabilityOptions } from './linearizability.ts';
@@ -48,7 +48,7 @@ interface Passage {
   readonly dequeue: Operation | undefined;
 }
 
-/** Finds two values that left in the wrong order. The first may never have left. */
+/** Finds a value that left the queue before a value that was enqueued earlier. The earlier value may still be in the queue. */
 function findOvertaken(operations: readonly Operation[]): Operation[] | undefined {
   const passages = passagesOf(operations);
   const byReturn = passages.toSorted((a, b) => a.enqueue.returnedAt - b.enqueue.returnedAt);
@@ -67,7 +67,7 @@ function findOvertaken(operations: readonly Operation[]): Operation[] | undefine
   return undefined;
 }
 
-/** Returns values that were enqueued once, except those that an unknown dequeue may have taken. */
+/** Returns values that were enqueued once, except those that a dequeue with an unknown outcome may have taken. */
 function passagesOf(operations: readonly Operation[]): Passage[] {
   const enqueues = Map.groupBy(
     operations.filter(({ f, outcome }) => f === 'enqueue' && outcome !== 'fail'),

@@ -1,4 +1,4 @@
-// Produces the printed verdict on one history, even if the file turns out not to be one.
+// Produces the printed verdict on one history, even if the file turns out not to be a history.
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { formatDuration } from '../../runtime/duration.ts';

@@ -38,8 +38,8 @@ function describe(operation: Operation): string {
 }
 
 /**
- * One state for all strings that are not a prefix of any string that was read. No get can see them
- * until the next put. Otherwise each order of unread appends would be a state.
+ * One shared state for all strings that no get can match, because they are not a prefix of any string that was read. Appends
+ * cannot change that, only a put can. Without the shared state, each order of unread appends would be a separate state.
  */
 const UNREAD = 0;
 

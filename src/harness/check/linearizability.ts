@@ -1,5 +1,5 @@
-// Checks whether a history is linearizable. Each key is checked separately (Herlihy and Wing 1990,
-// theorem 1). The keys take turns, so that a hard one cannot hide a violation in another.
+// Checks whether a history is linearizable. Each key is checked separately (Herlihy and Wing 1990, theorem 1). The keys take
+// turns, so that a key with a long search cannot use up the time and hide a violation on another key.
 
 import { breathe } from '../../runtime/breathe.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -54,12 +54,12 @@ export type LinearizabilityResult =
   | (Examined & {
       readonly verdict: 'violated';
       readonly explanation: Explanation;
-      /** Name of the violation, such as 'a stale read on key "7": ...'. Absent if it has none. */
+      /** Name of the violation, such as 'a stale read on key "7": ...'. Absent if the violation has no common name. */
       readonly reason?: string;
     })
   | (Examined & { readonly verdict: 'unknown'; readonly reason: string });
 
-/** Number of search steps that one key gets before the next key has its turn. They take a few milliseconds. */
+/** Number of search steps that one key gets before the next key has its turn. These steps take a few milliseconds. */
 const TURN_STEPS = 20_000;
 /** Steps after which the event loop gets a turn. */
 const YIELD_AFTER_STEPS = 40_000;
@@ -101,7 +101,7 @@ class Check {
   readonly #maxSteps: number;
   readonly #signal: AbortSignal | undefined;
   readonly #onProgress: ((progress: LinearizabilityProgress) => void) | undefined;
-  /** Keys that were given up because they need too much memory. */
+  /** Keys whose search was abandoned because it needs too much memory. */
   readonly #abandoned: Partition[] = [];
   #hasSucceeded = false;
   /** Whether any operation could have revealed a violation. A history of only writes cannot. */
@@ -259,7 +259,7 @@ class Check {
   }
 }
 
-/** Whether the operations do not overlap and are possible. Most keys then need no search. */
+/** Whether the operations ran one after the other, and the model allows them in that order. Such a key needs no search. */
 function isPossibleInTurn(model: Model, operations: readonly Operation[]): boolean {
   const isOverlap = ({ calledAt }: Operation, at: number) => at > 0 && (operations[at - 1] as Operation).returnedAt > calledAt;
   if (operations.some(isOverlap)) return false;

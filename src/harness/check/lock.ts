@@ -1,7 +1,7 @@
 // Checks locks with leases and fencing tokens. A client believes that it holds the lock from the response to its acquire until it
 // calls release. The system guarantees the lock only until the lease ends, at the earliest one lease time after the call of the
-// acquire. M. Kleppmann describes the gap between the two, and the tokens that close it, in Designing Data-Intensive Applications
-// (2017), chapter 8.
+// acquire. M. Kleppmann describes how a client can outlast its lease, and how fencing tokens make that safe, in Designing
+// Data-Intensive Applications (2017), chapter 8.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Exclusion, EXCLUSIONS } from '../history/promises.ts';
@@ -69,7 +69,10 @@ export function checkLock(store: OperationStore, promise: Exclusion): CheckerVer
     totals.withToken += holders.filter(({ token }) => token !== undefined).length;
   }
   const overlaps = early.count + late.count;
-  /** Returns a suffix that says how many cases this finding covers, so that it agrees with the counts shown beside it. */
+  /**
+   * Returns a suffix that says how many cases this finding covers, so that the finding's text agrees with the counts shown beside
+   * it.
+   */
   const howMany = (cases: Cases): string => {
     if ((cases !== early && cases !== late) || cases.count === overlaps)
       return cases.count > 1 ? ` (the first of ${cases.count} such cases)` : '';
@@ -195,15 +198,15 @@ function findOverlaps(byGrant: readonly Holder[], early: Cases, late: Cases): vo
     const hasEnded = (each: Holder) => each !== holder && (each.releasedAt < grantedAt || each.expiresNs <= grantedNs);
     while (hasEnded(byGrant[first] as Holder)) first++;
     const other = byGrant[first] as Holder;
-    // A grant's response may arrive so late that its lease ended before the other holder's began. That is not an overlap of
-    // leases.
+    // The response to an acquire may arrive so late that this holder's lease ended before `other` got the lock. The two leases
+    // then do not overlap.
     if (other !== holder && expiresNs > other.grantedNs) note(early, other.row, holder.row, other.activeRow);
     else if (longest !== undefined && longest.activeAt > grantedAt) note(late, longest.row, holder.row, longest.activeRow);
     if (longest === undefined || holder.activeAt > longest.activeAt) longest = holder;
   }
 }
 
-/** Checks that tokens are unique, and that an acquire gets a higher one than all acquires that returned before it. */
+/** Checks that tokens are unique, and that an acquire gets a higher token than all acquires that returned before it. */
 function findFallingTokens(byCall: readonly Holder[], byGrant: readonly Holder[], cases: Cases): void {
   const owners = new Map<number, Holder>();
   let granted = 0;

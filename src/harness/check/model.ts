@@ -37,11 +37,13 @@ export interface Machine {
   /** Returns the same number for operations with the same effect. */
   symbol(operation: number): number;
   /**
-   * For each of `operations`, whether it could make one of `among` possible. If not, it can never
-   * turn a violation into a valid history. May return true when unsure.
+   * For each of `operations`, whether it could make one of the operations in `among` possible. An operation that could not is
+   * safe to leave out, because it can never turn a violation into a valid history. May return true when unsure.
    */
   helpful(operations: readonly number[], among: readonly number[]): readonly boolean[];
-  /** Lets the search detect early that it leaves a state which is still needed and cannot be restored. */
+  /**
+   * Lets the search detect a dead end early: leaving a state that some operation still needs and that no operation can restore.
+   */
   readonly flow: Flow | undefined;
   /** Returns states that cover every possible start. Undefined if there are infinitely many. */
   startStates(): readonly number[] | undefined;
@@ -105,6 +107,6 @@ function inOrder(_key: string, value: unknown): unknown {
 export function describeValue(value: unknown, limit = 60): string {
   const text =
     value === null || value === undefined ? 'nil' : isSet(value) ? `#${JSON.stringify(value['#set'])}` : JSON.stringify(value);
-  // The end of a long text matters more, because it was appended last.
+  // Keep the end of a long text. In a history of appends, the end is the newest part.
   return text.length <= limit ? text : `...${text.slice(text.length - limit)}`;
 }

@@ -107,7 +107,8 @@ export function versionedRegisterModel(initial: Versioned): Model {
         return roleOfChange(operation);
       },
       isBlind: (operation) => operation.f === 'write' && answeredVersion(operation) === null,
-      // A read of the lowest version may be the first to show it, which changes the state.
+      // A read of the lowest version may be the first operation that reveals the register's version. It then changes the model's
+      // state from "version unknown", so it does not count as a pure observation.
       observes: (operation) => operation.f === 'read' && foundVersion(operation) !== lowest,
       step: ({ version: known, value }, operation) => {
         const found = foundVersion(operation);

@@ -11,7 +11,7 @@ export function spanOf({ calledNs, returnedNs, calledAt, returnedAt }: Operation
   return `${begin} .. ${timed ? instant(returnedNs) : `event ${returnedAt}`}`;
 }
 
-/** Shows milliseconds even for late times, because people want to see which operation was first. */
+/** Formats a time with millisecond precision even late in a run, because readers want to see which operation was first. */
 function instant(ns: number): string {
   return ns < 1e9 ? formatDuration(ns / 1e6) : `${(ns / 1e9).toFixed(3)}s`;
 }

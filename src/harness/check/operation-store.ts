@@ -83,7 +83,7 @@ export class OperationStore implements OperationSink {
   /** Returns the operations on a key, in the order of their invocation. @throws BudgetError */
   operationsOf(key: string | undefined): Operation[] {
     const rows = this.#rowsOf(key);
-    // Checking the free heap takes longer than creating a few operations.
+    // Skip the heap check for few operations, because the check takes longer than creating them.
     if (rows.length >= 1_000) requireHeapFor(rows.length);
     return Array.from(rows, (row) => this.at(row));
   }

@@ -6,7 +6,7 @@ import type { Operation, Outcome } from '../history/operation.ts';
 
 export type { Operation, Outcome };
 
-/** Thrown when events do not fit together. The history then shows nothing about the system. */
+/** Thrown when events do not fit together. Such a history allows no conclusion about the system. */
 export class HistoryStructureError extends ExpectedError {
   override readonly name = 'HistoryStructureError';
   readonly code = 'history_structure';
@@ -80,8 +80,9 @@ const MAX_IDLE = 10_000;
 export class Pairing {
   readonly #sink: OperationSink;
   /**
-   * The operation in flight of each process, or undefined for an idle one. Deleting each entry would make V8 rebuild
-   * the table every few operations, as garbage that only full collections remove.
+   * The operation in flight of each process, or undefined for an idle one. Entries of idle processes are kept, because deleting
+   * each would make V8 rebuild the table every few operations. The old tables would be garbage that only a full collection
+   * removes.
    */
   readonly #underWay = new Map<number, { readonly number: number; readonly operation: Operation } | undefined>();
   #position = 0;

@@ -1,5 +1,5 @@
-// Tracks the operations that a search still has to place, by state. Leaving a state is a dead end
-// if an operation still needs it and none can restore it in time.
+// Tracks the operations that a search still has to place, by state. Leaving a state is a dead end if an operation still needs
+// that state and no other operation can restore it in time.
 
 import type { Timeline } from './timeline.ts';
 
@@ -46,8 +46,8 @@ export class Outstanding {
   }
 
   /**
-   * Whether leaving `state` with `operation` is a dead end: some operation that needs the state
-   * returns before any is called that could restore it.
+   * Whether leaving `state` with `operation` is a dead end: some operation that needs the state returns before the call of every
+   * operation that could restore the state.
    */
   isDeadEnd(state: number, operation: number): boolean {
     if (this.#observers === undefined || this.#producers === undefined) return false;

@@ -1,5 +1,6 @@
-// Checks a queue whose order does not matter, like Jepsen's total-queue: each value goes in and comes out as often as
-// promised. In a linearizable queue, a result "empty" must also be true at some moment.
+// Checks a queue whose order does not matter, like Jepsen's total-queue: each enqueued value must come out as often as the
+// delivery guarantee promises. In a linearizable queue, a dequeue may also report "empty" only if the queue was empty at some
+// moment of the call.
 
 import { sum } from '../../runtime/sum.ts';
 import { plural } from '../../runtime/numbers.ts';
@@ -128,7 +129,8 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
     const unheard = plural(excuses, 'unanswered dequeue');
     const excused = `at least ${lost} lost: ${what}, and ${unheard} may have taken up to ${excuses} of them`;
     findings.push({
-      // A queue that is not linearizable may report "empty" while a value waits for its next delivery.
+      // Unless the queue ended empty, the missing values break only linearizability: a weaker queue may report "empty" while a
+      // value waits for its next delivery.
       breaks: isDrained ? KEEPING : ['strict-serializable'],
       symptom: 'lost',
       reason: excuses === 0 ? `${lost} lost: ${what}` : excused,
@@ -146,8 +148,8 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
 }
 
 /**
- * Finds a result "empty" although the queue always had an item. An item is certainly there between its enqueue's return
- * and its dequeue's call. Ignores items that were enqueued twice.
+ * Finds an operation that reported "empty" although the queue had an item during the whole call. An item is certainly in the
+ * queue between its enqueue's return and its dequeue's call. Ignores items that were enqueued twice.
  */
 function falseEmpty({ all, empties, unanswered }: Grouped): Finding[] {
   const spans = all.flatMap((item) => {
@@ -165,7 +167,7 @@ function falseEmpty({ all, empties, unanswered }: Grouped): Finding[] {
     let last: Item | undefined;
     while ((spans[first]?.to ?? Number.POSITIVE_INFINITY) <= moment) first++;
     for (let at = first, span = spans[at]; span !== undefined && span.from <= moment; span = spans[++at]) {
-      // An item that this drain removed was in the queue until then.
+      // Skip the items that this drain removed itself. They were in the queue until then, which does not contradict its result.
       if (span.to <= moment || span.item.dequeues.includes(empty)) continue;
       moment = span.to;
       last = span.item;

@@ -1,11 +1,11 @@
-// Stores lists that reads returned as prefixes of the longest one. Otherwise a million reads of
-// growing lists would need quadratic memory.
+// Stores the list that a read returned as a prefix of its key's longest list, not as a copy. Otherwise a million reads of growing
+// lists would need quadratic memory.
 
 import { describeValue } from './model.ts';
 import type { Operation } from './operation.ts';
 import { HistoryStructureError } from './operation.ts';
 
-/** The first `length` elements of `elements`, the longest list that was read of the key. */
+/** The first `length` elements of `elements`, which is the longest list that any read of the key returned. */
 export class ListPrefix {
   readonly elements: unknown[];
   readonly length: number;
@@ -29,7 +29,7 @@ export class ReadLists {
   }
 
   /**
-   * Replaces a read's list by a prefix of its key's longest list, unless it contradicts that.
+   * Replaces a read's list by a prefix of its key's longest list, unless the two lists disagree.
    * @throws HistoryStructureError for a result that is not a list
    */
   readonly shorten = (operation: Operation): Operation => {

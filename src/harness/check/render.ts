@@ -40,7 +40,7 @@ function violationLines(
   ];
 }
 
-/** Returns the operations nearest to the stuck one, if there are too many to show. */
+/** If there are too many operations to show, returns those nearest to `stuck`, the operation that fits into no order. */
 export function around(
   witness: readonly ExplainedOperation[],
   stuck: ExplainedOperation,

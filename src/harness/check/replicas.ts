@@ -119,7 +119,7 @@ export class Replicas {
   }
 }
 
-/** Returns `elements` without one occurrence of each of `others`. */
+/** Returns `elements` minus `others`, as multisets: each item of `others` removes one occurrence. */
 function without(elements: readonly unknown[], others: readonly unknown[]): unknown[] {
   const left = new Map<unknown, number>();
   for (const other of others) left.set(keyOf(other), (left.get(keyOf(other)) ?? 0) + 1);

@@ -71,7 +71,7 @@ export function refusalOf(path: string, error: string): CheckedHistory {
   return { version: CHECKED_HISTORY_VERSION, path, verdict: 'refused', error };
 }
 
-/** Maximum operations to draw for one violation: those nearest to the stuck one. */
+/** Maximum operations to draw for one violation: those nearest to the operation that fits into no order. */
 const MAX_DRAWN = 60;
 
 export function picturesOf(result: CheckerResult): ViolationPicture[] {

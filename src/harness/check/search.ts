@@ -20,8 +20,8 @@ export type SearchStatus = 'running' | 'linearizable' | 'violated';
  *
  * Why the short cuts are sound:
  * 1. An observation that is possible now changes nothing, so it can always be taken now.
- * 2. Of equal optional operations, the first called can replace the others. Of equal required ones
- * in flight, the first to return can go first.
+ * 2. Among optional operations with the same effect, the one that was called first can replace the others. Among required
+ * operations in flight with the same effect, the one that returns first can go first.
  * 3. An optional overwrite that nothing saw before the next overwrite need not have happened.
  * 4. For subsumption, see ConfigurationCache.
  * 5. For states that must not be left, see Outstanding.
@@ -53,10 +53,10 @@ export class Search {
   readonly #forced: boolean[] = [];
   readonly #outstanding: Outstanding;
 
-  /** Next node to try. While optional operations are tried, the first outstanding return. */
+  /** Next node to try. While optional operations are being tried, it stays at the earliest return that is not linearized yet. */
   #node: number;
   #optionalCursor = 0;
-  /** Earliest outstanding return. Operations called before it are in flight. */
+  /** Earliest return node whose operation is not linearized yet. Operations called before it are in flight. */
   #firstReturn: number;
   #furthest = 0;
   #status: SearchStatus = 'running';
@@ -93,8 +93,8 @@ export class Search {
   }
 
   /**
-   * The required operation with the latest return that no order got past. All that returned before
-   * it can be ordered. Undefined before any return was reached.
+   * The operation at which the search got stuck: its return is the furthest that any order reached, and no order got past it. All
+   * operations that returned earlier can be ordered. Undefined before any return was reached.
    */
   get stuckAt(): Operation | undefined {
     return this.#furthest === 0 ? undefined : this.#timeline.operations[this.#timeline.operationOf[this.#furthest] as number];
@@ -139,7 +139,7 @@ export class Search {
     return false;
   }
 
-  /** Tries optional operations, after all required ones before the outstanding return `node`. */
+  /** Tries the optional operations that were called before the return `node`. All required operations have been tried by then. */
   #tryOptional(node: number): void {
     if (node > this.#furthest) this.#furthest = node;
     const { requiredCount, optionalBefore, twinBefore } = this.#timeline;

@@ -1,4 +1,4 @@
-// Checks a long history on several cores. Each thread reads all of it and checks its own keys.
+// Checks a long history on several cores. Each thread reads the whole history and checks its own keys.
 
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
@@ -13,14 +13,17 @@ import type { ShareRequest, ShareResult } from './share-worker.ts';
 
 /** Smallest file size for which a thread saves more time than it takes to start. */
 const LONG_BYTES = 32 * 1024 * 1024;
-/** Maximum number of threads. Each reads the whole file, so a third would save little time and need as much memory again. */
+/**
+ * Maximum number of threads. Each thread reads the whole file, so a third thread would save little time and need as much memory
+ * again.
+ */
 const MAX_THREADS = 2;
 /** Memory that a thread may fill before it collects garbage, in MiB. */
 const YOUNG_MB = 8;
 
 /**
- * Returns a function for `CheckFileOptions.help` that starts worker threads if the file is long. `threads` is their limit,
- * including this thread.
+ * Returns a function for `CheckFileOptions.help` that starts worker threads if the file is long. `threads` is the maximum number
+ * of threads, including this one.
  */
 export function helpWith(path: string, threads: number): (options: AskedOfFile) => Helpers | undefined {
   return (options) => {

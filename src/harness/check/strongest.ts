@@ -10,7 +10,10 @@ const STRICT = 'strict-serializable';
 const SESSIONS: ReadonlySet<string> = new Set(SESSION_GUARANTEES);
 /** Consistency models that imply all session guarantees. */
 const ORDERED: ReadonlySet<string> = new Set([STRICT, 'strong-session-serializable']);
-/** Time limit for checking the weaker models of a history that is not linearizable. The verdict is known by then. */
+/**
+ * Time limit for checking the weaker models of a history that is not linearizable. It can be short, because this second check
+ * only adds detail to the verdict.
+ */
 const SECOND_LOOK_MS = 10_000;
 
 /**
@@ -37,7 +40,9 @@ function satisfiesIn([first]: readonly CheckerResult[]): readonly string[] | und
   return first !== undefined && 'satisfies' in first ? first.satisfies : undefined;
 }
 
-/** Checks the history again, to find the weaker consistency models that hold. The linearizability checker cannot tell. */
+/**
+ * Checks the history again, to find the weaker consistency models that hold. The linearizability checker does not report them.
+ */
 async function weakerThatHold({ path, model, consistency: promised }: CheckedFile, { timeLimitMs, clock }: Limits) {
   if (promised !== STRICT || !['register', 'register-map', 'append'].includes(model)) return undefined;
   const options = { consistency: 'serializable', clock, timeLimitMs: Math.min(timeLimitMs, SECOND_LOOK_MS) } as const;

@@ -4,9 +4,8 @@ import type { Machine, Model } from './model.ts';
 import type { Operation } from './operation.ts';
 
 /**
- * Calls and returns as nodes, in order. Node 0 is the head, and 1 to 2n belong to the n required
- * operations. Nothing waits for optional operations, so they have no nodes. They are numbered from
- * n.
+ * Calls and returns as nodes, in order. Node 0 is the head, and 1 to 2n belong to the n required operations. Optional operations
+ * have no nodes, because the search never has to place them before a return. Their operation numbers start at n.
  */
 export interface Timeline {
   readonly machine: Machine;
@@ -20,7 +19,7 @@ export interface Timeline {
   /** Call node of each required operation. */
   readonly callNode: Int32Array;
   readonly returnNode: Int32Array;
-  /** For each required operation, the last one with the same effect to return before it, or -1. */
+  /** For each required operation, the operation with the same effect that returned most recently before it, or -1. */
   readonly likeBefore: Int32Array;
   /** For each node, the number of optional operations called before it. */
   readonly optionalBefore: Int32Array;

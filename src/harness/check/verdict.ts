@@ -45,7 +45,7 @@ export function contradicted(reason: string, involved: readonly Operation[], des
   return { verdict: 'violated', reason, explanation, culprit: culpritOf(involved) } as const;
 }
 
-/** Returns the operation that began last. A `read-all` counts only if there is nothing else. */
+/** Returns the operation that began last. A `read-all` counts only if no other operation is involved. */
 export function culpritOf(involved: readonly Operation[]): Operation | undefined {
   const others = involved.filter(({ f }) => f !== 'read-all');
   return (others.length > 0 ? others : involved).toSorted((a, b) => b.calledAt - a.calledAt)[0];

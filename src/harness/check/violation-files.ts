@@ -30,7 +30,7 @@ export async function writeViolations(checks: readonly CheckResult[], context: V
         await writeFile(join(context.folder, explanationFile), hideSecrets(renderViolationText(check, explanation, context)));
         return { ...check, explanationFile };
       } catch {
-        // The check itself has the explanation too, so a full disk loses nothing.
+        // Ignore the write error. The check's result contains the explanation too, so a full disk loses nothing.
         return check;
       }
     }),

@@ -1,5 +1,5 @@
-// Finds common violations, such as stale reads, without a search. If one operation produced a
-// value, it must last from its first to its last observation, without interruption.
+// Finds common violations, such as stale reads, without a search. If only one operation produced a value, the object must hold
+// that value without interruption from its first to its last observation.
 //
 // After P. Gibbons, E. Korach: Testing shared memories (SIAM J. Comput. 1997), section 4. Covers
 // only values that were written once, so it does not find everything. The cost is linear for a
@@ -64,7 +64,7 @@ function clustersOf(timeline: Timeline, { states, produces, observes }: Flow): C
       if (cluster === undefined) continue;
       const { first, last } = cluster;
       if (first < 0 || (returnNode[operation] as number) < (returnNode[first] as number)) cluster.first = operation;
-      // Only an operation that observes the state requires it to last. Its producer does not.
+      // Only an operation that observes the state requires it to last. The operation that produces the state does not.
       const needs = cluster === observed;
       if (needs && (last < 0 || (callNode[operation] as number) > (callNode[last] as number))) cluster.last = operation;
     }
@@ -72,7 +72,7 @@ function clustersOf(timeline: Timeline, { states, produces, observes }: Flow): C
   return clusters;
 }
 
-/** Whether the state was observed before its only producer was called, or had none. */
+/** Whether the state was observed before its only producer was called, or was observed although no operation produces it. */
 function precedesProducer(
   { requiredCount, callNode, returnNode, optionalBefore }: Timeline,
   { producer, first }: Cluster,
@@ -84,8 +84,8 @@ function precedesProducer(
 }
 
 /**
- * Returns an operation that ran entirely while `state` had to last, but would change that state or is impossible in it. -1 if
- * none.
+ * Returns an operation that ran entirely while the object had to stay in `state`, but that would change this state or is
+ * impossible in it. Returns -1 if there is none.
  */
 function intruderOf(timeline: Timeline, state: number, { producers, first, last }: Cluster): number {
   const { machine, operationOf, isReturn, callNode, returnNode } = timeline;

@@ -1,4 +1,4 @@
-// Defines what a checker is. Each has its own file in this folder and a line in the registry.
+// Defines what a checker is. Each checker has its own file in this folder and a line in the registry.
 
 import type { HistoryModel } from '../../history/event.ts';
 import type { Consistency, ConsistencyModel } from '../../history/promises.ts';
@@ -54,7 +54,7 @@ export function linearizable(sink: OperationStore, models: readonly Model[]): Ex
     for (const model of models) {
       const result = await checkLinearizability(sink, { model, ...limits });
       if (result.verdict !== 'violated') return [result];
-      // If several initial values are possible, report the one that explains most of the history.
+      // If several initial values are possible, report the violation of the value that stays consistent with the history longest.
       const isLater =
         latest?.verdict !== 'violated' ||
         result.explanation.stuck.operation.returnedAt > latest.explanation.stuck.operation.returnedAt;

@@ -1,6 +1,9 @@
 import { type Checker, undecidable } from './checker.ts';
 
-/** Placeholder checker for the history of a user-defined workload. Only its scenario has the real checks (see own-checks.ts). */
+/**
+ * Placeholder checker for the history of a user-defined workload. The real checks are defined in the scenario that recorded the
+ * history (see own-checks.ts).
+ */
 export const own: Checker = {
   model: 'own',
   examine: () => undecidable('only the scenario that recorded these operations has their checks'),

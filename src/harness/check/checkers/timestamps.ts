@@ -1,4 +1,4 @@
-// Checks timestamps, sequence numbers and fencing tokens: a later request must get a higher one.
+// Checks timestamps, sequence numbers and fencing tokens: a later request must get a higher number.
 
 import { checkByKey } from '../by-key.ts';
 import { largeNumberIn } from '../../history/value.ts';

@@ -1,6 +1,5 @@
-// Checks logs whose records have offsets, as in Kafka. Appends and polls show which value is at
-// which offset. All must agree on one log, which only grows at its end, and which polls read without
-// gaps. Takes O(n log n) time.
+// Checks logs whose records have offsets, as in Kafka. Appends and polls show which value is at which offset. All of them must
+// agree on one log. That log may only grow at its end, and polls must read it without gaps. Takes O(n log n) time.
 
 import { firstWhere } from '../../../runtime/bisect.ts';
 import { plural } from '../../../runtime/numbers.ts';
@@ -68,7 +67,8 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery): CheckerVe
       reason: `no poll reached ${totals.unread} acknowledged records: end with a read-all`,
     });
   const counted = Object.fromEntries(ANOMALIES.map((anomaly) => [anomaly, found.get(anomaly)?.count ?? 0]));
-  // A run adds up all counts named `lost` as failures. At-most-once delivery allows losses, so they get another name.
+  // A run adds up all counts named `lost` as failures. At-most-once delivery allows losses, so its losses are counted as
+  // `missing` instead.
   const { lost = 0, ...others } = counted;
   const counts = { ...totals, [promise === 'at-most-once' ? 'missing' : 'lost']: lost, ...others };
   return judged({ checker: 'log', counts }, findings, { promise, among: DELIVERIES }, describe);
@@ -83,8 +83,8 @@ class LogCheck {
   /** The rank of each record: the index in `#sorted` of the first record at its offset. */
   readonly #ranks: Int32Array;
   /**
-   * Gaps that polls skipped, by the rank at which they begin. `#gapEnds` has the end of the longest gap, and `#gapPolls` its
-   * poll.
+   * Ranges of records that polls skipped ("gaps"), indexed by the rank at which they begin. `#gapEnds` has the end of the longest
+   * gap that begins there, and `#gapPolls` has the poll that skipped this gap.
    */
   readonly #gapEnds: Int32Array;
   readonly #gapPolls: Int32Array;
@@ -197,7 +197,7 @@ class LogCheck {
     }
   }
 
-  /** Distinguishes lost values from records that only some poll has skipped. */
+  /** Finds lost values. A record that one poll skipped but another poll returned counts as skipped, not as lost. */
   #checkLosses(): { acknowledged: number; unread: number } {
     const { records, appends, polled } = this.#log;
     const read = new Set<unknown>();

@@ -28,8 +28,8 @@ export class Log {
   /** The store rows of the polls that succeeded. */
   readonly polls = new IntList(16);
   /**
-   * `polled` has the indexes of the records that all polls returned, one poll after the other. `ends` has the end of each poll in
-   * it.
+   * `polled` has the indexes of the records that all polls returned, one poll after the other. `ends` has the position in
+   * `polled` at which each poll's records end.
    */
   readonly polled = new IntList(16);
   readonly ends = new IntList(16);

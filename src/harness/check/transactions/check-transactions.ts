@@ -1,5 +1,5 @@
-// Finds the consistency models that transactions satisfy. Reads and writes show dependencies. A
-// cycle of them means that no order exists, and its kinds show which models it rules out.
+// Finds the consistency models that transactions satisfy. Reads and writes show dependencies between transactions. A cycle of
+// dependencies means that no serial order exists. The kinds of dependencies in the cycle show which models it rules out.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { systemClock } from '../../../runtime/clock.ts';

@@ -6,7 +6,7 @@ import type { ConsistencyModel } from '../../history/promises.ts';
 import type { Gravity } from './data.ts';
 import { PROCESS, REAL_TIME, RW, WR, WW, type Walk } from './dependency-graph.ts';
 
-/** The kinds of two transactions of one process whose order must be preserved. */
+/** Two transactions of one process must keep their order if the earlier and the later one read or write as given here. */
 export type SessionOrder = readonly [earlier: 'reads' | 'writes', later: 'reads' | 'writes'];
 
 export interface Forbidden {
@@ -35,7 +35,7 @@ export const FORBIDDEN: Readonly<Record<ConsistencyModel, Forbidden>> = {
   'strict-serializable': { mask: DATA | RW | PROCESS | REAL_TIME, walk: 'free', gravity: ['all', 'committed', 'snapshot'] },
   'strong-session-serializable': { mask: DATA | RW | PROCESS, walk: 'free', gravity: ['all', 'committed', 'snapshot'] },
   serializable: { mask: DATA | RW, walk: 'free', gravity: ['all', 'committed', 'snapshot'] },
-  // Without predicate reads, which these histories lack, this equals serializable.
+  // Without predicate reads, which these histories lack, repeatable read equals serializable.
   'repeatable-read': { mask: DATA | RW, walk: 'free', gravity: ['all', 'committed', 'snapshot'] },
   'snapshot-isolation': { mask: DATA | RW, walk: 'apart', gravity: ['all', 'committed', 'snapshot'] },
   'read-committed': { mask: DATA, walk: 'free', gravity: ['all', 'committed'] },

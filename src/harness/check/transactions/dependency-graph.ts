@@ -10,8 +10,8 @@ export const RW = 4;
 export const PROCESS = 8;
 export const REAL_TIME = 16;
 /**
- * An edge out of a helper node, which stands for dependencies between many transactions. It continues the edge that led to the
- * helper node, so every search may follow it.
+ * Kind of an edge that leaves a helper node. A helper node stands for dependencies between many transactions. Such an edge only
+ * continues the edge that led to the helper node, so every search may follow it.
  */
 export const ONWARD = 32;
 
@@ -21,7 +21,9 @@ export const ONWARD = 32;
  */
 export type Walk = 'free' | 'apart' | 'single';
 
-/** Add all nodes and edges, then call `seal`. Both are numbered from 0 in the order of adding. */
+/**
+ * A directed graph. Add all nodes and edges, then call `seal`. Nodes and edges are each numbered from 0 in the order of adding.
+ */
 export class DependencyGraph {
   readonly #from = new IntList();
   readonly #to = new IntList();
@@ -99,8 +101,8 @@ export class DependencyGraph {
   }
 
   /**
-   * Returns the strongly connected components of two nodes or more (R. Tarjan 1972). For `apart`,
-   * these are the nodes on closed walks of that kind.
+   * Returns the strongly connected components of two nodes or more (R. Tarjan 1972). For `apart`, these are the nodes on closed
+   * walks without two rw edges in a row.
    */
   components(mask: number, walk: 'free' | 'apart' = 'free'): number[][] {
     const allowed = mask | ONWARD;
@@ -248,7 +250,7 @@ export class DependencyGraph {
           this.#distance[next] = length;
           this.#arrivedBy[next] = edge;
           this.#arrivedFrom[next] = place;
-          // If the first and last edges of a cycle are both rw, it has two in a row.
+          // The cycle's last edge is followed by its first edge, so both being rw counts as two rw edges in a row.
           const isThere = target === goal && (walk !== 'apart' || flag === 0);
           if (isThere && kind === ONWARD) return this.#backFrom(next, 2 * start);
           if (isThere) arrived = next;

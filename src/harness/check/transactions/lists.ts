@@ -2,8 +2,8 @@
 // anomalies from experimental observations (PVLDB 14(3), 2020). Elements are unique, so the longest
 // list that was read shows the order of a key's versions.
 //
-// In addition, an unread acknowledged append comes after all versions that were read, so a lost
-// append causes a cycle. This makes the check complete: without anomalies, an order exists.
+// In addition, an acknowledged append that no read saw is ordered after all versions that were read. A lost append therefore
+// causes a cycle. This makes the check complete: if it finds no anomaly, a valid order exists.
 
 import { AssertionError } from '../../../runtime/assert.ts';
 import { nameOf, showName } from '../../history/value.ts';
@@ -34,19 +34,19 @@ class List {
   }
 }
 
-/** The appends to a key that come after its last version that any transaction read. */
+/** The "tail" of a key: the appends that come after the last version that any transaction read. */
 interface Tail {
   readonly node: number;
   readonly writers: readonly number[];
   /** Transactions that read the last version and appended to it. */
   readonly updaters: number[];
-  /** Returns nodes that lead to all writers but one. Created for the first updater. */
+  /** Returns helper nodes that lead to all writers except the given one. Set when the first of `updaters` is found. */
   apart?: (writer: number) => readonly number[];
 }
 
 /**
- * Returns, for each writer, two nodes from which all other writers can be reached: those before it
- * and those after it.
+ * Returns, for each writer, two nodes from which all other writers can be reached: one node leads to the writers before it in the
+ * list, and one to the writers after it.
  */
 function connectApart(graph: DependencyGraph, writers: readonly number[]): (writer: number) => readonly number[] {
   const chain = (all: readonly number[]) => {
@@ -301,9 +301,10 @@ export class ListTransactions implements TransactionData {
     return true;
   }
 
-  /** Finds reads that end between two appends of another transaction. */
+  /** Finds reads that saw some, but not all, of another transaction's appends to a list. */
   #intermediateReads(): Anomaly[] {
-    // First collect the list lengths that end in the middle of a transaction. There are few, so most reads need no check.
+    // First collect the lengths at which a list has only part of a transaction's appends. There are few such lengths, so most
+    // reads need no check.
     const middles = new Map<List, Map<number, number>>();
     for (const list of this.#lists) {
       for (const [at, element] of list.longest.entries()) {
@@ -382,7 +383,8 @@ export class ListTransactions implements TransactionData {
       graph.addEdge(reader, node, RW);
       return [];
     }
-    // The reader is one of the writers too. An edge to the shared node would order it before itself, so connect it separately.
+    // The reader is one of the writers too. An edge to the tail's shared node would order the reader before itself, so connect
+    // the reader to the other writers only.
     if (updaters.includes(reader)) return [];
     updaters.push(reader);
     tail.apart ??= connectApart(graph, writers);

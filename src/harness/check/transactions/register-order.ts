@@ -1,5 +1,5 @@
-// Transactions on registers. The order of their values is only partly known, so dependencies do not
-// show all errors. A search for one order of all transactions decides.
+// Transactions on registers. The order of their values is only partly known, so dependencies do not show all errors. So the
+// verdict comes from a search for one order of all transactions.
 
 import { nameOf } from '../../history/value.ts';
 import { checkLinearizability } from '../linearizability.ts';
@@ -42,7 +42,8 @@ export async function checkRegisterTransactions(
   const known = CONSISTENCY_MODELS.filter((model) => (IN_SESSIONS.includes(model) ? sessions : found).satisfies?.includes(model));
   if (IN_SESSIONS.includes(consistency)) return { ...sessions, satisfies: known };
   if (found.verdict === 'violated') return { ...found, satisfies: known };
-  // Without real time, all transactions may overlap. This is soon too much to search.
+  // Without real time, all transactions may overlap. That makes the search expensive, so it runs only if the requested model
+  // needs it, or if the history is small.
   const isWanted = SERIAL.includes(consistency);
   const serial = isWanted || operations.length <= MAX_SERIAL ? await search(withoutTime(operations)) : undefined;
   const shown = serial?.verdict === 'valid' ? [...SERIAL, ...WEAKER] : WEAKER;

@@ -200,12 +200,12 @@ export class RegisterTransactions implements TransactionData {
       const possible = writes
         .map((write) => this.#steps.transaction(write))
         .filter((writer) => this.#outcomeOf(writer) !== 'fail');
-      // If several wrote the same value, the read does not show which it saw.
+      // If several transactions wrote the same value, a read does not show which write it saw.
       if (possible.length + (isInitial ? 1 : 0) !== 1) continue;
       const [writer] = possible;
       const updaters = readers.filter((reader) => reader !== writer && this.#writesTo(reader, number));
       for (const reader of readers) if (writer !== undefined) graph.addEdge(writer, reader, WR);
-      // Readers of a value precede those who replaced it. Every write replaces the initial value.
+      // The transactions that read a value precede the transactions that replaced it. Every write replaces the initial value.
       const next = isInitial ? writers : updaters;
       const node = next.length > 0 ? graph.addNode() : -1;
       for (const other of next) graph.addEdge(node, other, ONWARD);
@@ -220,7 +220,7 @@ export class RegisterTransactions implements TransactionData {
     return anomalies;
   }
 
-  /** Puts readers of a process's value before the next write of that process. */
+  /** Orders the transactions that read a value before the next write of the process that wrote the value. */
   #connectSessions(graph: DependencyGraph, { versions }: Register, number: number, writers: readonly number[]): void {
     const known = writers.filter((writer) => this.#outcomeOf(writer) === 'ok').sort((a, b) => a - b);
     for (const session of Map.groupBy(known, (writer) => this.#processes[writer]).values()) {

@@ -42,7 +42,7 @@ class GrowingSet {
   }
 }
 
-/** Maximum number of contradictory reads to compare with every element. More add nothing. */
+/** Maximum number of contradictory reads to compare with every element. Further reads would only repeat the violation. */
 const MAX_ODD_READS = 100;
 
 export class SetTransactions implements TransactionData {
@@ -129,7 +129,7 @@ export class SetTransactions implements TransactionData {
             const involved = [adders[0] as number, transaction];
             report('G1a', 'aborted read', involved, `T2 read ${what} from ${shown}, which T1, which failed, had added`);
           }
-          // If several added the element, the read does not show which it saw.
+          // If several transactions added the element, a read does not show which add it saw.
           if (possible.length === 1 && outcomeOf(possible[0] as number) === 'unknown') this.#seen.add(possible[0] as number);
         }
       }
@@ -147,8 +147,9 @@ export class SetTransactions implements TransactionData {
   }
 
   /**
-   * Adds a set's dependencies to the graph, with two helper nodes per version of the set. `present` orders the adders of the
-   * version's elements before its readers. `absent` orders its readers before the adders of the elements that it lacks.
+   * Adds a set's dependencies to the graph, with two helper nodes per version of the set. `present` orders the transactions that
+   * added the version's elements before the version's readers. `absent` orders those readers before the transactions that added
+   * the remaining elements.
    */
   #connectSet(graph: DependencyGraph, { elements, reads }: GrowingSet): void {
     const placed = new Uint8Array(elements.length);
@@ -159,7 +160,7 @@ export class SetTransactions implements TransactionData {
     for (const read of reads.toSorted((a, b) => a.elements.size - b.elements.size)) {
       const fresh = [...read.elements].filter((element) => placed[element] === 0);
       if (read.elements.size - fresh.length !== size) {
-        // The read lacks an element that a smaller one has.
+        // This read lacks an element that an earlier, smaller read has. So the two cannot be versions of one growing set.
         if (odd++ < MAX_ODD_READS) this.#connectEach(graph, elements, read);
         continue;
       }
@@ -194,7 +195,7 @@ export class SetTransactions implements TransactionData {
     }
   }
 
-  /** Returns the transaction that added an element, if only one can have. */
+  /** Returns the transaction that added an element, or undefined unless exactly one transaction can have added it. */
   #adderOf({ adders }: Element): number | undefined {
     const possible = adders.filter((adder) => this.#outcomeOf(adder) !== 'fail');
     return possible.length === 1 ? possible[0] : undefined;

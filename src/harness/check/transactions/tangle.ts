@@ -106,7 +106,7 @@ export class Tangle {
     return this.#graph.components(mask, walk === 'apart' ? 'apart' : 'free').length > 0;
   }
 
-  /** Finds a cycle with at most one rw edge that needs the order within a process. */
+  /** Finds a cycle with at most one rw edge that depends on the order of one process's transactions. */
   #sessionCycle(orders: readonly SessionOrder[]): Found | 'over budget' | undefined {
     const { mask, walk } = FORBIDDEN.causal;
     const graph = new DependencyGraph();
@@ -120,7 +120,8 @@ export class Tangle {
       for (const [earlier, later] of orders) this.#connectSession(graph, session, earlier, later, starts);
     }
     graph.seal();
-    // Search only within strongly connected components. Without real-time edges, most sessions are in none.
+    // Search only within strongly connected components. Without real-time edges, most sessions are outside all components and
+    // need no search.
     const components = new Map(
       graph.components(mask).flatMap((component) => {
         const members = new Set(component);
@@ -137,7 +138,10 @@ export class Tangle {
     return undefined;
   }
 
-  /** Adds a chain from transactions that do `earlier` to later ones that do `later`. */
+  /**
+   * Adds a chain of helper nodes that orders one session's transactions: each that reads or writes (as `earlier` says) precedes
+   * all later ones that read or write (as `later` says).
+   */
   #connectSession(
     graph: DependencyGraph,
     session: readonly number[],
