@@ -52,8 +52,8 @@ export class Activity {
   }
 
   /**
-   * Returns a visit for each span that matches the filter. The filter's `kind` defaults to 'own', which selects server spans.
-   * Their names are their routes.
+   * Returns a visit for each span that matches the filter. The filter's `kind` defaults to 'own', which selects server spans. The
+   * name of a server span is its route.
    */
   visits({ service, process, kind = 'own', name }: Which): Visit[] {
     const byTrace = Map.groupBy(this.executions({ service, process }), ({ trace }) => trace);
@@ -69,7 +69,10 @@ export class Activity {
     });
   }
 
-  /** Returns an interval for each request, from its first statement to its last. That is about how long it held a connection. */
+  /**
+   * Returns an interval for each request, from its first statement to its last. That is about how long the request held a
+   * connection.
+   */
   databaseUses(which: Which): Interval[] {
     const statements = this.executions({ ...which, kind: 'statement', name: undefined });
     return [...Map.groupBy(statements, ({ trace }) => trace).values()].map(extentOf);

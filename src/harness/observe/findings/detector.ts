@@ -23,7 +23,7 @@ export interface Evidence {
   readonly result: ScenarioResult;
   readonly activity: Activity;
   readonly sample: Sample;
-  /** The steps of the sample that no earlier detector has accounted for. */
+  /** The critical-path steps of the sampled requests that no earlier detector has accounted for. */
   readonly steps: readonly Step[];
   /** Whether an earlier detector has accounted for the failures of the sample. */
   readonly areFailuresExplained: boolean;
@@ -31,14 +31,14 @@ export interface Evidence {
 
 export interface Detection {
   readonly service: string;
-  /** Tells apart findings of one kind in one service, such as by their statement. */
+  /** Identifier that distinguishes findings of the same kind in one service, such as the text of a statement. */
   readonly subject?: string;
   /** The conclusion, without a full stop. The share of `steps` is appended to it. */
   readonly sentence: string;
   readonly evidence: readonly string[];
   /** The steps whose time this cause accounts for. */
   readonly steps: readonly Step[];
-  /** Names the extra time in `steps` that the sentence does not mention. It is appended as ', including ...'. */
+  /** Description of the time in `steps` that `sentence` does not mention. It is appended as ', including ...'. */
   readonly including?: string | undefined;
   /** Whether the sentence names two causes that the evidence cannot tell apart. */
   readonly isUndecided?: boolean;
@@ -53,7 +53,10 @@ export interface Detection {
   readonly explainsFailures?: boolean;
 }
 
-/** Minimum time per request for a cause to be reported. Without it, the largest part of a fast service would be a finding. */
+/**
+ * Minimum time per request for a cause to be reported. Without this minimum, even a fast service would get a finding for whatever
+ * takes most of its time.
+ */
 export const MIN_MS = 30;
 export const MIN_SHARE = 0.3;
 
@@ -87,13 +90,13 @@ export function groupsOf(steps: readonly Step[], kinds: readonly PartKind[], by:
   });
 }
 
-/** Returns the intervals in which the sample's requests were in flight, or the whole phase if it has none. */
+/** Returns the intervals in which the sample's requests were in flight, or the whole phase if the sample has no requests. */
 export function windowsOf({ requests, during }: Sample): readonly Interval[] {
   return requests.length > 0 ? requests : [during];
 }
 
 /**
- * Estimates how long a busy machine alone may have delayed a request, from the generator's event loop delay and the
+ * Estimates how long a busy machine alone may have delayed a request. The estimate uses the generator's event loop delay, and the
  * time that members waited for a core.
  */
 export function noiseMs({ result, sample }: Evidence): number {
@@ -105,7 +108,9 @@ export function isBeyondNoise(steps: readonly Step[], evidence: Evidence): boole
   return costOf(steps, evidence.sample) > noiseMs(evidence);
 }
 
-/** Returns the steps in which their process began and ended no span for at least half of the time. */
+/**
+ * Returns the steps during which the step's process was silent for at least half of the time: it began no span and ended none.
+ */
 export function silentSteps(steps: readonly Step[], { activity }: Evidence): Step[] {
   return steps.filter((step) => {
     const { service, process } = step;
@@ -116,8 +121,8 @@ export function silentSteps(steps: readonly Step[], { activity }: Evidence): Ste
 }
 
 /**
- * Whether the time was really spent where the steps say. A single-threaded process ends a span only when it is free, so
- * its own stall looks like a slow statement or call.
+ * Whether the time was really spent where the steps say. A single-threaded process ends a span only when its thread is free. So a
+ * stall of the process itself looks like a slow statement or call.
  */
 export function isTrusted({ service, worst, steps }: Group, evidence: Evidence): boolean {
   if (membersOf(evidence.result, service).some((member) => isStrained(member, steps))) return false;

@@ -22,7 +22,7 @@ const MAX_FINDINGS = 10;
 const MAX_QUESTIONS = 3;
 
 /**
- * Adds the diagnosis and the verdict `explained`. If that fails, the result gets a note instead.
+ * Adds the diagnosis and the verdict `explained`. If the diagnosis throws, the result gets a note instead.
  * @param folder folder of run.json
  */
 export async function withDiagnosis(result: ScenarioResult, log: SpanLog, folder: string): Promise<ScenarioResult> {
@@ -61,7 +61,10 @@ interface Found {
   readonly key: string;
   readonly weight: number;
   readonly isUndecided: boolean;
-  /** The key of the finding that causes this one. If that finding exists, this one is reported only as its evidence. */
+  /**
+   * Key of the finding that is the cause of this finding. If the cause was found too, this finding is reported only as its
+   * evidence.
+   */
   readonly causeKey: string | undefined;
 }
 
@@ -122,8 +125,8 @@ function foundOf(kind: string, detection: Detection, { sample, result }: Evidenc
     phase,
     ...(share !== undefined && group === 'tail' && { share }),
   };
-  // Findings in phases without faults come first. Within a phase, failed requests rank above slow requests, and those above
-  // typical ones.
+  // Findings in phases without faults come first. Within a phase, failed requests come first, then slow requests, then typical
+  // requests.
   const rank = explainsFailures === true ? 2 : group === 'tail' ? 1 : 0;
   return [
     {

@@ -34,7 +34,7 @@ export function failureWords(evidence: Evidence): string {
   const { load, phase, code = '' } = evidence.sample;
   const countIn = (which: Sample['phase']): number =>
     sum(evidence.result.statistics.filter((each) => each.load === load && each.phase === which).map(({ count }) => count));
-  // The run's totals include the warm-up and this count does not, so the sentence says so.
+  // Say 'after the warm-up', because this count excludes the warm-up and would otherwise seem to contradict the run's totals.
   const when = phase === 'baseline' && countIn('warmup') > 0 ? ' after the warm-up' : '';
   return `${formatCount(failureCount(evidence))} of ${plural(countIn(phase), 'request')}${when} failed with ${named(code)}`;
 }

@@ -42,7 +42,7 @@ function aboutFailures(left: Evidence): Question[] {
 
 function aboutStart({ sample, steps }: Evidence): Question[] {
   const { cold, requests, meanMs } = sample;
-  // If findings already explain most of the time, slow first requests are not worth a mention.
+  // If findings already explain most of the time, do not mention that the first requests of the run were slow.
   if (shareOf(steps, sample) < 0.5) return [];
   const coldMs = totalMs(cold) / (cold.length || 1);
   if (cold.length <= requests.length || coldMs < 2 * meanMs + MIN_MS) return [];

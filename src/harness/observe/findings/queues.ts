@@ -98,8 +98,8 @@ export function hiddenQueueOf(group: Group, evidence: Evidence): HiddenQueue | u
   const holes = visits.flatMap(longestHole);
   const [shortestMs, longestMs] = [quantileOf(holes.map(lengthOf), 0), lengthOf(worst)];
   const waiting = meanAtOnce(holes, waits);
-  // Work takes the same time with or without other requests. A queue is short for the first request
-  // and long for later ones.
+  // Tell a queue from slow work. Work takes the same time with or without other requests, whereas the wait in a queue is short
+  // for the first request and long for later requests.
   if (waiting < 2 || shortestMs > longestMs / 4) return undefined;
   const queue = { waiting, shortestMs, longestMs };
   const holder = holderOf(activity, process, waits, name);
@@ -111,8 +111,8 @@ export function hiddenQueueOf(group: Group, evidence: Evidence): HiddenQueue | u
   const limit = candidates.map((holders) => limitOf(holders, waits)).find((each) => each !== undefined);
   if (limit !== undefined) return { ...queue, limit, holder };
   const turn = turnMs(holes, waits);
-  // If requests pass one at a time, the first one takes about one turn. With several slots, turns
-  // would be shorter than that.
+  // A turn is the time between the ends of two requests. If requests pass one at a time, a request that does not wait takes about
+  // one turn. With several slots, turns would be shorter than that request.
   const isSerial = turn !== undefined && shortestMs <= 1.6 * turn && shortestMs >= turn / 4;
   return isSerial ? { ...queue, limit: 1, holder: undefined, turnMs: turn } : undefined;
 }

@@ -1,4 +1,4 @@
-// Groups the kept traces into samples: the slow, the typical and the failed requests of a load.
+// Sorts the traces that the run kept into groups, called samples: the slow, the typical and the failed requests of a load.
 
 import type { KeptTrace, Phase, ScenarioResult } from '../../result/schema.ts';
 import { assemble, type AssembledTrace } from '../traces/assembly.ts';
@@ -10,7 +10,7 @@ import { processOf } from './span-log.ts';
 /** A stretch of a request's critical path. */
 export interface Step extends Interval, Omit<PathStep, 'fromUs' | 'toUs'> {
   readonly traceId: string;
-  /** The process that spent this time, or for which the request was queued. */
+  /** The process in which this time was spent. For a wait in a queue, the process that the request waited for. */
   readonly process: string;
 }
 
@@ -22,7 +22,7 @@ export interface Request extends Interval {
 
 export interface Sample {
   readonly group: 'tail' | 'typical' | 'failed';
-  /** Name of the sample's time in a sentence, such as 'p99' in '60% of p99'. */
+  /** Words that stand for the sample's response time in a sentence, such as 'p99' in '60% of p99'. */
   readonly words: string;
   readonly load: string;
   readonly phase: Phase;
@@ -38,8 +38,8 @@ export interface Sample {
 }
 
 /**
- * Requests that start within this time after the scenario begins are left out. They compile code, load modules and open
- * connections, which is not a lasting cause of slowness.
+ * Requests that start within this time after the scenario begins are left out. The system compiles code, loads modules and opens
+ * connections for them, which is not a lasting cause of slowness.
  */
 const COLD_MS = 1_000;
 
@@ -104,7 +104,7 @@ function requestOf(kept: KeptTrace, spans: readonly ReceivedSpan[], originMs: nu
   const trace = assemble(kept.traceId, spans);
   const rootMs = (trace.root?.startMs ?? 0) - originMs;
   const steps = pathSteps(trace).map(({ fromUs, toUs, ...step }): Step => {
-    // Time a wait in front of a service by that service's clock, so that it lines up with the service's spans.
+    // For a wait in front of a service, use that service's clock, so that the wait lines up with the service's spans.
     const toMs = step.waitsFor === undefined ? rootMs + toUs / 1_000 : step.waitsFor.startMs - originMs;
     const process = processOf(step.waitsFor ?? step.span);
     return { ...step, traceId: kept.traceId, process, fromMs: toMs - (toUs - fromUs) / 1_000, toMs };

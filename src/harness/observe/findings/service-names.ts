@@ -1,5 +1,5 @@
-// Matches members to the services of spans. The run tells each member its service name, but code
-// may set another.
+// Matches members to the service names in spans. The run tells each member its service name, but the member's code may set
+// another name.
 
 import type { ScenarioResult } from '../../result/schema.ts';
 

@@ -30,8 +30,8 @@ const VERY_SLOW_MS = 250;
 const UNMISTAKABLE_MS = 100;
 
 /**
- * Returns undefined unless the work is slow every time, or slow at times by more than noise can
- * explain. A busy machine makes anything slow at times, but never every time.
+ * Describes how slow the group's work is. Returns undefined unless the work is slow every time, or slow at times by more than
+ * noise can explain. A busy machine makes anything slow at times, but never every time.
  */
 export function slownessOf(group: Group, evidence: Evidence): Slowness | undefined {
   const { sample } = evidence;
@@ -77,7 +77,7 @@ function isCalm(service: string, { result, sample: { during } }: Evidence): bool
 
 /**
  * Returns the time per request that was spent in the load generator, or in services that waited for a core, excluding the group's
- * steps. The caller subtracts it, so that a busy machine does not hide a cause.
+ * steps. The caller subtracts this time from the response time, so that a busy machine does not hide a cause.
  */
 function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   const starved = (result.memberResources ?? [])

@@ -1,5 +1,5 @@
-// Remembers when every span of the system began and ended. A few kept traces show that a request
-// waited. Only the other requests of that moment show what it waited for.
+// Remembers when every span of the system began and ended. A few kept traces show that a request waited. Only the spans of the
+// other requests at that moment show what the request waited for.
 
 import type { PartKind } from '../../result/path-details.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';

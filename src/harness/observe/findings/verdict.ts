@@ -55,7 +55,7 @@ export function verdictOf(
   return notKnown.length > 0 || isUndecided ? partial(`${summary}, but not all is known`) : { explained: 'complete', summary };
 }
 
-/** Whether a proven fault explains the step, because it hit a member of the step's service at that time. */
+/** Whether a fault explains the step: the fault hit a member of the step's service at that time, and its effect was observed. */
 function isOfFault(step: Step, { faults, memberResources = [] }: ScenarioResult): boolean {
   const members = memberResources.filter(({ service }) => service === step.service).map(({ member }) => member);
   return faults.some(

@@ -1,4 +1,4 @@
-// Joins the lines of a log into entries: an error with its stack trace is one.
+// Joins the lines of a log into entries: an error and its stack trace form one entry.
 
 import { unstamped } from '../../systems/members/log-time.ts';
 import { type Trouble, troubleIn, withoutColours } from './trouble.ts';
@@ -41,7 +41,8 @@ export class EntryReader {
     }
     if (CONTINUES.test(text) && (open !== undefined || /^\s+at /.test(text))) {
       if (open !== undefined && open.lines.length < MAX_LINES) open.lines.push(text);
-      // An indented line continues the entry only if it arrives soon after it, because some programs indent every line.
+      // An indented line continues the entry only if it arrives soon after the entry began, because some programs indent every
+      // line.
       if (open === undefined || Date.parse(time) - open.wallMs <= TOGETHER_MS) return;
       if (open.lines.at(-1) === text) open.lines.pop();
     }

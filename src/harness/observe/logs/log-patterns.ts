@@ -63,7 +63,7 @@ function chosen(all: LogPattern[]): LogPattern[] {
   const kept: LogPattern[] = [];
   for (const each of all.sort((a, b) => rank(a) - rank(b) || b.count - a.count || a.firstMs - b.firstMs)) {
     const own = kept.filter(({ member }) => member === each.member);
-    // A member may print a line, and also send it by OTLP.
+    // Skip duplicates: a member may print a line and also send it by OTLP, so that the same pattern appears in two files.
     const isTwice = own.some(
       ({ file, pattern }) => file !== each.file && (pattern.includes(each.pattern) || each.pattern.includes(pattern)),
     );

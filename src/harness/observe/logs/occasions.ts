@@ -15,9 +15,11 @@ export interface Course {
 
 /** Margin around a period. A cause is often logged shortly before requests fail, and its consequences shortly after. */
 const NEAR_MS = 1_000;
-/** A second is slow if its slowest request took this many times as long as usual, and this much longer. */
+/** A second is slow if its slowest request took `factor` times as long as usual, and also `byMs` longer than usual. */
 const SLOW = { factor: 5, byMs: 100 };
-/** A pattern coincides with a period only if it is logged this many times as often then as at other times. */
+/**
+ * A pattern coincides with a period only if it is logged at least this many times as often during the period as at other times.
+ */
 const MORE_OFTEN = 4;
 const MIN_FREQUENT = 5;
 /** Minimum time outside all faults, failures and slow periods that is needed to measure a pattern's usual rate. */
@@ -41,7 +43,7 @@ export function occasionsOf({ faults, timeline }: Course): Occasion[] {
       'failing requests',
       timeline.filter(({ fail, info }) => fail + info > 0).map(({ atMs }) => [atMs, atMs + 1_000]),
     ),
-    // A slow request began well before the second in which it ended.
+    // Begin the period when the slowest request began, which may be long before the second in which it ended.
     ...stretches(
       'slow',
       'slow requests',
@@ -88,8 +90,8 @@ export function occasionFor(
     const isFrequent = count >= MIN_FREQUENT && (calmMs >= MIN_CALM_MS || count >= MORE_OFTEN * countBefore);
     return isFrequent ? [{ ...occasion, count, why: 'frequent' }] : [];
   });
-  // Choose the first period that has at least half as many lines as the best one. Faults come first, so a fault is preferred to
-  // the failures that it causes.
+  // Choose the first period that has at least half as many lines as the period with the most lines. Faults come first, so a fault
+  // is preferred to the failures that it causes.
   const most = Math.max(...found.map(({ count }) => count));
   return found.find(({ count }) => 2 * count >= most);
 }

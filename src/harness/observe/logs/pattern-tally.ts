@@ -47,7 +47,7 @@ export class PatternTally {
   readonly #endMs: number;
   readonly #tallies = new Map<string, Tally>();
 
-  /** @param endMs later entries are left out, because members log errors when their peers are stopped */
+  /** @param endMs entries after this time are left out, because members log errors when the run stops their peers */
   constructor(startedWallMs: number, endMs: number) {
     this.#startedWallMs = startedWallMs;
     this.#endMs = endMs;

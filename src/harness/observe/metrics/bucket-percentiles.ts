@@ -6,7 +6,10 @@ import { growthOf, stepsOf } from './counter-growth.ts';
 import type { MemberSeries, Series } from './member-series.ts';
 import { numberOf, parseLabels } from './sample-line.ts';
 
-/** Shortest interval for a percentile. The scrape at the start or end of a fault may directly follow a regular one. */
+/**
+ * Shortest interval for a percentile. The extra scrape at the start or end of a fault may directly follow a regular scrape, and
+ * so short an interval has too few values.
+ */
 const SHORTEST_STEP_MS = 500;
 
 /** Returns a value for each quantile and scrape. A value is null if nothing was counted. */
@@ -34,7 +37,8 @@ export function bucketPercentiles(
 }
 
 /**
- * Returns the buckets of the complete histograms that have the same bounds as the first one. Other buckets cannot be added up.
+ * Returns the buckets of the complete histograms that have the same bounds as the first complete histogram. Buckets with other
+ * bounds cannot be added to these.
  */
 function wholeHistograms(buckets: readonly Series[]): { readonly bound: number; readonly series: Series }[] {
   const parsed = buckets.map((series) => {

@@ -1,4 +1,5 @@
-// Computes how much the counters of a member grew between its scrapes, as a range where that is not known exactly.
+// Computes how much the counters of a member grew between its scrapes. Where the growth is not known exactly, the result is a
+// range.
 
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
 
@@ -9,7 +10,7 @@ export interface Step {
   /** Time of the previous successful scrape. -Infinity if there is none. */
   readonly fromMs: number;
   readonly toMs: number;
-  /** Present if the process was replaced. `atMs` is when the old one ended, if that is known. */
+  /** Present if the process was replaced. `atMs` is when the old process ended, if that is known. */
   readonly restart?: { readonly atMs: number | undefined };
 }
 
@@ -48,7 +49,8 @@ export function growthOf(series: Series, member: MemberSeries, steps: readonly S
     if (restart !== undefined) return { least: value, most: value };
     if (fromMs === -Infinity) return { least: 0, most: value };
     if (value < before) return { least: Math.max(0, value), most: Infinity };
-    // A recreated series may have been reset, and then grown beyond its old value.
+    // The series was created anew, so it may have been reset and then grown beyond its old value. Its increase has no upper
+    // bound.
     if (series.recreated.has(moment)) return { least: value - before, most: Infinity };
     return { least: value - before, most: isBack ? value : value - before };
   });

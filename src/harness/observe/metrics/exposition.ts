@@ -123,7 +123,7 @@ export function mergeFamilies(expositions: readonly (readonly Family[])[]): Fami
   return [...merged.values()];
 }
 
-/** Puts a label in front of those of every sample. */
+/** Adds a label to every sample, in front of the sample's own labels. */
 export function withLabel(families: readonly Family[], name: string, value: string): Family[] {
   const label = labelText(name, value);
   return families.map((family) => ({

@@ -7,7 +7,10 @@ import type { SeriesReaders } from './series-readers.ts';
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const;
 
-/** Records the metrics of flows. The caller limits the number of names. A series begins with its first value. */
+/**
+ * Records the metrics of flows. The caller must limit the number of distinct names. A series is created when its first value is
+ * recorded.
+ */
 export class FlowMetrics {
   readonly #registry: SeriesReaders;
   readonly #requests = new Map<string, (request: Ended) => void>();

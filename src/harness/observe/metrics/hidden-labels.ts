@@ -3,7 +3,9 @@
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { labelText, parseLabels } from './sample-line.ts';
 
-/** Gives each label value that holds a secret a number, so that their series stay apart. */
+/**
+ * A number for each label value that holds a secret. It keeps series apart that would look the same once the secret is hidden.
+ */
 const numbers = new Map<string, number>();
 
 /** Returns a label value with its secrets hidden, such as '/search?token=*** (1)'. The number keeps different values apart. */

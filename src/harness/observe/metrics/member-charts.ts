@@ -9,7 +9,10 @@ import { namesIn } from './member-metrics.ts';
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
 import { NODE_JOB } from './run-metrics.ts';
 
-/** Maximum number of charts for the services' own metrics and for their runtimes. Charts that thresholds name do not count. */
+/**
+ * Maximum number of charts for the services' own metrics and for their runtimes. Charts of metrics that a threshold refers to do
+ * not count towards it.
+ */
 const MAX_CHARTS = { own: 16, runtime: 12 };
 const MAX_SERIES = 10;
 /** Maximum number of points per chart series that the result keeps. */
@@ -24,12 +27,15 @@ interface Owned {
   readonly series: Series;
 }
 
-/** Returns charts of the metrics that thresholds name, then of those that changed in the user's services and their runtimes. */
+/**
+ * Returns charts of the metrics that thresholds refer to. Then follow the metrics of the user's services and their runtimes that
+ * changed during the run.
+ */
 export function memberMetrics(all: readonly MemberSeries[], thresholds: readonly Threshold[]): MemberMetric[] {
   const named = namesIn(thresholds);
   const everySeries = all.flatMap((member) => member.series.map((series) => ({ member, series })));
   const byName = Map.groupBy(everySeries, ({ series }) => series.name);
-  // The sum of a histogram says little beside its rate and percentiles.
+  // Skip a histogram's `_sum` series, which adds little to the charts of its rate and percentiles.
   const isSum = (name: string) => name.endsWith('_sum') && byName.has(name.replace(/_sum$/, '_bucket'));
   const changed = [...byName].filter(
     ([name, own]) =>
@@ -49,8 +55,8 @@ export function memberMetrics(all: readonly MemberSeries[], thresholds: readonly
 }
 
 /**
- * Charts at most `most` of the metrics. Picks from each service in turn, so that one with hundreds of metrics leaves room for the
- * others.
+ * Charts at most `most` of the metrics. Picks from each service in turn, so that a service with hundreds of metrics leaves room
+ * for the others.
  */
 function chartsOf(metrics: readonly (readonly [name: string, own: readonly Owned[]])[], most: number): MemberMetric[] {
   const ofServices = [...Map.groupBy(metrics, ([, own]) => own[0]?.member.job).values()];
@@ -60,7 +66,7 @@ function chartsOf(metrics: readonly (readonly [name: string, own: readonly Owned
     if (charts.size === most) break;
     const [name, own] = metric;
     const chart = name.endsWith('_bucket') ? percentileChart(name, own) : seriesChart(name, own);
-    // Skip a chart without values above 0. Its metric may have changed only by a restart.
+    // Skip a chart without values above 0. Its metric may count as changed only because a restart reset it.
     if (chart.series.some(({ values }) => values.some(Boolean))) charts.set(metric, chart);
   }
   return ofServices.flat().flatMap((metric) => charts.get(metric) ?? []);
@@ -107,7 +113,7 @@ function timesOf({ scrapes }: MemberSeries): number[] {
 }
 
 /**
- * Returns the member's value from the scrape nearest to each time. Members are scraped at about the same times, but a slow one
+ * Returns the member's value from the scrape nearest to each time. Members are scraped at about the same times, but a slow member
  * misses some scrapes.
  */
 function nearestTo(times: readonly number[], { scrapes }: MemberSeries, values: readonly (number | null)[]): (number | null)[] {
@@ -121,7 +127,8 @@ function nearestTo(times: readonly number[], { scrapes }: MemberSeries, values: 
 }
 
 /**
- * Shortest interval over which a rate is computed. The scrape at the start or end of a fault may directly follow a regular one.
+ * Shortest interval over which a rate is computed. The extra scrape at the start or end of a fault may directly follow a regular
+ * scrape, and a rate over so short an interval is noisy.
  */
 const SHORTEST_STEP_MS = 500;
 

@@ -21,7 +21,7 @@ export interface FigureQuestion {
   readonly members: readonly MemberSeries[];
   /** The periods that the threshold selects. There is at least one, and no two touch. */
   readonly periods: readonly Period[];
-  /** End of the load. Later scrapes count as if they were made just before it. */
+  /** End of the load. Later scrapes count as if they were made just before the end. */
   readonly endMs: number;
   readonly expression: ThresholdExpression;
 }

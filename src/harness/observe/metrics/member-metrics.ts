@@ -23,11 +23,15 @@ const MAX_CANDIDATES = 2_000;
 const MAX_LABELS_SHOWN = 10;
 /** Labels that hold a number, which libraries write differently: '1' and '1.0'. */
 const NUMERIC_LABELS: ReadonlySet<string> = new Set(['le', 'quantile']);
-/** OpenTelemetry's conventions give these labels only to the series of failures. */
+/**
+ * Labels that a threshold may select although no series has them. OpenTelemetry's conventions put these labels only on the series
+ * of failures, so a run without failures lacks them.
+ */
 const OPTIONAL_LABELS: ReadonlySet<string> = new Set(['error_type', 'error.type']);
 
 /**
- * Reads from the metrics record the series that thresholds name, and those of runtimes and the user's services. Never rejects.
+ * Reads series from the metrics record: those that thresholds refer to, and those of runtimes and of the user's services. Never
+ * rejects.
  */
 export async function readMemberSeries(
   path: string,
@@ -84,8 +88,8 @@ function periodsOf(phases: readonly PhaseInterval[], tags: ThresholdTags, isGrow
 }
 
 /**
- * Returns the members that may have the metric. If one service has it, services that responded without it are left out,
- * so their gaps do not matter.
+ * Returns the members that may have the metric. If one service reports the metric, the services that responded without it are
+ * left out. Their failed scrapes then cannot make the threshold undecided.
  */
 function mayHave(members: readonly MemberSeries[], name: string): readonly MemberSeries[] {
   const jobs = new Set(members.filter(({ names }) => names.has(name)).map(({ job }) => job));

@@ -1,5 +1,5 @@
-// Reads the members' metrics from a run's metrics record, in one pass. It keeps only the wanted series, and the failed scrapes
-// and restarts, which show whether those series are complete.
+// Reads the members' metrics from a run's metrics record, in one pass. Keeps only the wanted series. Also keeps the failed
+// scrapes and the restarts, because they show whether those series are complete.
 
 import type { Family } from './exposition.ts';
 import { type RecordLine, recordLines, type ScrapeLine, type TargetName } from './record.ts';
@@ -44,7 +44,10 @@ export interface Series {
 export type IsWanted = (member: MemberSeries, name: string, labels: string) => boolean;
 
 const START_TIME = 'process_start_time_seconds';
-/** Libraries round a start time to a second, and some compute it anew for every scrape. */
+/**
+ * Allowance for errors in a process's reported start time, which is used to detect restarts. Libraries round the start time to a
+ * second, and some compute it anew for every scrape.
+ */
 const START_TIME_NOISE_MS = 1_500;
 
 /** Returns the series' value at each scrape of the member. */
@@ -55,8 +58,8 @@ export function valuesOf({ moments, values }: Series, { scrapes }: MemberSeries)
 }
 
 /**
- * Reads the wanted series of each target from the metrics record. Never rejects: a truncated or damaged record is read up to that
- * point.
+ * Reads the wanted series of each target from the metrics record. Never rejects: a truncated or corrupt record is read as far as
+ * it is intact.
  */
 export async function readSeries(
   path: string,
@@ -83,7 +86,8 @@ async function* readableLines(path: string): AsyncGenerator<RecordLine> {
   try {
     yield* recordLines(path);
   } catch {
-    // Stop at the damage, which the recorder has already reported. Thresholds that need the missing part become undecided.
+    // The record is truncated or corrupt, so keep what was read so far. The recorder has already reported the problem. Thresholds
+    // that need the missing part become undecided.
   }
 }
 
@@ -136,14 +140,16 @@ class MemberReader {
     const { scrapes, series } = this.found;
     const [moment, atMs] = [scrapes.length, at - this.#startedWallMs];
     if (took === undefined) {
-      // After a failed scrape, the record lists every series again with the next good one.
+      // Mark all series as absent. This loses nothing, because the record lists every series again with the next successful
+      // scrape.
       for (const kept of series) note(kept, moment, null);
       scrapes.push({ atMs, problem });
       return;
     }
     const changes = changed.map(([place, value]) => [this.#stateOf(place), numberOf(value)] as const);
     const isNewProcess = this.#isNewProcess(changes);
-    // The new process may lack a series for now. Its first value must then not count as a decrease.
+    // The new process may not report a series yet. Forget the old value, so that the series' first value does not look like
+    // another restart.
     if (isNewProcess) this.#forgetAbsent(gone, scrapes.at(-1)?.problem !== undefined);
     for (const place of gone) note(this.#stateOf(place).kept, moment, null);
     for (const [state, value] of changes) {
@@ -178,7 +184,7 @@ class MemberReader {
     let state = this.#states.get(place);
     if (state !== undefined) return state;
     const [family, name, labels] = this.#catalogue.series[place] as Catalogue['series'][number];
-    // To Prometheus, an empty label is the same as none.
+    // To Prometheus, an empty label is the same as no label.
     const pairs = parseLabels(labels).filter(([, value]) => value !== '');
     const identity = JSON.stringify(pairs.toSorted(([a], [b]) => (a < b ? -1 : 1)));
     state = this.#byIdentity.get(name + identity);

@@ -16,8 +16,8 @@ const UP = { name: 'up', type: 'gauge', help: 'Whether the target responded; NaN
 const DURATION = { name: 'scrape_duration_seconds', type: 'gauge', help: 'How long the target took to respond.' };
 
 /**
- * Yields each family in one piece, and each series in the order of time. A series has a sample for
- * every scrape that found it, so none while its target was down.
+ * Yields each family in one piece, and each series in the order of time. A series has a sample for every scrape that found it,
+ * and so has no samples while its target was down.
  */
 export function* openMetricsOf(records: readonly LabelledRecord[]): Generator<string> {
   const sources = records.flatMap(sourcesOf);
@@ -47,7 +47,10 @@ function* own(name: string, { labels, scrapes }: Source): Generator<string> {
   if (name === UP.name && last !== undefined) yield sampleLine(name, labels, 'NaN', last.at + FORGOTTEN_AFTER_MS);
 }
 
-/** A target is marked as down a second after its last scrape. Prometheus would wait for five minutes. */
+/**
+ * A target is marked as down a second after its last scrape. Without the mark, Prometheus would show its last values for five
+ * more minutes.
+ */
 const FORGOTTEN_AFTER_MS = 1_000;
 
 /** Returns the metric families of all records, each only once. */

@@ -1,5 +1,5 @@
-// The metrics of a run in a file, one JSON value per line. A scrape lists only the series whose
-// value changed. Most of a thousand series do not, so the record of an hour stays small.
+// The metrics of a run in a file, one JSON value per line. A scrape lists only the series whose value changed. Of a thousand
+// series, most do not change between scrapes, so the record of an hour stays small.
 
 import { createReadStream, createWriteStream, type WriteStream } from 'node:fs';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
@@ -119,7 +119,7 @@ export class MetricsRecorder {
   scraped(target: number, atMs: number, answer: ScrapeAnswer | undefined): void {
     if (this.#problem !== undefined) return;
     const state = known(this.#targets[target], 'a target that was added');
-    // Keep the times strictly increasing: a series has one value per instant, and the wall clock may have been set back.
+    // Keep the times strictly increasing, even if the wall clock was set back. A series can have only one value per instant.
     const at = (state.atMs = Math.max(Math.ceil(atMs), state.atMs + 1));
     const before = state.order;
     state.order = [];
@@ -127,7 +127,7 @@ export class MetricsRecorder {
     const changed: [number, number | string, string?][] = [];
     for (const family of answer.families) {
       for (const { name, labels, value, exemplar } of family.samples) {
-        // A series usually keeps its position, which saves a lookup.
+        // A series usually has the same position as in the previous scrape. Trying that position first saves a lookup.
         let last = before[state.order.length];
         if (last?.name !== name || last.labels !== labels) last = this.#stateOf(state, family, name, labels);
         if (last === undefined) return this.#failed(state, { at, of: target, problem: this.#tooManySeries });

@@ -86,7 +86,7 @@ export class RunMetrics {
     return this.harness.expose(accept);
   }
 
-  /** Scrapes at once, so that even a short fault is in the record, and phases have clear edges. */
+  /** Scrapes at once, so that even a short fault is in the record, and each phase begins and ends with a scrape. */
   faultBegan(fault: { readonly kind: string; readonly target: string }): void {
     this.harness.faultBegan(fault);
     this.#scraper.scrapeNow();

@@ -30,7 +30,7 @@ export interface ScraperOptions {
 const INTERVAL_MS = 1_000;
 /** Timeout of a scrape. It is shorter than the interval, so that a paused target is recorded as down in every second. */
 export const TIMEOUT_MS = 900;
-/** After this many scrapes, the interval grows with elapsed time: about 9,000 scrapes in a day. */
+/** After this many scrapes, the interval grows with elapsed time, so that a run of a day has only about 9,000 scrapes. */
 const SCRAPES_AT_FULL_RATE = 1_800;
 /** The first and last scrape decide the totals of counters, so they get more time and attempts. */
 const PATIENT = { timeoutMs: 3_000, attempts: 3, pauseMs: 150 };
@@ -74,13 +74,13 @@ export class Scraper {
 
   /**
    * Scrapes every target now, because a short fault may end before the next regular scrape. At most one scrape per target is
-   * queued behind a running one.
+   * queued behind a running scrape.
    */
   scrapeNow(): void {
     if (!this.#stopped) this.#scrapeAll(1);
   }
 
-  /** Notes that the process of a target has ended, or that a new one serves. */
+  /** Notes that the process of a target has ended, or that a new process has started. */
   lived(instance: string, event: 'exited' | 'started', atMs: number): void {
     for (const { name, place } of [...this.#states.values(), ...this.#pushing.values()])
       if (name.instance === instance) this.#options.record.lived(place, event, atMs);

@@ -12,7 +12,10 @@ type Name = CounterName | GaugeName;
 
 interface Metric extends Omit<Family, 'samples'> {
   readonly guard: LabelGuard;
-  /** Readers by their labels. Labels over their cardinality limit share one series, which sums its readers. */
+  /**
+   * The callbacks that read each series, by label text. Label sets beyond the cardinality limit share one series, which is the
+   * sum of their callbacks.
+   */
   readonly series: Map<string, (() => number)[]>;
 }
 

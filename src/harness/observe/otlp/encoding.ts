@@ -19,8 +19,8 @@ export const REQUEST_NAMES = {
 type MessageName = (typeof REQUEST_NAMES)[Signal] | 'ExportTraceServiceResponse' | 'Problem';
 
 /**
- * How 64-bit integers are decoded. Text keeps every digit of a time in nanoseconds or a large id.
- * Metrics consist mostly of counts, which are needed as numbers, so text would only cost time.
+ * How 64-bit integers are decoded. Text keeps every digit of a time in nanoseconds or a large id. Metrics get numbers instead:
+ * they consist mostly of counts, so decoding to text first would only cost time.
  */
 const LONGS = { traces: String, metrics: Number, logs: String } as const;
 
@@ -52,7 +52,7 @@ const LARGE_INTEGER = /"intValue"\s*:\s*-?\d{16}/;
 /** Parses a JSON request or a line of a trace file. @throws OtlpError */
 export function decodeJson(text: string): unknown {
   try {
-    // `trim` removes a byte order mark. A reviver is slow, so it is used only where it is needed.
+    // `trim` removes a byte order mark. A reviver is slow, so it is used only if the text has a large integer.
     return JSON.parse(text.trim(), LARGE_INTEGER.test(text) ? withExactIntegers : undefined);
   } catch (error) {
     throw new OtlpError(`the data is not JSON: ${errorMessage(error)}`, { cause: error });

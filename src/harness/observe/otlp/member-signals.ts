@@ -71,7 +71,7 @@ export class MemberSignals {
       }
   }
 
-  /** Returns the members with a process that has sent metrics, but none after this time. */
+  /** Returns the members whose metrics are out of date: one of their processes sent metrics earlier, but none after `wallMs`. */
   behind(wallMs: number): string[] {
     return [...this.#metrics].flatMap(([member, metrics]) => (metrics.isBehind(wallMs) ? [member] : []));
   }

@@ -33,7 +33,8 @@ const LONGEST_NAME = 255;
 const LONGEST_LABEL = 200;
 
 /**
- * Fixed bucket bounds for exponential histograms. Their own bounds change as they fill, but a Prometheus series needs fixed ones.
+ * Fixed bucket bounds for exponential histograms. Such a histogram changes its own bounds as values arrive, but a Prometheus
+ * series needs fixed bounds.
  */
 const POWERS_OF_TWO = Array.from({ length: 45 }, (_, at) => 2 ** (at - 14));
 

@@ -14,7 +14,7 @@ interface Sender {
 
 /** Default export interval of OpenTelemetry's SDKs. */
 const USUAL_INTERVAL_MS = 60_000;
-/** A process counts as ended once it has sent nothing for this many export intervals, and for at least this many milliseconds. */
+/** A process counts as ended once it has sent nothing for `intervals` export intervals, and for at least `ms` milliseconds. */
 const GONE = { intervals: 3, ms: 5_000 };
 const MAX_SENDERS = 64;
 const MAX_IN_A_RUN = 10_000;
@@ -23,8 +23,8 @@ export class PushedMetrics {
   /** The sending processes, by their resource. */
   readonly #senders = new Map<string, Sender>();
   /**
-   * The number in each process's label. A process keeps it after a silence, because with a new number its counters would count
-   * twice.
+   * The number in each process's label. A process that resumes sending keeps its number. With a new number, its counters would
+   * appear as new series and count twice.
    */
   readonly #numbers = new Map<string, number>();
 
@@ -36,7 +36,7 @@ export class PushedMetrics {
     const sent = new Set<string>();
     for (const { name, type, isDelta, samples } of items.flatMap((metric) => samplesOf(metric) ?? [])) {
       let metric = sender.metrics.get(name);
-      // Two libraries may send one metric in the same request.
+      // Replace a cumulative metric only once per request, because two libraries may send the same metric in one request.
       if (metric === undefined || (!isDelta && !sent.has(name))) metric = { type, samples: new Map() };
       if (sender.metrics.size < MAX_SAMPLES) sender.metrics.set(name, metric);
       sent.add(name);

@@ -1,5 +1,5 @@
-// Takes the CPU profile of a Go member through net/http/pprof. A profile request must state its duration in advance, and is lost
-// if the member crashes. So the profile is taken in several short pieces.
+// Takes the CPU profile of a Go member through net/http/pprof. A profile request must state its duration in advance, and its
+// profile is lost if the member crashes. So the profile is taken in several short pieces.
 
 import { writeFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
@@ -11,7 +11,7 @@ import { CallTree } from './call-tree.ts';
 import type { Taken } from './taken.ts';
 
 export interface GoProfileOptions {
-  /** Addresses at which the member may serve pprof, such as 'http://127.0.0.1:6060'. The first that does is used. */
+  /** Addresses at which the member may serve pprof, such as 'http://127.0.0.1:6060'. The first address that serves it is used. */
   readonly origins: readonly string[];
   /** Path of the profile files, without their extension. */
   readonly stem: string;
@@ -50,7 +50,8 @@ export async function profileGo({ origins, stem, clock, leftMs, ended, signal }:
     } catch (error) {
       const cause = error instanceof TypeError && error.cause !== undefined ? error.cause : error;
       problems.set(origin, errorMessage(cause).slice(0, 200));
-      // A member that is down may come back. A port that responded with anything else has no pprof.
+      // Retry an address only if the member seems to be down, because it may come back. A port that sent any other response does
+      // not serve pprof.
       const mayBeDown = durationMs > 0 || /ECONNREFUSED|ECONNRESET|other side closed/.test(errorMessage(cause));
       candidates = [...candidates.slice(1), ...(mayBeDown ? [origin] : [])];
       if (mayBeDown) await sleep(clock, ASK_AGAIN_MS / candidates.length, ended).catch(() => {});

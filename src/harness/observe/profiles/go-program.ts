@@ -1,5 +1,5 @@
-// Recognises a Go program by the sections of its ELF file. Only Go programs are asked for a profile, because an HTTP
-// request could disturb a database.
+// Recognises a Go program by the sections of its ELF file. Only Go programs are asked for a profile, because an unexpected HTTP
+// request could disturb another program, such as a database.
 
 import { closeSync, openSync, readSync } from 'node:fs';
 

@@ -40,7 +40,7 @@ export class NodeProfile {
     return `--require ${JSON.stringify(join(this.#folder, 'preload.cjs'))}`;
   }
 
-  /** Asks the processes for their profiles, and waits for those that still run. */
+  /** Asks the processes for their profiles, and waits until the processes that still run have written them. */
   async stop(clock: Clock): Promise<void> {
     writeFileSync(join(this.#folder, 'stop'), '');
     const isAwaited = (pid: number) => !existsSync(this.#pathOf(pid)) && isRunning(pid, startTimeOf(pid) ?? 0);

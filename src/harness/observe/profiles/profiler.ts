@@ -45,7 +45,7 @@ export class Profiler {
     return profile.nodeOptions;
   }
 
-  /** Profiles a Go member from now on. Does nothing if that has begun already. */
+  /** Profiles a Go member from now on. Does nothing if the member is already being profiled. */
   beginGo(member: string, origins: readonly string[], leftMs: () => number): void {
     if (this.#gos.has(member)) return;
     const { clock, signal } = this.#options;

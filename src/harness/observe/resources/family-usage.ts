@@ -18,7 +18,7 @@ import {
 interface ProcessReading {
   readonly stat: ProcessStat;
   readonly disk: DiskBytes | undefined;
-  /** Times by thread id. The main thread is always read, and the others only while they are busy. */
+  /** Times by thread id. The main thread is always read, and the other threads only while they are busy. */
   readonly times: ReadonlyMap<number, ThreadTimes>;
   readonly fileLimit: number | undefined;
 }
@@ -44,14 +44,14 @@ export class FamilyUsage {
     if (living.length === 0) return undefined;
     const memory = living.flatMap(([pid]) => memoryOf(pid) ?? []);
     const files = living.flatMap(([pid]) => openFilesOf(pid) ?? []);
-    // Take the highest limit, because a server may raise its own while the shell that started it does not.
+    // Take the highest limit, because a server may raise its own limit, while the shell that started it keeps the low default.
     const fileLimit = Math.max(...living.map(([, reading]) => reading.fileLimit ?? 0));
     return {
       ...this.#totals,
       ...(living.every(([, { disk }]) => disk === undefined) && { diskReadBytes: undefined, diskWrittenBytes: undefined }),
       ...(living.every(([, { times }]) => times.size === 0) && { threadSeconds: undefined, threadWaitSeconds: undefined }),
-      // Count shared memory once, by its largest value. Reading exact shares from smaps would take milliseconds, and stall the
-      // member.
+      // Count shared memory only once, as the largest value of any process. Reading exact shares from smaps would take
+      // milliseconds, and stall the member.
       memoryBytes: sum(memory, ({ own }) => own) + Math.max(0, ...memory.map(({ shared }) => shared)),
       processes: living.length,
       threads: sum(living, ([, { stat }]) => stat.threads),
@@ -65,7 +65,8 @@ export class FamilyUsage {
     const gone = [...last].flatMap(([pid, reading]) => (now.has(pid) ? [] : [reading]));
     const growth = (of: (reading: ProcessReading) => number) =>
       sum([...now], ([pid, reading]) => of(reading) - (last.has(pid) ? of(last.get(pid) as ProcessReading) : 0));
-    // When a child exits, its totals are added to its parent's. The part that was counted earlier must be subtracted.
+    // When a child exits, the kernel adds its totals to its parent's. Subtract what was already counted for the child, so that it
+    // does not count twice.
     const inherited = gone.filter((reading) => hasLivingAncestor(reading, last, now));
     const ofChildren = growth(({ stat }) => stat.childSeconds) - sum(inherited, ({ stat }) => stat.seconds + stat.childSeconds);
     totals.cpuSeconds +=

@@ -15,8 +15,8 @@ export interface RunTimes {
 /** Maximum number of points that the result keeps. */
 const MAX_POINTS = 600;
 /**
- * An interval that ends within this time after the load's start, or later than this after its end, is left out. Most of it lies
- * outside the load.
+ * An interval is left out if it ends less than this time after the load's start, or more than this time after the load's end.
+ * Most of such an interval lies outside the load.
  */
 const EDGE_MS = 500;
 

@@ -9,8 +9,8 @@ export class ProcessOwners {
 
   /** @param families the process families of the running members, by member */
   find(families: ReadonlyMap<string, Family>): Map<string, number[]> {
-    // Discard the cache if it has a member's root process as unowned. A new process can be seen before it is known to be a
-    // member's.
+    // Discard the cache if it says that a member's root process belongs to no member. That happens if the process was seen in
+    // /proc before it was registered as a member.
     const isStale = [...families.values()].some(({ root = 0 }) => this.#owners.get(root) === null);
     const before = isStale ? new Map<number, string | null>() : this.#owners;
     const owners = new Map<number, string | null>();

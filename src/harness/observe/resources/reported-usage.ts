@@ -5,7 +5,7 @@ import type { Family } from '../metrics/exposition.ts';
 import { numberOf } from '../metrics/sample-line.ts';
 import type { Usage } from '../../systems/members/seen-member.ts';
 
-/** Names in Prometheus's libraries, in OpenTelemetry and in Micrometer. The first one found counts. */
+/** Names in Prometheus's libraries, in OpenTelemetry and in Micrometer. The first name that a member reports is used. */
 const NAMES = {
   cpuSeconds: ['process_cpu_seconds', 'process_cpu_time_seconds', 'jvm_cpu_time_seconds', 'dotnet_process_cpu_time_seconds'],
   memoryBytes: ['process_resident_memory_bytes', 'process_memory_usage_bytes', 'dotnet_process_memory_working_set_bytes'],

@@ -7,7 +7,10 @@ const MARGIN_MS = 5_000;
 
 export type Link = readonly [what: string, url: string];
 
-/** Returns a link to the latest runs. It has only short query values, because standard error hides long ones as secrets. */
+/**
+ * Returns a link to the latest runs. It has only short query values, because long values are hidden as possible secrets when the
+ * link is printed to standard error.
+ */
 export function liveLink(stack: Stack, { grafana }: Answering): Link {
   return grafana
     ? ['dashboard', `${addressOf(stack, 'grafana')}/d/windtunnel-home?from=now-5m&to=now`]

@@ -70,7 +70,7 @@ export class MetricsPush {
   }
 
   #push(line: Line, families: readonly Family[], atMs: number): void {
-    // A series has one value per millisecond, and the wall clock may have been set back.
+    // Keep the times strictly increasing, even if the wall clock was set back. A series can have only one value per millisecond.
     line.latest = { ...line.latest, families, atMs: Math.max(Math.ceil(atMs), line.latest.atMs + 1) };
     line.isWaiting = true;
     line.sending ??= this.#drain(line);

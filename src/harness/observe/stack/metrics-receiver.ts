@@ -29,7 +29,7 @@ export interface MetricsReceiver {
 }
 
 /**
- * Tries the address with a message without metrics, so that a mistake shows before the run.
+ * Sends an empty message to the address, so that a wrong address is noticed before the run.
  * @param address of a collector or a Prometheus, with or without the path
  * @throws MetricsReceiverError
  */
@@ -56,8 +56,8 @@ function urlsAt(address: string): URL[] {
 
 /** Creates a sender for one URL. OpenTelemetry's exporter reads headers and certificates from OTEL_EXPORTER_OTLP_* itself. */
 function receiverAt(url: URL): MetricsReceiver {
-  // The exporter treats every status 200 as a success, so a refusal in the body is noted here. The exporter reads a
-  // response and calls back in one step.
+  // The exporter treats every status 200 as a success, so a refusal in the body is noted here. One variable is enough for
+  // concurrent pushes, because the exporter reads a response and calls back in one synchronous step.
   let refusal: string | undefined;
   const deserializeResponse = (answer: Uint8Array): object => {
     refusal = refusalIn(answer);

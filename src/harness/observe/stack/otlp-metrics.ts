@@ -27,7 +27,9 @@ export interface TargetSnapshot {
   readonly atMs: number;
 }
 
-/** Converts a scrape to OTLP metrics. They get no unit, because Prometheus would append it to names that already end in it. */
+/**
+ * Converts a scrape to OTLP metrics. They get no unit, because Prometheus would append the unit to names that already include it.
+ */
 export function otlpMetricsOf({ target, families, labels, sinceMs, atMs }: TargetSnapshot): OtlpMetrics {
   const times = { startTime: timeOf(sinceMs), endTime: timeOf(atMs) };
   const attributesOf = (own: string): Attributes => attributes(own, labels);

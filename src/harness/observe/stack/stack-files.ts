@@ -1,4 +1,4 @@
-// Writes a stack: the files with which Docker Compose runs Prometheus, Grafana and Jaeger.
+// Writes the dashboard stack: the files with which Docker Compose runs Prometheus, Grafana and Jaeger.
 
 import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

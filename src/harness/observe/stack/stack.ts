@@ -9,7 +9,10 @@ import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { readSavedText } from '../../../runtime/saved-text.ts';
 import { writeWhole } from '../../result/whole-file.ts';
 
-/** A label in the configuration of the stack's Prometheus. It tells that Prometheus from any other program on the same port. */
+/**
+ * A label in the configuration of the stack's Prometheus. It shows that the program on the port is this Prometheus, and not some
+ * other program.
+ */
 export const STACK_LABEL = 'windtunnel_stack';
 export const FIRST_PORT = 7_430;
 const HOST = '127.0.0.1';
@@ -70,8 +73,8 @@ export async function writeStackNote(path: string, stack: Stack): Promise<void> 
 export type Answering = Readonly<Record<'prometheus' | 'grafana' | 'jaeger', boolean>>;
 
 /**
- * Finds out which programs of the stack respond. The others are tried only if the Prometheus is the stack's, because
- * other programs may use their ports now.
+ * Finds out which programs of the stack respond. Grafana and Jaeger are tried only if the stack's own Prometheus responds.
+ * Otherwise the stack is down, and other programs may use its ports now.
  */
 export async function answering(stack: Stack): Promise<Answering> {
   const says = async (program: keyof Answering, path: string, text: string): Promise<boolean> => {

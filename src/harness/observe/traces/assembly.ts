@@ -63,8 +63,8 @@ function missingParents(spans: readonly ReceivedSpan[]): string[] {
 }
 
 /**
- * Lists the missing children of a span. A successful attempt needs a span at a node, and a committed write needs one
- * for each disk that it names.
+ * Lists the missing children of a span. A successful attempt needs a span at a node, and a committed write needs a span for each
+ * disk that it names.
  */
 function missingBelow(span: ReceivedSpan, children: SpanChildren): string[] {
   if (span.error !== undefined) return [];

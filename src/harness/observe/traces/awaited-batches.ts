@@ -14,7 +14,7 @@ export const USUAL_DELAY_MS = 5_000 + MARGIN_MS;
 export class BatchDelay {
   #longestMs: number | undefined;
 
-  /** Undefined until the system has sent a span. */
+  /** Longest delay so far, plus a margin. Undefined until the system has sent a span. */
   get longestMs(): number | undefined {
     return this.#longestMs === undefined ? undefined : this.#longestMs + MARGIN_MS;
   }
@@ -29,7 +29,7 @@ export class BatchDelay {
   }
 }
 
-/** Returns the addresses that sent a span for a request of the load in this trace. */
+/** Returns the server addresses of the load's requests in this trace for which a server span has arrived. */
 export function addressesWithSpans(trace: AssembledTrace): string[] {
   return requestsOf(trace).served.map(addressOf);
 }

@@ -1,5 +1,5 @@
-// Finds the spans that each span waited for. A parent only says which span started some work. A queued job or a call
-// that is not awaited has a parent too, but must not be blamed for the response time.
+// Finds the spans that each span waited for. A parent only says which span started some work. A queued job or a call that is not
+// awaited has a parent too, but does not add to the parent's response time.
 
 import { type AssembledTrace, SpanChildren } from './assembly.ts';
 import { isElsewhere, type Placed, placeChild, placeRoot } from './placement.ts';
@@ -39,8 +39,8 @@ function startedBy(parent: Placed, children: SpanChildren): Placed[] {
 }
 
 /**
- * Whether a framework's span only wraps other work, and so gets no part of its own. A middleware counts as such only if
- * the rest of the request runs inside it.
+ * Whether a framework's span only wraps other work, and so gets no row of its own in the response time breakdown. A middleware
+ * counts as a wrapper only if the rest of the request runs inside it.
  */
 function isOnlyAround(span: ReceivedSpan, siblings: readonly ReceivedSpan[], children: SpanChildren): boolean {
   const layer = layerOf(span);
@@ -59,7 +59,7 @@ function isOnlyAround(span: ReceivedSpan, siblings: readonly ReceivedSpan[], chi
 function isAwaited(child: Placed, parent: Placed, isCutOff: boolean): boolean {
   const [{ span }, { span: above }] = [child, parent];
   if (!isForeign(span)) return true;
-  // The sender of a message does not wait until it is processed.
+  // The sender of a message does not wait until the message is processed.
   const [isReceived, isSent] = [span.kind === 'consumer', above.kind === 'producer'];
   if (isElsewhere(span, above) ? isReceived || isSent : isReceived && isSent) return false;
   if (span.kind === 'server' && above.kind === 'client') return true;

@@ -42,7 +42,7 @@ export interface GatherOptions {
   readonly ask: (traceIds: readonly string[]) => Promise<void>;
   /** Like `ask`, for a trace store such as Jaeger, which has the spans only after the system has sent its last batch. */
   readonly read?: ((traceIds: readonly string[]) => Promise<void>) | undefined;
-  /** Whether the user said that the system sends spans. If so, `gather` waits for them even if none has arrived yet. */
+  /** Whether the user said that the system sends spans. If so, `gather` waits for spans even if no span has arrived yet. */
   readonly expectsSpans?: boolean;
   /** Returns spans of a chosen operation that are known without asking a process. Default: none. */
   readonly ownSpans?: (operation: EndedOperation) => readonly ReceivedSpan[];
@@ -171,9 +171,8 @@ export class TraceCollection {
   }
 
   /**
-   * Writes the file of the traces that `gather` chose, and returns the summary. Call it when the
-   * members have stopped, because many send their last spans then. If the file cannot be written,
-   * its spans count as lost.
+   * Writes the file of the traces that `gather` chose, and returns the summary. Call it after the members have stopped, because
+   * many members send their last spans as they stop. If the file cannot be written, its spans count as lost.
    */
   async finish(options: FinishOptions): Promise<ScenarioTraces> {
     const all = this.#assembled((traceId) => withoutSecrets(this.#store.spansOf(traceId)));
@@ -222,7 +221,7 @@ export class TraceCollection {
 
   #receive(spans: readonly ReceivedSpan[]): number {
     this.#delay.note(spans, this.#clock.wallTime());
-    // Register new candidates first. Otherwise a burst of spans could push their spans out of the store's buffer.
+    // Register new candidates first. Otherwise a burst of spans could push the candidates' spans out of the store's buffer.
     this.keepCandidates();
     this.#onSpans?.(spans);
     return this.#store.add(spans);
@@ -244,7 +243,7 @@ export class TraceCollection {
       const unserved = requestsWithoutSpans(trace, served);
       const missing = [
         ...trace.missing,
-        // A request that was cancelled may never have reached the server.
+        // A cancelled request may never have reached the server, so its server span does not count as missing.
         ...(unserved.some((request) => !wasGivenUp(request)) ? ["the service's span of the request"] : []),
         ...(this.#store.hasHoles(trace.traceId) ? ['spans that the receiver had no room for'] : []),
       ];

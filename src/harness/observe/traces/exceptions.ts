@@ -11,7 +11,10 @@ const MAX_CHARACTERS = 300;
 
 type Recorded = Omit<RecordedException, 'traces'> & { readonly depth: number };
 
-/** Returns the exceptions, the most frequent first. Among equals, the innermost comes first, because it began the failure. */
+/**
+ * Returns the exceptions, the most frequent first. Among equally frequent exceptions, the one from the innermost span comes
+ * first, because it began the failure.
+ */
 export function exceptionsOf(traces: readonly AssembledTrace[]): RecordedException[] {
   return [...Map.groupBy(traces.flatMap(ofTrace), keyOf).values()]
     .map((alike) => ({ ...(alike[0] as Recorded), traces: alike.length }))
@@ -27,7 +30,10 @@ function keyOf({ service, type, message }: Recorded): string {
   return JSON.stringify([service, nameWithoutLiterals(message) || type]);
 }
 
-/** Returns the exceptions of one trace, each once, although every span through which an exception passes records it again. */
+/**
+ * Returns the exceptions of one trace, without duplicates. Duplicates arise because every span through which an exception passes
+ * records it again.
+ */
 function ofTrace({ spans }: AssembledTrace): Recorded[] {
   const byId = new Map(spans.map((span) => [span.spanId, span]));
   const all = spans

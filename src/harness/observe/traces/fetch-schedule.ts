@@ -1,5 +1,5 @@
-// Decides when to fetch the spans of chosen traces. A fetch slows the system under load, and most
-// early choices are replaced later. So we wait as long as the processes safely hold their spans.
+// Decides when to fetch the spans of chosen traces. A fetch slows the system under load, and most traces that are chosen early
+// are replaced later. So a fetch is put off for as long as the processes can safely keep their spans.
 
 /** Call `FetchSchedule.isDue` this often. */
 export const TICK_MS = 1_000;
@@ -9,8 +9,8 @@ const MAX_TICKS = 10;
 /** Fetch at the latest after this many operations. It is a quarter of the number of writes whose spans a node keeps. */
 const MAX_OPERATIONS = 8_192;
 /**
- * Frequent fetching begins this long before a fault. That allows two fetches, because followers have their spans only
- * after the leader was asked.
+ * Frequent fetching begins this long before a fault. That allows two fetches, and two are needed because Raft followers have
+ * their spans only after the leader was asked.
  */
 const BEFORE_FAULT_MS = 2.5 * TICK_MS;
 
@@ -47,8 +47,8 @@ export class FetchSchedule {
     const { faultsAtMs, hasUnknownWork } = this.#options;
     const isFaultNear = isFaultLasting || faultsAtMs.some((atMs) => atMs >= nowMs && atMs <= nowMs + BEFORE_FAULT_MS);
     const waited = ++this.#ticks - this.#fetchedAtTick;
-    // Fetch early, and double the pause each time. If the first fetch came after V8 had optimized a node's stream code, V8 would
-    // have to compile that code again.
+    // Fetch early, and double the pause each time. A late first fetch would come after V8 has optimized a node's stream code, and
+    // would make V8 compile that code again during the measurement.
     const isLate = waited >= Math.min(this.#fetchedAtTick, MAX_TICKS) || this.#operations >= MAX_OPERATIONS;
     if (!hasUnknownWork && !isFaultNear && !isLate) return false;
     this.#fetchedAtTick = this.#ticks;

@@ -2,7 +2,7 @@
 
 /** Longest name of a part, without its service. */
 const MAX_CHARACTERS = 160;
-/** Maximum length of a list of columns. A longer one would push the table's name out of sight. */
+/** Maximum length of a list of columns. A longer one would push the table's name out of the shortened statement. */
 const MAX_COLUMN_CHARACTERS = 30;
 
 const COMMENT = String.raw`--[^\n]*|/\*.*?(?:\*/|$)`;

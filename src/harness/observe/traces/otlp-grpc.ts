@@ -1,5 +1,5 @@
-// OTLP over gRPC: three methods, each with one message in and one out. Node's own HTTP/2 suffices
-// for that, shares the limits of the receiver, and spares every run the loading of a gRPC library.
+// OTLP over gRPC: three methods, each with one message in and one out. Node's own HTTP/2 server is enough for that. It can share
+// the receiver's limits, and no run has to load a gRPC library.
 
 import { createServer, type Http2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { systemClock } from '../../../runtime/clock.ts';

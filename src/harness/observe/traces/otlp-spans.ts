@@ -140,7 +140,8 @@ function attributesOf(fields: Fields, at: string): Record<string, AttributeValue
     valueOf(attribute['key'], objectOf(attribute['value'] ?? {}, `${place}.value`), `${place}.value`),
   ]);
   const cuts = ['attributes', 'events', 'links'].filter((name) => Array.isArray(fields[name]) && fields[name].length > MAX_ITEMS);
-  // The note replaces the last allowed attribute, so that it is not cut off when the stored span is read again.
+  // The note about the truncation replaces the last allowed attribute. As an extra attribute, it would itself be dropped when the
+  // stored span is read again.
   if (cuts.length > 0) entries.splice(MAX_ITEMS - 1, 1, [CUT, `more than ${MAX_ITEMS} ${cuts.join(', ')}`]);
   return Object.fromEntries(entries);
 }

@@ -1,5 +1,5 @@
-// Breaks response time down by part, averaged over the requests near each percentile, and over
-// those that failed in the same way.
+// Breaks response time down into parts, such as statements and calls. The breakdown is averaged over the requests near each
+// percentile, and over the requests that failed with the same error code.
 
 import { sum } from '../../../runtime/sum.ts';
 import { inOrder, isKnownPart } from '../../result/path-parts.ts';
@@ -44,8 +44,8 @@ export function pathShares(all: readonly PathOfTrace[]): CriticalPath[] {
 }
 
 /**
- * Returns an entry for each load, phase and error code. Incomplete traces count only if there is
- * no other, because a server may never end the span of a request that hangs.
+ * Returns an entry for each load, phase and error code. Incomplete traces count only if there is no complete trace. They are
+ * needed then, because a server may never end the span of a request that hangs.
  */
 export function failedPaths(all: readonly PathOfTrace[]): FailedPath[] {
   const failed = all.filter(({ keptFor }) => keptFor.includes('fail') || keptFor.includes('info'));

@@ -22,9 +22,9 @@ export function placeRoot(span: ReceivedSpan, originMs: number): Placed {
 }
 
 /**
- * Places a child on the axis of its parent, or the root of a batch below a span that links to it. Within one process,
- * the clock decides. A span of another process is moved only where its times are impossible: a server works after it
- * was called, and before its response arrives.
+ * Places a child on the axis of its parent, or the root of a batch below a span that links to it. Spans of the same process keep
+ * their times, because they share a clock. A span of another process is moved only where its times are impossible: a server works
+ * after it was called, and before its response arrives.
  */
 export function placeChild(span: ReceivedSpan, parent: Placed, siblings: readonly ReceivedSpan[] = []): Placed {
   let { shiftMs } = parent;

@@ -22,7 +22,7 @@ export function receivedSpans(spans: readonly Span[], resource: ResourceAttribut
   return spans.map((span) => ({ ...span, service, instance, resource, scope: OWN_SCOPE }));
 }
 
-/** Hides secrets in spans before they are stored or sent on. Spans that shared a resource object still do. */
+/** Hides secrets in spans before they are stored or sent on. Spans that shared a resource object share its cleaned copy. */
 export function withoutSecrets(spans: readonly ReceivedSpan[]): ReceivedSpan[] {
   return spans.map((span) => {
     const resource = shownResources.get(span.resource) ?? attributesWithoutSecrets(span.resource);

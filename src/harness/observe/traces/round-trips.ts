@@ -1,5 +1,5 @@
-// Measures the network between the load and a service on another machine. A TCP handshake takes one
-// round trip and needs no work of the service, so the quickest one is close to the network's time.
+// Measures the network between the load and a service on another machine. A TCP handshake takes one round trip and needs no work
+// of the service, so the quickest handshake is close to the network's time.
 
 import type { Exchange } from '../../workloads/operation.ts';
 
@@ -24,7 +24,8 @@ export class RoundTrips {
   msOf(load: string, { line }: Exchange): number | undefined {
     const least = this.#least.get(load);
     if (least === undefined || line === undefined || LOOPBACK.test(line.url)) return undefined;
-    // The first handshake includes the DNS lookup. The time to the first byte is also an upper bound for the round trip.
+    // Take the smaller of two upper bounds for the round trip. The handshake alone may be too long, because the first handshake
+    // includes the DNS lookup.
     return Math.min(least.connectMs, least.firstByteMs);
   }
 }

@@ -1,7 +1,6 @@
-// Chooses the traces to keep during the load, before the percentiles are known. For each load and
-// phase these are the slowest requests, some failures, and a few requests from each narrow band of
-// response times. The latter are sampled uniformly from the whole phase, so that in the end there
-// are some near every percentile.
+// Chooses the traces to keep during the load, before the percentiles are known. For each load and phase these are the slowest
+// requests, some failures, and a few requests from each narrow band of response times. The requests in the bands are sampled
+// uniformly from the whole phase, so that in the end there are traces near every percentile.
 
 import type { Random } from '../../../runtime/random.ts';
 import type { KeptTrace, Phase } from '../../result/schema.ts';
@@ -73,7 +72,7 @@ export class TraceSelection {
   readonly #random: Random;
   readonly #limits: SelectionLimits;
   readonly #strata = new Map<string, Map<Phase, Stratum>>();
-  /** Reference count of each candidate, which may be among the slowest and in a band. */
+  /** Reference count of each candidate. One trace may be both among the slowest and in a band of response times. */
   readonly #places = new Map<string, number>();
   /** Candidates that `take` has not returned yet. */
   #fresh = new Set<string>();

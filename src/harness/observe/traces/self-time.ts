@@ -1,5 +1,5 @@
-// Names the self time of a span: the time in which it waited for none of its children. Where nothing measured that time, the name
-// says where it was spent, and claims no cause.
+// Names the self time of a span: the time in which it waited for none of its children. If no measurement explains that time, the
+// name only says where the time was spent, and claims no cause.
 
 import type { SpanName } from '../../../telemetry/catalogue.ts';
 import type { PathPart } from '../../result/schema.ts';
@@ -65,8 +65,8 @@ export function divisionOf(gap: Gap): Division {
 }
 
 /**
- * Returns the part for a span of the system under test. For a server span it also names the calling service, unless the
- * load called.
+ * Returns the breakdown part for a span of the system under test. For a server span, the part also names the calling service,
+ * unless the caller is the load generator.
  */
 export function labelOf(span: ReceivedSpan, parent: ReceivedSpan | undefined): PartLabel {
   return span.kind === 'server' ? { ...describeSpan(span), ...callerOf(parent) } : describeSpan(span);
@@ -123,7 +123,7 @@ function withoutSpans({ of: { span }, fromUs, toUs }: Gap): Division {
   return { first: [{ label: NETWORK, ms: roundTripMsOf(span) }], rest: hasTotal ? outside : OTHER, last };
 }
 
-/** Returns the part for a retry pause, if the gap lies between a failed call and another one like it. */
+/** Returns the part for a retry pause, if the gap lies between a failed call and a repetition of that call. */
 function pauseOf({ of: { span }, previous, next }: Gap): PartLabel | undefined {
   if (previous?.span.kind !== 'client' || next === undefined || !hasFailed(previous.span)) return undefined;
   const { part, name = '' } = describeSpan(previous.span);

@@ -15,9 +15,9 @@ const TOTAL = /^total([_.-]?(time|duration))?$/i;
 const ROUNDING = 1.02;
 
 /**
- * The header does not say which metrics contain others. A metric named `total` is taken to contain
- * the rest. So is the longest, if the sum of all exceeds the available time. A metric that is
- * longer than the request is left out: it comes from a cache, or adds up work that ran in parallel.
+ * The header does not say which metrics contain others. A metric named `total` is taken to contain the rest. The longest metric
+ * is also taken to contain the rest, if the sum of all metrics exceeds the available time. A metric that is longer than the
+ * request is left out: it comes from a cache, or adds up work that ran in parallel.
  */
 export function serverTimesOf(header: string, requestMs: number): ServerTimes {
   const all = parseServerTiming(header)

@@ -52,7 +52,7 @@ class Asked {
       try {
         this.#onSpans(await this.#source.take(traceIds));
       } catch {
-        // The process may be paused, and still have the spans when it continues.
+        // Keep the ids for the next request. The process may only be paused, and still have the spans when it continues.
         for (const id of traceIds) this.#next.add(id);
         return;
       }
@@ -72,7 +72,8 @@ export class SpanSources {
 
   constructor(sources: readonly SpanSource[], onSpans: (spans: readonly ReceivedSpan[]) => void) {
     const receive = (spans: readonly ReceivedSpan[]) => {
-      // A paused leader may respond, and inform its followers, only many calls of `ask` later.
+      // Note the trace when its replication span arrives, not when it is requested. A paused leader may respond, and inform its
+      // followers, only many calls of `ask` later.
       for (const span of spans) if (kindOf(span) === 'raft.replicate') this.#replicated.add(span.traceId);
       onSpans(spans);
     };
@@ -80,9 +81,10 @@ export class SpanSources {
   }
 
   /**
-   * Asks all sources for these traces, and again for those of the previous call. A leader that is asked informs its
-   * followers, which have their spans a moment later. Resolves when each source has responded or failed. A paused
-   * process may delay that. Asks even for no trace, because a process then exports its sampled spans.
+   * Asks all sources for these traces, and again for those of the previous call. The repetition is for Raft followers: a leader
+   * that is asked informs its followers, so their spans are available only a moment later. Resolves when each source has
+   * responded or failed. A paused process may delay that. Sends a request even without trace ids, because each request makes a
+   * process export its sampled spans.
    */
   async ask(traceIds: readonly string[]): Promise<void> {
     const fresh = [...traceIds, ...this.#replicated];

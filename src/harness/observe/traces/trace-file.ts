@@ -19,7 +19,7 @@ const MAX_LINE = 32 * 2 ** 20;
 /** Writes the complete file, or nothing. */
 export async function writeTraces(path: string, traces: readonly AssembledTrace[]): Promise<void> {
   await writeWhole(path, async (file) => {
-    // Unlike `write`, this fails if the disk takes only a part.
+    // Use `appendFile`: unlike `write`, it fails if the disk accepts only a part of the data.
     for (const { spans } of traces) if (spans.length > 0) await file.appendFile(`${encodeJson(spans)}\n`);
   });
 }

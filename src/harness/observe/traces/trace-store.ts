@@ -1,5 +1,6 @@
-// Keeps arrived spans by trace, in limited memory. Spans of wanted traces stay. Others wait in a separate buffer that
-// drops the oldest trace first, because a system may export spans before it is known which are wanted.
+// Keeps arrived spans by trace, in limited memory. Spans of the traces that were requested with `want` are kept. Other spans wait
+// in a separate buffer, because a system may export spans before their trace is requested. That buffer drops the oldest trace
+// first.
 
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -71,7 +72,7 @@ export class TraceStore {
     return this.#spans + this.#waitingSpans;
   }
 
-  /** Keeps spans of these traces from now on, and those that are waiting. */
+  /** Keeps spans of these traces from now on, including their spans that are already in the waiting buffer. */
   want(traceIds: Iterable<string>): void {
     for (const traceId of traceIds) {
       if (this.#kept.has(traceId)) continue;
@@ -125,7 +126,8 @@ export class TraceStore {
     const { spans, bytes: most, spansOfOneTrace } = this.#limits;
     if (this.#spans >= spans || this.#bytes + bytes > most || trace.spans.size >= spansOfOneTrace) {
       this.#dropped++;
-      // A trace that is only too long does not count as having holes. Its remaining spans still show what made it so long.
+      // A trace that only exceeds the limit of spans per trace does not count as having holes. The spans that were kept still
+      // show why it has so many.
       trace.hasHoles ||= trace.spans.size < spansOfOneTrace;
       return;
     }

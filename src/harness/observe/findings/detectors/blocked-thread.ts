@@ -20,8 +20,8 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   const { activity, result, sample } = evidence;
   const { service } = member;
   const own = evidence.steps.filter((step) => step.service === service);
-  // Subtract the thread's usual CPU use, taken from a quiet second. MAX_USUAL caps it, because a service may stall in every
-  // second.
+  // Subtract the thread's usual CPU use, taken from a quiet second. MAX_USUAL caps that value, because a service that stalls in
+  // every second has no quiet second.
   const seconds = readingsOf(member, 'busiestThread', [sample.during]).map(({ value }) => value);
   const usual = Math.min(MAX_USUAL, quantileOf(seconds, 0.1));
   const stalls = silentSteps(own, evidence)
@@ -33,7 +33,8 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   const steps = stalls.map(({ step }) => step);
   const longestMs = largestOf(stalls.map(({ stillMs }) => stillMs));
   if (longestMs < MIN_STALL_MS || !matters(steps, sample) || !isBeyondNoise(steps, evidence)) return [];
-  // A service that waits for its database also has no span activity, and may compute before and after.
+  // Require a step in the service's own code or queue. A service that only waits for its database is silent too, and may use CPU
+  // before and after the wait.
   if (!steps.some(({ kind }) => kind === 'queue' || kind === 'own' || kind === 'internal')) return [];
   const profile = profileOf(result, service);
   const hot = hotFunction(profile);

@@ -25,7 +25,8 @@ export const exception: Detector = {
 
 function fromSpans(evidence: Evidence): Detection[] {
   const { requests, code = '' } = evidence.sample;
-  // If the generator cancelled a request, a later exception in the server may be the effect and not the cause.
+  // Skip requests that the generator cancelled. An exception in the server may then be the effect of the cancellation, and not
+  // the cause of the failure.
   if (/TIMEOUT|DEADLINE|ABORT|CANCEL/.test(code)) return [];
   const all = exceptionsOf(requests.map(({ trace }) => trace)).filter(({ service }) =>
     evidence.activity.services.includes(service),

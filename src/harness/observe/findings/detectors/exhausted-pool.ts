@@ -72,8 +72,8 @@ function shownPool(group: Group, evidence: Evidence): Detection[] {
   );
   const all = activity.executions({ ...process, kind: worst.kind, name });
   const waiting = meanAtOnce(all, waits);
-  // Some pools name the span for taking a connection 'connect'. Unlike opening a new connection,
-  // that is sometimes fast, and the number in use has a limit.
+  // Some pools name the span for taking a connection 'connect'. Two signs tell such a wait from opening a new connection: it is
+  // sometimes fast, and the number of connections in use stays at a limit.
   const isQueue = isFull && waiting >= 1.5 && all.some(({ work }) => work.fastestMs < lengthOf(worst) / 4);
   if (worst.kind === 'connect' && !isQueue) return [];
   const isCalm = !membersOf(evidence.result, service).some((member) => isStrained(member, steps));
@@ -107,7 +107,7 @@ function hiddenPool(group: Group, evidence: Evidence): Detection[] {
   ];
 }
 
-/** Detects an exhausted pool from its own metrics, for services that have no spans for it. */
+/** Detects an exhausted pool from the pool's metrics, for services that send no spans for their pool. */
 function reportedPool(member: MemberResources, { sample, result, steps: all }: Evidence): Detection[] {
   const { service } = member;
   const windows = windowsOf(sample);

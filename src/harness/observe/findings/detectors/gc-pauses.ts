@@ -13,7 +13,7 @@ import { named, percent, profileOf, time } from '../format.ts';
 const HEAVY_OF_ALL_TIME = 0.2;
 /**
  * Garbage collection counts as heavy from this share of the service's busy time. A busy machine slows collections and other work
- * alike, so it does not change the share.
+ * alike, so this share does not depend on the machine's load.
  */
 const HEAVY_OF_BUSY_TIME = 0.4;
 /** Runtimes report a collection after it has ended. */

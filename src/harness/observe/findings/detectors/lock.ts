@@ -87,7 +87,7 @@ function signOfLock(
   evidence: Evidence,
 ): string | undefined {
   const asks = ASKS_FOR_LOCK.test(name);
-  // Statements also wait for each other if the database's CPU is busy.
+  // A busy database CPU also makes statements wait for each other, so waiting is then no sign of a lock.
   const isDatabaseBusy = (evidence.result.memberResources ?? []).some(
     (member) => member.service !== service && meanOf(member, 'cpu', steps) >= 0.7,
   );
@@ -103,13 +103,13 @@ function signOfLock(
   const others = evidence.activity
     .executions({ service, kind: 'statement' })
     .filter(({ fromMs, toMs }) => fromMs > worst.fromMs + marginMs && toMs < worst.toMs - marginMs);
-  // If no other statement finished meanwhile, the whole database may have been stalled.
+  // Require that other statements finished meanwhile. Otherwise the whole database may have been stalled, not just one lock held.
   return released.length >= Math.max(3, 0.8 * piled.length) && spreadMs >= 2 * marginMs && others.length > 0
     ? `${released.length} of them piled up and ended together, while other statements completed.`
     : undefined;
 }
 
-/** Returns the waits for connections and workers that this statement occupies. */
+/** Returns the steps that wait for a connection or a worker, if this statement is what occupies the connections or workers. */
 function waitsBehind({ service, name }: Group, { steps, activity }: Evidence): Step[] {
   const waits = steps.filter((step) => step.service === service && (step.kind === 'pool' || step.kind === 'queue'));
   const holder = holderOf(activity, { service }, waits);

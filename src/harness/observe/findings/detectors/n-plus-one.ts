@@ -60,15 +60,16 @@ function detectionOf(same: readonly Repetition[], { sample }: Evidence): Detecti
     same.map((each) => each.lengthsMs.length),
     0.5,
   );
-  // The load of an N+1 may make requests queue for the service or for a connection. Those waits are
-  // left out of the total, so that they do not hide the N+1.
+  // The load of an N+1 may make requests queue for the service or for a connection. Those waits are left out of the total time,
+  // because they would make the N+1's share look small.
   const working = sample.requests
     .flatMap((request) => request.steps)
     .filter(({ kind, caller }) => kind !== 'pool' && (kind !== 'queue' || caller !== undefined));
   const leastMs = calls >= MANY_CALLS ? MIN_MS_OF_MANY : MIN_MS;
   if (first === undefined || costOf(steps, sample) < leastMs || totalMs(steps) < MIN_SHARE * totalMs(working)) return [];
   const { service, name, kind } = first;
-  // Use the mean call duration, because the report shows the mean below the response time breakdown too.
+  // Use the mean call duration, because the report also shows the mean, below the response time breakdown, and the two numbers
+  // should agree.
   const lengthsMs = same.flatMap((each) => each.lengthsMs);
   const eachMs = sum(lengthsMs) / lengthsMs.length;
   // The response time breakdown shows the time between the calls as the service's self time ('own time').

@@ -89,7 +89,10 @@ function isLoop(calls: readonly Execution[]): boolean {
   return new Set(requests.map(({ length }) => length)).size === 1 && largestOf([...successes]) > 1;
 }
 
-/** Returns the steps from the first failed attempt to the start of the last attempt, or to its end if it failed too. */
+/**
+ * Returns the steps from the first failed attempt to the start of the last attempt, or to the end of the last attempt if that
+ * failed too.
+ */
 function stepsOfAttempts({ trace, kept }: Request, part: string, { steps, result }: Evidence): Step[] {
   const originMs = Date.parse(result.startedAt);
   const attempts = trace.spans.filter((span) => isForeign(span) && labelOf(span).part === part);

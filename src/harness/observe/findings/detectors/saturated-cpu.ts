@@ -80,8 +80,8 @@ function ofCalled({ member, service }: MemberResources, limit: string, { activit
 }
 
 /**
- * Says which CPU limit the member has reached. Undefined if it reached none, or if other programs
- * kept it from running.
+ * Says which CPU limit the member has reached. Undefined if it reached no limit, or if other programs kept the member from
+ * running.
  */
 function limitWords(member: MemberResources, { result, sample }: Evidence): string | undefined {
   const windows = windowsOf(sample);
@@ -105,8 +105,8 @@ function limitWords(member: MemberResources, { result, sample }: Evidence): stri
 }
 
 /**
- * Whether the member shares its core with other programs, and would be slow without them too. False
- * if an earlier finding, such as an N+1, already explains its work.
+ * Whether the member shares its core with other programs, and would be slow even with a core of its own. False if an earlier
+ * finding, such as an N+1, already explains the member's work.
  */
 function isHeavyAndStarved(member: MemberResources, requestMs: number, { sample, steps }: Evidence): boolean {
   const windows = windowsOf(sample);
@@ -125,7 +125,8 @@ function cpuPerRequestMs(service: string, { result, sample, activity }: Evidence
 }
 
 /**
- * Returns the steps spent in the service's own code, if its CPU time accounts for most of their duration. Otherwise returns none.
+ * Returns the steps spent in the service's own code, if the service's CPU time accounts for most of their duration. Otherwise
+ * returns an empty list.
  */
 function computingSteps(member: MemberResources, requestMs: number, { activity, sample, steps }: Evidence): Step[] {
   const { service } = member;
@@ -150,8 +151,8 @@ function computingSteps(member: MemberResources, requestMs: number, { activity, 
 /** Returns the steps that take longer because the service has no CPU left. */
 export function stepsHeldUpBy(service: string, { steps, activity, sample }: Evidence): Step[] {
   if (!activity.services.includes(service)) return steps.filter(({ part }) => part === 'other');
-  // The service reads responses late, so all its calls seem slow. Only a call that is far slower
-  // than the rest is really slow.
+  // A service without free CPU reads responses late, so all its calls seem slow. Only a call that is far slower than the rest is
+  // really slow.
   const calls = activity.executions({ service }).filter((each) => each.work.kind !== 'own' && overlapMs(each, sample.during) > 0);
   const usualMs = 3 * quantileOf(calls.map(lengthOf), 0.9);
   return steps.filter((step) => {

@@ -30,18 +30,19 @@ function detectionOf({ service, steps, worst }: Group, evidence: Evidence): Dete
   if (!matters(steps, sample) || !isBeyondNoise(steps, evidence)) return [];
   if (membersOf(result, service).some((member) => isStrained(member, steps))) return [];
   const waitMs = costOf(steps, sample);
-  // A distant network or a slow proxy delays every request. With too few workers, the first requests are still fast.
+  // Rule out a distant network or a slow proxy. Those delay every request, whereas with too few workers the first requests are
+  // still fast.
   const fastest = result.statistics.filter(({ load, outcome }) => load === sample.load && outcome === 'ok');
   if (fastest.every(({ responseTime }) => responseTime.min > sample.meanMs - waitMs / 2)) return [];
   const waits = steps.filter((step) => activity.covers(step));
   const served = activity.executions({ service, kind: 'own' });
   const limit = limitOf(served, waits);
-  // An event loop accepts any number of requests. If it handles one at a time, it is blocked and
-  // does not lack workers.
+  // An event loop accepts any number of requests. So a Node.js service that handles one request at a time has a blocked event
+  // loop, not too few workers.
   if (limit === undefined || (limit === 1 && worst.waitsFor?.resource['telemetry.sdk.language'] === 'nodejs')) return [];
   const eachMs = sum(served, lengthOf) / served.length;
   const holder = holderOf(activity, { service }, waits);
-  // The calling service may have set the limit, with its pool of connections.
+  // The limit on concurrent requests may instead come from the calling service's connection pool.
   const or = worst.caller === undefined ? '' : `, or ${named(worst.caller)} has too few connections to it`;
   // Outside Node.js, the spans cannot tell a single worker from a blocked event loop.
   const isUndecided = limit === 1;
