@@ -5,8 +5,8 @@ import { gateBlocks, isQuiet } from '../text/blocks/gate.ts';
 import { COMMENT, renderMarkdown } from './markdown-renderer.ts';
 
 /**
- * Starts with an HTML comment that says whether anything changed, so that a script can comment
- * only on changes. Ends in a newline. Subjects that did not change are folded away.
+ * Starts with an HTML comment that says whether anything changed, so that a script can comment only on changes. Ends in a
+ * newline. Benchmarks and scenarios that did not change are folded away.
  */
 export function renderGateMarkdown(gate: Gate): string {
   return `<!-- windtunnel: ${hasNews(gate) ? 'changed' : 'unchanged'} -->\n\n${renderMarkdown(gateBlocks(gate), COMMENT)}`;

@@ -1,5 +1,5 @@
-// JUnit XML, for the test reports of CI servers. It fits the schemas of both Ant and Jenkins.
-// A `failure` says that the system did something wrong, an `error` that the run could not tell.
+// JUnit XML, for the test reports of CI servers. It fits the schemas of both Ant and Jenkins. A `failure` says that the system
+// did something wrong, and an `error` says that the run could not decide.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { noSuccessWords } from '../text/loads-table.ts';
@@ -43,7 +43,9 @@ export const junit: Reporter = {
   },
 };
 
-/** Returns a suite with one case that follows the exit code, so that the report fails whenever the run does. */
+/**
+ * Returns a suite with one case whose outcome is given by the run's exit code, so that the report fails whenever the run does.
+ */
 function runSuite(run: Run): Suite {
   const { passed, words, reasons } = outcomeOf(run);
   const isFailure = [EXIT.violated, EXIT.thresholds, EXIT.regression].some((code) => code === run.exit.code);
@@ -77,7 +79,7 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
       lines: [fault.reason],
     })),
   ];
-  // A case that passed in an incomplete or invalid scenario might have failed in a complete and valid one.
+  // Do not trust passed cases in an incomplete or invalid scenario. They might have failed in a complete and valid run.
   const doubt = status !== 'complete' ? 'the scenario ended early' : invalid.length > 0 ? 'the scenario is invalid' : undefined;
   const doubted = (each: Case): Case =>
     doubt === undefined || each.outcome !== 'passed'
@@ -169,7 +171,9 @@ function microCase({ id, status, error, nanoseconds, samples, operationsPerSampl
   };
 }
 
-/** Numbers repeated names. GitLab keeps only one of the cases that have the same name. */
+/**
+ * Makes names unique by appending ' (2)', ' (3)' and so on. If several cases have the same name, GitLab keeps only one of them.
+ */
 function numbered<T extends { readonly name: string }>(all: readonly T[]): T[] {
   const taken = new Set<string>();
   return all.map((each) => {
@@ -196,7 +200,7 @@ function suiteLines({ name, startedAt, durationMs, properties = {}, ...suite }: 
     skipped: having('skipped').length,
     time: seconds(durationMs),
   });
-  // Ant's schema does not allow output in a case that passed, so its observation goes into the suite.
+  // Ant's schema does not allow output in a case that passed, so what such a case measured goes into the suite's output.
   const observed = having('passed').map((each) => `${each.name}: ${joinCaseLines(each) || 'yes'}`);
   return [
     `  <testsuite${head}>`,
@@ -213,8 +217,8 @@ function suiteLines({ name, startedAt, durationMs, properties = {}, ...suite }: 
 }
 
 /**
- * Formats one test case. The suite's name and the message are repeated in `classname` and the text, because GitLab shows only
- * those.
+ * Formats one test case. GitLab shows only a case's `classname` and text, so the suite's name is repeated in `classname`, and the
+ * message in the text.
  */
 function caseLine(each: Case, classname: string): string {
   const { name, outcome, durationMs = 0 } = each;

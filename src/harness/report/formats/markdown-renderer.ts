@@ -27,8 +27,8 @@ export interface Destination {
 }
 
 /**
- * A comment on a pull request. The action that posts it (.github/actions/gate/comment.mjs) cuts it
- * to size, and accepts only `<code>` with entities, `<details>`, `<summary>` and `<sub>`.
+ * A comment on a pull request. The action that posts it (.github/actions/gate/comment.mjs) truncates it to GitHub's size limit,
+ * and accepts only `<code>` with entities, `<details>`, `<summary>` and `<sub>`.
  */
 export const COMMENT: Destination = {
   title: ({ emoji, words }) => `**Windtunnel ${emoji} ${words}**`,
@@ -38,7 +38,7 @@ export const COMMENT: Destination = {
 
 const MAX_QUOTE_LENGTH = 400;
 
-/** The summary of a GitHub Actions job. GitHub rejects one that is larger than 1 MiB. */
+/** The summary of a GitHub Actions job. GitHub rejects a summary that is larger than 1 MiB. */
 export const JOB_SUMMARY: Destination = {
   title: ({ emoji, words }) => `## ${emoji} Windtunnel: ${words}`,
   code: (text) => codeSpan(fit(text, MAX_QUOTE_LENGTH)),
@@ -46,8 +46,8 @@ export const JOB_SUMMARY: Destination = {
 };
 
 /**
- * Characters that Markdown or GitHub would interpret. Our own texts never have them, so a string with one is escaped
- * like text from a result.
+ * Characters that Markdown or GitHub would interpret. Our own texts never contain them, so a string that does is escaped like
+ * text from a result.
  */
 const MARKUP = /[<>@#&[\]\\`$|*_~\p{C}]|:\/\/|www\.|GH-\d/iu;
 
@@ -65,7 +65,7 @@ const MARKERS: Readonly<Record<Marker, string>> = {
 
 type Shown = Exclude<Block, Gap | Drawing>;
 
-/** Returns the title, the open blocks, the folded rows of tables, and the footer. Ends in a newline. */
+/** Returns the title, the blocks that are not folded, the folded rows of tables, and the footer. Ends in a newline. */
 export function renderMarkdown(blocks: readonly Block[], to: Destination): string {
   const shown = blocks
     .filter((block) => block.kind !== 'gap' && block.kind !== 'drawing')
@@ -129,7 +129,7 @@ function renderLists(lists: readonly List[], to: Destination): string[] {
   return [lines.join('\n'), ...leftOut(sum(lists, ({ items }) => Math.max(0, items.length - to.maxRows)))];
 }
 
-/** Returns a closed section for each title under which rows are folded. Several tables may share one. */
+/** Returns a collapsed section for each title under which table rows are folded. Several tables may share a section. */
 function foldedSections(blocks: readonly Shown[], to: Destination): string[] {
   const tables = blocks.filter((block) => block.kind === 'table');
   const titles = new Set(tables.flatMap(({ rows }) => rows.flatMap(({ foldedUnder }) => foldedUnder ?? [])));
@@ -148,7 +148,7 @@ function renderTable(table: Table, section: string | undefined, to: Destination)
   const alignments = columns.map(({ align }) => (align === 'left' ? '---' : '--:'));
   const body = rows.slice(0, maxRows).map((row) => renderCells(row, to));
   const isUsed = (_: string, at: number): boolean => heads[at] !== '' || body.some((cells) => cells[at] !== '');
-  // The caption follows the open rows. It is folded only if the whole table is.
+  // The caption goes below the rows that are not folded. If all rows are in one folded section, the caption goes there.
   const hasCaption = caption !== undefined && (section === undefined || rows.length === table.rows.length);
   return [
     [heads, alignments, ...body].map((cells) => `| ${cells.filter(isUsed).join(' | ')} |`).join('\n'),
@@ -190,8 +190,8 @@ function codeElement(text: string): string {
 }
 
 /**
- * Like `codeElement`, but readable as raw text. The result must not be used in a block of HTML.
- * Text that could end the span, its line or its table cell gets a `codeElement`.
+ * Like `codeElement`, but readable as raw text. The result must not be used in a block of HTML. Text that could end the span, its
+ * line or its table cell is formatted by `codeElement` instead.
  */
 function codeSpan(text: string): string {
   return /^\s*$|[`|\\\p{C}\p{Zl}\p{Zp}]/u.test(text) ? codeElement(text) : `\`${text}\``;

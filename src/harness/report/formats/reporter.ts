@@ -18,7 +18,7 @@ export interface Reporter {
   readonly name: string;
   /** Describes the output for help and messages, such as 'the page'. */
   readonly makes: string;
-  /** Name of the output file beside run.json, unless users name one. If absent, the report is printed. */
+  /** Name of the output file beside run.json, used if the user names no file. If absent, the report is printed. */
   readonly defaultFile?: string;
   /**
    * Returns the report, whole or in pieces. Import slow modules inside this function, because every help text loads all

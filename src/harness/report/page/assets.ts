@@ -51,7 +51,7 @@ function readAssets(hasFlames: boolean): Assets {
 }
 
 function flameScripts(): string[] {
-  // d3-selection exports nothing but its main file, which lies in src/.
+  // d3-selection exports only its main file, which lies in src/. Its other files are therefore found relative to that file.
   const file = (main: string, path: string) => readFileSync(join(createRequire(import.meta.url).resolve(main), path), 'utf8');
   const flames = (path: string) => file('d3-flame-graph/package.json', `../${path}`);
   const selection = (path: string) => file('d3-selection', `../../${path}`);

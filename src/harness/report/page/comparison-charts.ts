@@ -14,14 +14,14 @@ import { seriesStyle } from './shades.ts';
 export interface Side {
   /** Name of this result in legends, such as 'base' or 'head'. */
   readonly label: string;
-  /** 0 for the base, then the heads in their order. */
+  /** Position of the result: 0 for the base, then 1, 2, ... for the results that are compared with it. */
   readonly number: number;
   readonly scenario: ScenarioResult;
 }
 
 const MAX_POINTS = 600;
 
-/** The base is grey, so that the heads stand out. */
+/** Returns the line style of one result. The base result is grey, so that the results compared with it stand out. */
 function sideStyle({ label, number }: Side): Omit<ChartSeries, 'values'> {
   return { label, ...(number === 0 ? { colour: 'e', style: 'dashed' } : seriesStyle(number - 1)) };
 }
@@ -57,7 +57,7 @@ function distributionChart(sides: readonly Side[]): ChartData[] {
   });
   const filled = counts.flatMap((each) => [each.findIndex(Boolean), each.findLastIndex(Boolean)]);
   if (filled.includes(-1)) return [];
-  // An empty bucket at either end brings the curves down to zero.
+  // Add an empty bucket at each end, so that the curves come down to zero.
   const [from, to] = [Math.max(0, Math.min(...filled) - 1), Math.min((counts[0]?.length ?? 0) - 1, Math.max(...filled) + 1)];
   const buckets = Array.from({ length: to - from + 1 }, (_, at) => from + at);
   const series = sides.map((side, number): ChartSeries => {
@@ -90,7 +90,7 @@ function courseCharts(sides: readonly Side[], charts: ChartPlaces): ChartData[] 
       ? [{ title, x: 'time', unit, scale, height: 200, group, named: true, at, series }]
       : [];
   };
-  // Both sides must have the same percentile, or the lines would not be comparable.
+  // Choose the highest percentile that all results have. Lines of different percentiles would not be comparable.
   const tail = (['p99', 'p95'] as const).find((name) => points.every((own) => own.some((point) => worst(point, name) !== null)));
   return [
     ...chart('p50', 'ms', (point) => worst(point, 'p50')),

@@ -52,7 +52,9 @@ ${comparisons.map((each, at) => timesSection(each, labelOf(at + 1)))}</main>`.te
   );
 }
 
-/** Shows the outcome of one comparison. A clear slowdown is highlighted, although recorded times never change the exit code. */
+/**
+ * Shows the outcome of one comparison. Times never change a comparison's exit code, but a clear slowdown is still highlighted.
+ */
 function board(comparison: Comparison, label: string): Markup {
   const { base, head, measurements, counts, exit } = comparison;
   const slower = byEffect(measurements).find(({ verdict }) => verdict === 'slower');
@@ -134,7 +136,7 @@ function verdictOf({ verdict, reason }: Measurement): Part {
   ];
 }
 
-/** Draws both values from zero. The larger one has the full length. */
+/** Draws the base and head values as two bars that start at zero. The bar of the larger value has the full length. */
 function bars({ base, head }: Measurement): Part {
   const most = Math.max(base?.value ?? 0, head?.value ?? 0);
   if (base === undefined || head === undefined || most === 0) return undefined;

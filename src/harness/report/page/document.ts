@@ -19,8 +19,8 @@ export interface DocumentOptions {
 }
 
 export function renderDocument({ title, body, data }: PageContent, { skipTo, alsoAllowed }: DocumentOptions): string {
-  // Include the flame graph library if the page has a profile, or is live and may get one. Text from a run cannot match this
-  // search, because its quotation marks are escaped.
+  // Include the flame graph library if the page has a profile, or is a live page that may get a profile later. Text from a run
+  // cannot match this search, because its quotation marks are escaped.
   const { style, script, contentSecurityPolicy } = pageAssets(data.isLive === true || body.includes(' data-flames="'));
   const policy = `${contentSecurityPolicy}${alsoAllowed === undefined ? '' : `; ${alsoAllowed}`}`;
   return markup`<!doctype html>

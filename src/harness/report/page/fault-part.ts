@@ -1,4 +1,4 @@
-// Shows the faults of a scenario, with their proof and effect.
+// Shows the faults of a scenario, with the evidence that each took effect, and its impact on the load.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { describeCosts } from '../text/fault-cost.ts';
@@ -9,7 +9,7 @@ import type { FaultWindow, ScenarioResult, SkippedFault } from '../../result/sch
 import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, figures } from './tables.ts';
 
-/** With more faults than this, only the unproven ones start expanded. */
+/** With more faults than this, only the faults whose effect was not observed start expanded. */
 const OPEN = 4;
 
 export function faultPart(scenario: ScenarioResult): Part {

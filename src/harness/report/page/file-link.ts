@@ -1,4 +1,4 @@
-// Links to files beside run.json, if the page is there too. Otherwise only names them.
+// Creates links to the files beside run.json, if the page is in the same folder. Otherwise shows only the files' names.
 
 import { type Part, markup } from './markup.ts';
 

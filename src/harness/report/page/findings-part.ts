@@ -37,7 +37,7 @@ ${isOpen || list === false ? list : markup`<details class="note"><summary>Eviden
 ${target !== undefined && markup`<p><a class="onward" href="${`#${target}`}">See ${words}</a></p>`}</li>`;
 }
 
-/** Maps the chart that a finding links to, to the member figure that it shows. */
+/** The member figure that each chart shows, by the chart name in a finding's link. */
 const FIGURES: Record<'cpu' | 'memory' | 'gc', MemberFigure> = { cpu: 'cpu', memory: 'memoryBytes', gc: 'gcMsPerSecond' };
 
 /** Returns the ids of the page elements that may show a finding's evidence, the most specific first. */

@@ -42,7 +42,7 @@ export function heatMapPart(scenario: ScenarioResult, charts: ChartPlaces, group
   return charts.addHeatMap(map, `how many operations had which response time, ${each}`);
 }
 
-/** Returns the range of buckets that are not empty. Undefined if all are. */
+/** Returns the range of buckets that are not empty. Undefined if all buckets are empty. */
 function rowsOf(columns: readonly Distribution[]): Pick<HeatMap, 'lowest' | 'highest'> | undefined {
   const buckets = columns.flatMap(({ counts }) => [...counts.keys()].filter((bucket) => (counts[bucket] as number) > 0));
   if (buckets.length === 0) return undefined;

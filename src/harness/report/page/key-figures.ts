@@ -11,7 +11,7 @@ import { pointsOf } from './scenario-charts.ts';
 
 export interface KeyFigure {
   readonly name: string;
-  /** Colour of its small chart. */
+  /** Colour of the figure's sparkline. */
   readonly colour: 'ok' | 'bad' | 'p50' | 'p99';
   /** Returns the figure's value, or undefined if it was not measured. */
   readonly value: (entry: Headline) => number | undefined;
@@ -58,7 +58,7 @@ function percentileFigure(name: 'p50' | 'p99', note: KeyFigure['note']): KeyFigu
   };
 }
 
-/** Response times of the successes after the warm-up, or of the warm-up if it is all there is. */
+/** Response times of the successes after the warm-up, or during the warm-up if the scenario has no other phase. */
 export function successTimes({ statistics }: Pick<ScenarioResult, 'statistics'>): LatencyHistogram {
   const isOver = statistics.some(({ phase }) => phase !== 'warmup');
   const times = new LatencyHistogram();

@@ -1,4 +1,5 @@
-// Bundles modules into one classic script. Browsers load no modules from disk.
+// Bundles modules into one classic script. This is needed because browsers do not load ES modules for a page that is opened from
+// disk.
 
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
@@ -42,8 +43,8 @@ function javascriptOf(url: URL): string {
 }
 
 /**
- * Strips TypeScript types, and suppresses Node's warning that this is experimental. The call is synchronous, so no other warning
- * is lost.
+ * Strips TypeScript types, and suppresses Node's warning that this is experimental. All warnings are suppressed during the call,
+ * but it is synchronous, so no other warning can occur meanwhile.
  */
 function withoutTypes(source: string): string {
   const emitWarning = process.emitWarning.bind(process);

@@ -1,4 +1,4 @@
-// Serves the live page of a run, on loopback only. Builds it only while there are viewers.
+// Serves the live page of a run, on loopback only. Builds the page only while a browser has it open.
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { type Listen, listen as listenHere } from '../../../runtime/listen.ts';
@@ -111,7 +111,7 @@ export class LiveServer {
     this.#isHeld = isHeld;
   }
 
-  /** Sends the final page to all viewers, waits at most two seconds for them, and closes. */
+  /** Sends the final page to all viewers, waits at most two seconds for them to receive it, and closes the server. */
   async finish(view: LiveView): Promise<void> {
     this.#stop();
     const viewers = [...this.#viewers];
@@ -129,7 +129,7 @@ export class LiveServer {
   }
 
   #answer({ method, url, headers }: IncomingMessage, response: ServerResponse): void {
-    // Blocks DNS rebinding: a foreign page sends its own host name.
+    // Check the Host header to block DNS rebinding: a page of another site would send that site's host name.
     if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and accepts no other host name`);
     else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'the live page accepts only GET requests');
     else if (this.#getView === undefined) refuse(response, 503, 'the run has not begun');
@@ -173,7 +173,7 @@ export class LiveServer {
       const isOver = view.live.kind === 'over';
       const event: LiveEvent = { ...renderContent(...optionsOf(view)), isOver };
       const text = `data: ${JSON.stringify(event)}\n\n`;
-      // A slow viewer skips updates, but never the last one.
+      // A slow viewer skips updates, but never the final update.
       for (const viewer of this.#viewers) if (!viewer.writableNeedDrain || isOver) viewer.write(text);
     } catch {
       // An error on the page must not end the run. When reloaded, the page shows the reason.

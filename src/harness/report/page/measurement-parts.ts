@@ -122,7 +122,10 @@ export function errorPart(scenario: ScenarioResult): Part {
   return markup`<section class="part"><h3>Errors</h3>${dataTable('Errors', columns, rows)}</section>`;
 }
 
-/** Shows the steps of a rising load, and the knee: the highest rate that held. `chart` is the chart of those steps. */
+/**
+ * Shows the steps of a rising load, and the knee: the highest rate that the system sustained. `chart` is the chart of those
+ * steps.
+ */
 export function saturationPart(saturation: Saturation, chart: Part): Part {
   const { load, operation, limitMs, steps, outcome } = saturation;
   const of = operation === undefined ? load : `${operation} of ${load}`;

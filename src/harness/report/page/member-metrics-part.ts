@@ -48,7 +48,10 @@ export function memberMetricsPart({ memberMetrics = [] }: ScenarioResult, { char
 
 const LABEL = /[^,=]+="(?:[^"\\]|\\.)*"/g;
 
-/** Leaves out the labels that all of several series share, and writes quantiles as percentiles. */
+/**
+ * Returns a series' text for the legend. If a chart has several series, the labels that all of them share are left out. Quantiles
+ * are written as percentiles.
+ */
 function legendOf(labels: string | undefined, { series }: MemberMetric): string | undefined {
   const isShared = (label: string) => series.length > 1 && series.every((each) => each.labels?.includes(label));
   const own = (labels?.match(LABEL) ?? []).filter((label) => !isShared(label));

@@ -9,7 +9,9 @@ import { onLog } from './scenario-charts.ts';
 import type { ScenarioContext } from './scenario-context.ts';
 import { seriesStyle } from './shades.ts';
 
-/** Shows the charts by operation. Absent if the scenario has only one. An operation has the same colour in every chart. */
+/**
+ * Shows the charts by operation. Absent if the scenario has only one operation. An operation has the same colour in every chart.
+ */
 export function operationsPart({ operationTimelines, durationMs }: ScenarioResult, { charts, group }: ScenarioContext): Part {
   if (operationTimelines === undefined) return undefined;
   const { intervalMs, operations } = operationTimelines;

@@ -55,7 +55,7 @@ const UNDER_WAY = markup`<p class="note">in progress: the verdicts come when its
 
 function outcome(run: Run): Markup {
   const { exit, status, scenarios } = run;
-  // With one scenario, its section already starts with the reasons why it is invalid.
+  // If there is only one scenario, leave out the reasons why it is invalid. The scenario's section already starts with them.
   const { passed, words, reasons } = outcomeOf(run, scenarios.length === 1 ? 'invalid' : undefined);
   return outcomeBanner(passed ? 'good' : 'bad', words, exit.code, [
     reasonList(reasons),
@@ -95,7 +95,7 @@ function inShort(scenario: ScenarioResult, at: number): Markup {
 ${finding !== undefined && markup`<p>${withNames(finding.sentence)}</p>`}</div>`;
 }
 
-/** Whether the verdict belongs at the top of the page. Those that are 'unchecked' or 'partial' do not. */
+/** Whether the verdict belongs at the top of the page. Verdicts that are 'unchecked' or 'partial' do not. */
 function isAsked({ mood }: ShownVerdict): boolean {
   return mood !== 'faint';
 }
@@ -105,7 +105,7 @@ function verdictList(scenario: ScenarioResult, at: number): Markup {
   return markup`<dl class="answers">${asked.map((verdict) => verdictCell(verdict, at))}</dl>`;
 }
 
-/** The verdicts that the top of the page leaves out, with the reason why each is open. */
+/** The verdicts that the top of the page leaves out, with the reason why each was not decided. */
 export function unaskedPart(scenario: ScenarioResult, at: number): Part {
   const open = verdictsOf(scenario).filter((verdict) => !isAsked(verdict));
   if (open.length === 0) return undefined;

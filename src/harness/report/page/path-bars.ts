@@ -17,7 +17,7 @@ type Bar = Omit<CriticalPath, 'bucket'> & { readonly head: string; readonly hasF
 /** Returns the class that gives a part its colour. */
 export type PartClass = (part: PathPart) => string;
 
-/** Number of classes in traces.css for parts that the system has named. */
+/** Number of colour classes in traces.css for the parts of the breakdown that come from the tested system's own spans. */
 const OWN_COLOURS = 16;
 /** Widths in SVG units: of a figure's longest bar, and of the shortest bar that is still visible. */
 const WIDTH = 1_000;
@@ -45,7 +45,10 @@ export function pathBars(traces: Breakdowns): Part {
 <details class="numbers"><summary>What the parts are</summary><dl class="meanings">${partsOf(bars).map((part) => markup`<dt>${part}</dt><dd>${meaningOf(largestOf(bars, part))}</dd>`)}</dl></details>`;
 }
 
-/** Gives the system's own parts different colours, the largest first. Tiny ones look like `other`. */
+/**
+ * Assigns colours to the parts that come from the tested system's own spans, the largest part first. Parts for which no colour is
+ * left look like `other`.
+ */
 export function partClasses(traces: Breakdowns): PartClass {
   const shares = barsOf(traces).flatMap((bar) => bar.shares.filter(({ part }) => !isKnownPart(part)));
   const own = [...new Set(shares.toSorted((a, b) => b.share - a.share).map(({ part }) => part))].slice(0, OWN_COLOURS);

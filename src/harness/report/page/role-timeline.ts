@@ -28,7 +28,7 @@ interface Stretch {
 /** Draws the timeline. Undefined if no roles are known during the load. */
 export function roleTimeline(scenario: ScenarioResult, moments: Moments, group: number): Markup | undefined {
   const { roles, nodes, durationMs } = scenario;
-  // Members also go down when the run stops them, after the load.
+  // Ignore role changes after the load, because all members go down when the run stops them.
   if (roles.every(({ atMs }) => atMs >= durationMs) || durationMs === 0) return undefined;
   const all = [...new Set([...nodes, ...roles.map(({ node }) => node)])];
   const names = busiest(all, roles);
@@ -50,7 +50,7 @@ ${names.length < all.length && markup`<p class="note">${formatCount(names.length
 </figure>`;
 }
 
-/** Chooses the members with the most changes. Hundreds of empty rows would hide the others. */
+/** Chooses the members with the most role changes. Hundreds of rows without a change would hide the interesting rows. */
 function busiest(names: readonly string[], roles: readonly RoleChange[]): readonly string[] {
   if (names.length <= MAX_ROWS) return names;
   const changes = Map.groupBy(roles, ({ node }) => node);
@@ -84,7 +84,8 @@ function inSeconds(ms: number): number {
 /** Returns the periods of a member's roles. Before its first role change it counts as 'up', from the start or since it joined. */
 function stretchesOf(member: string, { roles, faults, durationMs }: ScenarioResult): Stretch[] {
   const reported = roles.filter((change) => change.node === member).sort((a, b) => a.atMs - b.atMs);
-  // A member without any role change never ran, if the run recorded other members going down when it stopped them.
+  // Draw nothing for a member that never ran. If the run recorded other members going down at its end, a member that ran would
+  // have at least that role change.
   if (reported.length === 0 && roles.some(({ role, atMs }) => role === 'down' && atMs >= durationMs)) return [];
   const firstMs = reported[0]?.atMs ?? Infinity;
   const joined = faults.find(({ kind, nodes, startMs }) => kind === 'join' && nodes.includes(member) && startMs <= firstMs);

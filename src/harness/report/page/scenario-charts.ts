@@ -44,7 +44,8 @@ export function momentsOf({ durationMs, phases, faults, roles, checks }: Scenari
     violations: checks
       .flatMap((check) => {
         const atMs = check.verdict === 'violated' ? violationMs(check) : undefined;
-        // The final reads come after the load, where the chart ends.
+        // Draw a violation from the final reads at the end of the chart. Those reads come after the load, which is all that the
+        // chart covers.
         return atMs === undefined ? [] : [{ atS: seconds(Math.min(atMs, durationMs)), label: `✗ ${nameOfCheck(check)}` }];
       })
       .sort((a, b) => a.atS - b.atS),
@@ -213,7 +214,8 @@ export function instrumentCharts(
     return points.length < 2 ? [] : [{ ...late, at: points.map(({ at }) => at), series: [lag] }];
   }
   const all = [...new Set(generators.flatMap(({ moments }) => moments.map(({ atMs }) => atMs)))].sort((a, b) => a - b);
-  // Leave out the last interval if it is less than half as long as the one before, because it would look like a change.
+  // Leave out the last interval if it is less than half as long as the interval before it. Its figures would wrongly look like a
+  // change in the generator's load.
   const starts = all.filter((start, number) => number === 0 || durationMs - start >= (start - (all[number - 1] as number)) / 2);
   if (starts.length < 2) return [];
   // Plot each interval at its middle. It lasts until the next one starts.
@@ -290,7 +292,7 @@ function series(
   return { label, colour, style, values: points.map(value) };
 }
 
-/** Returns the largest value among a point's seconds, because percentiles cannot be averaged. */
+/** Returns the largest value among a point's seconds. The maximum is used because percentiles cannot be averaged. */
 export function worst({ seconds: all }: Point, name: 'p50' | 'p95' | 'p99' | 'max' | 'lagMax'): number | null {
   const values = all.flatMap((second) => (name === 'max' || name === 'lagMax' ? second[name] : percentileOf(second, name)) ?? []);
   return values.length === 0 ? null : onLog(Math.max(...values));

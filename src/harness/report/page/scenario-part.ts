@@ -87,7 +87,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   ];
 }
 
-/** Renders one scenario. If it is not the run's only one (`isAlone`), it gets its own list of section links. */
+/** Renders one scenario. If the run has several scenarios (`isAlone` is false), each gets its own list of section links. */
 export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioContext, 'group'>, isAlone: boolean): ScenarioPart {
   const context = { ...given, group: given.charts.addGroup(momentsOf(scenario)) };
   const { number, link, isUnderWay } = context;

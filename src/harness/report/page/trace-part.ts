@@ -13,7 +13,7 @@ import { type Markup, markup, type Part, trusted } from './markup.ts';
 import { type PartClass, partClasses, pathBars } from './path-bars.ts';
 import { waterfall } from './waterfall.ts';
 
-/** Spans of a scenario by trace, including batches. */
+/** The spans of a scenario's trace file, by trace id. */
 export type ScenarioSpans = ReadonlyMap<string, readonly ReceivedSpan[]>;
 
 export interface TraceContext {
@@ -83,8 +83,8 @@ ${own.map(({ part }) => part)}</details>`;
 }
 
 /**
- * Sorts traces by usefulness. Those that findings link to come first, then one for each reason, load and phase in turn. The
- * warm-up comes last.
+ * Sorts traces by usefulness. Traces that findings link to come first. The others take turns: one trace for each load, phase and
+ * reason for keeping it, then a second for each, and so on. The warm-up comes last.
  */
 function byUse(list: readonly KeptTrace[], linked: readonly string[]): KeptTrace[] {
   const counts = new Map<string, number>();

@@ -35,7 +35,9 @@ ${refusedPart(trends)}
   );
 }
 
-/** Sorts possible changes first, then long series. A single point is not plotted. */
+/**
+ * Sorts the series for plotting: first those with possible changes, then the longest. A series with a single point is left out.
+ */
 function byInterest(series: readonly Trend[]): Trend[] {
   const changes = (each: Trend) => each.changes?.length ?? 0;
   return series

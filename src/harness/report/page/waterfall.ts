@@ -78,7 +78,7 @@ function topsOf(spans: readonly ReceivedSpan[]): readonly ReceivedSpan[] {
   return spans.filter(({ parentSpanId }) => parentSpanId === undefined || !ids.has(parentSpanId));
 }
 
-/** Returns the time range of the root, or of all spans if there is none. */
+/** Returns the time range of the root, or of all spans if the trace has no root. */
 function stretchOf({ spans }: AssembledTrace): Stretch {
   const all = rootOf(spans) === undefined ? spans : [rootOf(spans) as ReceivedSpan];
   const fromMs = all.reduce((least, { startMs }) => Math.min(least, startMs), Infinity);

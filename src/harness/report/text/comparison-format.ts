@@ -59,8 +59,8 @@ export function verdictCounts(measurements: Comparison['measurements']): string[
 }
 
 /**
- * Returns the first line of a comparison. Times and failures are not gated, but a large slowdown or many more failures
- * never get a ✓.
+ * Returns the first line of a comparison. Times and failures never change the exit code. Still, the line gets no ✓ if there is a
+ * large slowdown or many more failures.
  */
 export function openingOf({ correctness, exit, measurements, moreFailures = [] }: Comparison): {
   readonly symbol: '✓' | '!' | '?' | '✗';
@@ -86,7 +86,10 @@ export function openingOf({ correctness, exit, measurements, moreFailures = [] }
   return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, ${why}` };
 }
 
-/** Whether a scenario's time cannot be compared, so that a slowdown would go unseen. With few successes, HEAD has no median. */
+/**
+ * Whether a scenario's time cannot be compared, so that a slowdown would go unseen. This includes a missing median in HEAD, which
+ * happens if too few operations succeeded.
+ */
 function isUnjudged({ kind, metric, verdict, head }: Measurement): boolean {
   return kind === 'scenario' && (verdict === 'incomparable' || (head === undefined && metric.endsWith(' p50')));
 }
@@ -102,7 +105,10 @@ function worseningOf({ base, head, better }: Measurement): number {
   return better === 'lower' ? head.value / base.value : base.value / head.value;
 }
 
-/** Whether HEAD is twice as slow, and the machine's speed, the scatter of samples or one unlucky election cannot explain that. */
+/**
+ * Whether HEAD is at least twice as slow, for no harmless reason. Harmless reasons are a slower machine, the scatter of samples,
+ * and one unlucky leader election.
+ */
 function looksMuchSlower(measurement: Measurement): boolean {
   const { ratio = 1, corrected = ratio, ratioInterval, base, better } = measurement;
   const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
@@ -126,7 +132,10 @@ export function causePhrases({ measurements, moreFailures = [], growth = [], new
   return [failures, distinctObstacles, growth.map(growthPhrase), findings].flatMap((all) => all.slice(0, MAX_CAUSES));
 }
 
-/** Returns texts such as 'orders: correctness was violated and is valid'. The exit code covers new violations. */
+/**
+ * Returns texts such as 'orders: correctness was violated and is valid'. New violations are left out, because the reasons for the
+ * exit code name them.
+ */
 export function correctnessTexts({ correctness }: Comparison): string[] {
   return correctness
     .filter(({ head }) => head !== 'violated')
@@ -142,7 +151,9 @@ export function countsText(counts: Comparison['counts']): string {
   return `${total}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`, ...(of('undecided') > 0 ? [`${of('undecided')} undecided`] : [])].join(', ')}`;
 }
 
-/** Explains how the machine's speed was corrected for. Undefined if it is unknown or the same. */
+/**
+ * Explains how the times were corrected for the machine's speed. Undefined if that speed is unknown, or the same in both results.
+ */
 export function speedText({ machine, drift, measurements }: Comparison): string | undefined {
   const limit = measurements.some(({ kind }) => kind === 'scenario')
     ? ' For scenarios, the correction can only make a change smaller.'

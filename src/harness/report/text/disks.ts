@@ -28,7 +28,8 @@ export function neverSyncedWords({ simulatedDisks }: Pick<ScenarioResult, 'simul
   if (careless.length === 0) return undefined;
   const writes = plural(acknowledgedWrites, 'write');
   const names = careless.map(({ member }) => member).join(', ');
-  // If other members synced, they may be the ones that store the data.
+  // Say that these members acknowledged the writes only if no member synced. Otherwise the members that synced may be the ones
+  // that store the data.
   return members.every(({ fsyncs }) => fsyncs === 0)
     ? `${names} acknowledged ${writes} and never synced`
     : `${names} wrote to disk and never synced, while the system acknowledged ${writes}`;

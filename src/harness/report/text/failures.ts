@@ -44,7 +44,7 @@ type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'fa
 
 function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
   const advice = adviceOn(row, scenario);
-  // Some workloads report the timeout themselves. Do not say it twice.
+  // Drop the error message if it only reports the timeout, because the advice says the same.
   const sample = advice?.startsWith(LATE) === true && SAYS_LATE.test(row.sample ?? '') ? undefined : row.sample;
   const parts = [sample, advice].filter((part) => part !== undefined);
   return parts.length === 0 ? row : { ...row, sample: parts.join('; ') };
@@ -91,7 +91,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
   const isRedirect = status >= 300 && status < 400 && name !== 'Not Modified';
   const isInFlow = stepFailures.some((each) => each.load === load && each.code === code);
   const parts = [
-    // The service's own message says more than the name of its status.
+    // Add the name of the HTTP status only if the service sent no message, because a message says more.
     ...(sample === undefined ? [name] : []),
     ...(isRedirect ? ['a redirect to a login page means that the session is not accepted'] : []),
     ...(isRedirect && !isInFlow ? ['followRedirects (-L) follows others, and expectStatus accepts them'] : []),
@@ -100,7 +100,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
   return parts.length === 0 ? undefined : parts.join('; ');
 }
 
-/** Blames a refused connection on a member that ended, or on a fault. Undefined if neither explains it. */
+/** Blames a refused connection on a member whose process ended, or on a fault. Undefined if neither explains it. */
 function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Circumstances): string | undefined {
   const [[fault, ...others], [casualty]] = [faults, casualties];
   if (casualty !== undefined) return `nothing listened there, and ${casualty.member} had ended`;
@@ -138,7 +138,7 @@ function grouped(failures: readonly Failure[]): FailureRow[] {
 
 function rowOf({ load, code, outcome }: Failure, same: readonly Failure[]) {
   const messages = sums(same, ({ message }) => message);
-  // A failure without a message means that some messages were not stored, because results keep only a few for each code.
+  // Results keep only a few distinct messages for each code. A failure without a message means that this limit was reached.
   const isCut = messages.delete(undefined);
   const [first, ...others] = [...messages].sort(([, a], [, b]) => b - a).map(([message]) => message);
   const stack = same.find(({ message, stack: of }) => message === first && of !== undefined)?.stack;

@@ -20,7 +20,7 @@ export function describeCosts(fault: FaultWindow, scenario: Counted): string[] {
   return all.length < 2 ? [] : all.map((cost) => describeCost(cost, scenario));
 }
 
-/** Names the subjects that failed during the fault and its recovery. Undefined if none did. */
+/** Names the operations, requests and checks that failed during the fault and its recovery. Undefined if none did. */
 export function describeFailedSubjects(fault: FaultWindow, scenario: Counted): string | undefined {
   const failing = findCosts(fault, scenario).filter(({ failed }) => failed > 0);
   return failing.length === 0 ? undefined : listInShort(failing.map((cost) => describeCost(cost, scenario)));
@@ -31,8 +31,8 @@ function describeCost({ subject, failed, tried }: Cost, scenario: Counted): stri
 }
 
 /**
- * Counts each subject's failures during the fault and its recovery. A flow's iterations and steps are left out if its
- * requests already show the same.
+ * Counts the failures of each operation, request and check during the fault and its recovery. A flow's iterations and steps are
+ * left out if the counts of its requests already explain them.
  */
 function findCosts({ startMs, endMs, windowEndMs = endMs }: FaultWindow, { subjects = [], phases }: Counted): Cost[] {
   const inWindow = phases.filter((each) => isDisturbed(each) && each.startMs < windowEndMs && each.endMs > startMs);

@@ -10,7 +10,7 @@ import { formatCount, formatLatency, formatRate, formatShare } from '../../../ru
 import { sum } from '../../../runtime/sum.ts';
 
 export interface Figures {
-  /** The first head is that of the column with the row names. */
+  /** Column headings. The first heading belongs to the column with the row names. */
   readonly heads: readonly string[];
   readonly rows: readonly { readonly name: string; readonly values: readonly string[]; readonly hasFailures: boolean }[];
   /** Number of leading rows that cover all loads together. The other rows break them down. */
@@ -44,7 +44,10 @@ export function figuresOf(scenario: ScenarioResult): Figures {
   };
 }
 
-/** Returns a note that the table shows response times, while some thresholds judge service times. Empty if no threshold does. */
+/**
+ * Returns a note that the table shows response times, while some thresholds judge service times. Empty if no threshold judges
+ * service times.
+ */
 export function timesLegend({ thresholds }: ScenarioResult): string {
   const onService = thresholds.filter(({ metric }) => /^(service|request)_time$/.test(metricNameOf(metric)));
   const names = new Set(onService.map(({ metric }) => metric.replace(/\{.*/s, '').trim()));
@@ -65,8 +68,8 @@ function valuesOf(entry: Headline, hasDrops: boolean): string[] {
 }
 
 /**
- * Computes a table row for each name. As in the headline, counts include the warm-up, and times and rates exclude it if there is
- * other data.
+ * Computes a table row for each name. As in the headline, counts include the warm-up, whereas times and rates exclude the warm-up
+ * unless it is the only data.
  */
 function entriesOf(all: readonly Statistic[], nameOf: (each: Statistic) => string, scenario: ScenarioResult): Entry[] {
   return [...Map.groupBy(all, nameOf)].map(([name, own]) => {
@@ -87,7 +90,7 @@ function entriesOf(all: readonly Statistic[], nameOf: (each: Statistic) => strin
   });
 }
 
-/** Returns the operations per second of the time in which their load was measured. */
+/** Returns the rate of the statistic's operations per second, over the time in which their load was measured. */
 function rateOf({ load, phase, count }: Statistic, { loads, statistics, durationMs }: ScenarioResult): number {
   if (phase === 'warmup' && statistics.some((each) => each.load === load && each.phase !== 'warmup')) return 0;
   const runningMs = loads?.find((each) => each.load === load)?.runningMs ?? durationMs;

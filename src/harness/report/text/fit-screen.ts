@@ -9,7 +9,10 @@ export interface ScreenPart {
   readonly items: readonly (readonly string[])[];
   /** Heading lines, which are shown before the items if at least one item is shown. */
   readonly head?: readonly string[];
-  /** Number of items that are dropped only after all others, of any rank. Default 0. */
+  /**
+   * Number of leading items that are protected. They are dropped only after the unprotected items of all parts, whatever their
+   * rank. Default 0.
+   */
   readonly keep?: number;
   /** Returns a line that replaces the items that were left out. */
   readonly more?: (count: number) => string;
@@ -22,7 +25,7 @@ export function fixedLines(lines: readonly string[]): ScreenPart {
 
 /** Returns at most `maxLines` lines, unless the parts of rank `fixed` have more. */
 export function fitScreen(parts: readonly ScreenPart[], maxLines: number): string[] {
-  // Every item has a line, so no part can show more than `maxLines` of them.
+  // Each item takes at least one line, so no part can show more than `maxLines` items.
   const shown = parts.map((part) => ({
     part,
     count: Math.min(part.items.length, part.rank === RANK.fixed ? Infinity : maxLines),
@@ -45,7 +48,7 @@ function linesOf({ items, head = [], more }: ScreenPart, count: number): string[
   return count === 0 ? rest : [...head, ...items.slice(0, count).flat(), ...rest];
 }
 
-/** Keeps the first `maxLines` lines, and marks the cut. */
+/** Keeps the first `maxLines` lines, and ends the last with '…' if lines were dropped. */
 export function clip(lines: readonly string[], maxLines: number, width: number): string[] {
   if (lines.length <= maxLines) return [...lines];
   return lines.slice(0, maxLines).map((line, at) => (at < maxLines - 1 ? line : `${line.slice(0, width - 1).toWellFormed()}…`));

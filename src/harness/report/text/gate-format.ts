@@ -14,7 +14,7 @@ export function changeText(ratio: number | undefined): string {
   return `${percent <= -0.05 ? '-' : '+'}${digits}%`;
 }
 
-/** Minimum confidence for an interval to be shown. One from fewer than four rounds would look more certain than it is. */
+/** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */
 const MIN_CONFIDENCE = 0.85;
 
 /** Formats a confidence interval, such as '+3.1% to +7.4%'. */
@@ -34,7 +34,9 @@ export function treeText({ ref, commit, dirty }: Gate['base']): string {
   return ref !== undefined && commit.startsWith(ref) ? short : `${ref ?? 'the working tree'} (${short})`;
 }
 
-/** Returns the benchmark or scenario from a subject's id. The rest of the id names the metric. */
+/**
+ * Returns the benchmark or scenario from the id of a measured quantity (a `GateSubject`). The rest of the id names the metric.
+ */
 export function contestOf({ id }: Pick<GateSubject, 'id'>): string {
   return id.split(' ', 1)[0] ?? id;
 }
@@ -50,7 +52,7 @@ export function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
   return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
 }
 
-/** Counts the subjects by verdict, such as ['1 slower', '12 same']. */
+/** Counts the gate's measurements by verdict, such as ['1 slower', '12 same']. */
 export function gateCounts({ subjects }: Gate): string[] {
   return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) => `${all.length} ${word}`);
 }

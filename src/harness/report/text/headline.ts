@@ -59,8 +59,8 @@ const PREPOSITIONS = {
 } as const;
 
 /**
- * Formats a percentile. With too few samples it shows the maximum, as an upper bound (≤). With dropped arrivals the
- * value is a lower bound (≥).
+ * Formats a percentile. With too few samples it shows the maximum, as an upper bound (≤). If the generator dropped arrivals, the
+ * value is a lower bound (≥), because the dropped operations were never timed.
  */
 export function percentileText({ dropped, max, ...entry }: Headline, name: 'p50' | 'p95' | 'p99'): string {
   const ms = entry[name];

@@ -21,7 +21,9 @@ export function isTokenName(name: string): boolean {
   return isSecretName(name) || /[cx]srf|nonce|viewstate|eventvalidation|saml/i.test(name);
 }
 
-/** Hides the tokens, and remembers them, because the next request sends them back under any name. */
+/**
+ * Hides the tokens in an HTML text. Also remembers their values, because a later request may send them back under another name.
+ */
 export function withoutHtmlSecrets(text: string): string {
   if (!/<[a-z]/i.test(text)) return text;
   const found: string[] = [];
@@ -46,7 +48,8 @@ export function withoutHtmlSecrets(text: string): string {
       return isSecret ? tag.replace(held.whole, () => hide(held.whole, held.value)) : tag;
     })
     .replaceAll(ASSIGNMENT, (whole, name: string, value: string) => (isTokenName(name) ? hide(whole, value) : whole));
-  // Rails and Spring name the field of their token in a meta tag too, so plain words are left out.
+  // Do not remember plain words. Rails and Spring also have a meta tag that holds only the name of the token's field, and that
+  // name is not a secret.
   const isDistinct = (value: string): boolean => value.length >= SHORTEST_REMEMBERED && !/^[a-z_-]+$|^[A-Z_-]+$/.test(value);
   rememberSecrets(found.filter((value) => value.length <= LONGEST_REMEMBERED && isDistinct(value)));
   return shown;

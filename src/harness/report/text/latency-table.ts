@@ -8,8 +8,8 @@ import { sum } from '../../../runtime/sum.ts';
 import { type Cell, shownLength, type Style, table, wrap } from './text.ts';
 
 /**
- * Terminal columns that the table needs besides its labels: with response and service time side by side, and with only
- * one of them.
+ * Width in characters that the table needs besides its labels: with response and service time side by side, and with only one of
+ * them.
  */
 const BESIDE_LABELS = { both: 110, one: 62 } as const;
 const SHORTEST_LABEL = 'baseline'.length;
@@ -34,7 +34,7 @@ export interface Group {
   readonly remark?: string;
   /** Operations that failed, in any phase. Absent if the row does not count them. */
   readonly failed?: number;
-  /** Whether arrivals were dropped. They would have made the times longer. */
+  /** Whether the times are only a lower bound, because the generator dropped arrivals that would have made them longer. */
   readonly isLowerBound: boolean;
 }
 
@@ -84,7 +84,7 @@ export function groupsOf({
       },
     ]),
     ...[...Map.groupBy(all, ({ operation }) => operation)].map(([name, own]) => named('operation', name, own)),
-    // A flow may catch the error of a step, which no other table would show.
+    // Give each step of a flow a row. If a flow catches a step's error, no other table shows that failure.
     ...[...Map.groupBy(steps, ({ operation }) => operation)].map(([name, own]) => named('step', name, own)),
   ];
   return groups
@@ -96,8 +96,8 @@ export function groupsOf({
 }
 
 /**
- * Returns a row that counts all failures, so that an operation that always fails is listed too.
- * Times of the warm-up are used only if there are no others.
+ * Returns a row that counts all failures, so that an operation that always fails is listed too. Times of the warm-up are used
+ * only if no operation succeeded later.
  */
 function named(group: string, name: string, own: readonly Statistic[]): Omit<Group, 'isLowerBound'> {
   const ok = own.filter(({ outcome }) => outcome === 'ok');
@@ -129,7 +129,7 @@ function sideBySide(groups: readonly Group[], style: Style, width: number): stri
 function labelled(time: Time, groups: readonly Group[], style: Style, width: number): string[] {
   const rows = groups.flatMap((group, at): (Cell | string)[][] => {
     const { label, remark = '' } = group;
-    // If the label is too long, put its remark on a separate row, so that it is not cut off.
+    // If the label is too long, put its remark on a separate row, so that the remark is not cut off.
     const isSplit = remark !== '' && label.length > width - BESIDE_LABELS.one;
     const row = [
       // Only the first group of each kind shows the kind.
@@ -160,7 +160,7 @@ export function numbers({ statistics, isLowerBound }: Group, time: Time): string
     const us = merged.percentile(p);
     return us === undefined ? undefined : us / 1_000;
   });
-  // Use the stored maximum, because the histogram's own has only three significant digits.
+  // Use the stored maximum, because the histogram's maximum has only three significant digits.
   const max = statistics.length === 0 ? undefined : Math.max(...statistics.map((statistic) => statistic[time].max));
   return [...percentiles, max].map((ms) => `${isLowerBound && ms !== undefined ? '≥' : ''}${formatLatency(ms)}`);
 }

@@ -52,7 +52,7 @@ export function hottestLines({ profiles = [] }: ScenarioResult, style: Style, wi
   ];
 }
 
-/** Returns the screen's lines on members: each one's hottest function, and the errors that coincide with a problem. */
+/** Returns the screen's lines on members: each member's hottest function, and the errors that coincide with a problem. */
 export function memberScreenParts(
   { logPatterns = [], profiles = [] }: ScenarioResult,
   style: Style,

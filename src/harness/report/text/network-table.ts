@@ -42,7 +42,7 @@ function factsOf(load: NetworkResult, all: readonly NetworkResult[]): string[] {
   ];
 }
 
-/** Adds the load's name if there are several. */
+/** Adds the load's name to a label if the scenario has several loads. */
 function label(text: string, { load }: NetworkResult, all: readonly NetworkResult[]): string {
   return all.length === 1 ? text : `${load}: ${text}`;
 }

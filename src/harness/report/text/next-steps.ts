@@ -65,7 +65,10 @@ function withVariables({ variables = [] }: ScenarioResult): string {
   return variables.length === 0 ? '' : `, with the same ${variables.join(', ')} in the environment`;
 }
 
-/** Commands that can be repeated with the same flags. For others, `run` repeats one scenario. */
+/**
+ * Commands that can be repeated with the same flags. After any other command, the suggestion is to repeat one scenario with
+ * `run`.
+ */
 const REPEATABLE: readonly (string | undefined)[] = ['run', 'http', 'grpc'];
 
 /** Returns a command that repeats a scenario with the same seed. */

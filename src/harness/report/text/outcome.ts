@@ -17,7 +17,7 @@ const OUTCOMES: ReadonlyMap<number, string> = new Map([
   [EXIT.interrupted, 'interrupted'],
 ]);
 
-/** More specific words for the exit code 99. The first kind that a run has is used. */
+/** More specific words for the exit code 99. The first entry whose kind of reason occurs in the run is used. */
 const FAILURES: ReadonlyMap<Reason['kind'], string> = new Map([
   ['casualty', 'a member did not survive'],
   ['not-recovered', 'the system did not recover'],
@@ -30,7 +30,7 @@ const FAILURES: ReadonlyMap<Reason['kind'], string> = new Map([
 export interface Outcome {
   readonly passed: boolean;
   readonly words: string;
-  /** Reasons for the exit code. They name their scenario only if there are several. */
+  /** Reasons for the exit code. A reason names its scenario only if the run has several scenarios. */
   readonly reasons: readonly string[];
 }
 

@@ -9,7 +9,10 @@ const MANY_CALLS = 2;
 /** Maximum number of notes on parts. The same limit applies to exceptions. */
 const MAX_NOTES = 4;
 
-/** Returns notes on the parts that fail, or that take much time and are statements or called repeatedly. */
+/**
+ * Returns notes on the parts of the breakdown. A part gets a note if its calls failed. It also gets one if it takes much time,
+ * and is a statement or is called repeatedly.
+ */
 export function pathNotes(paths: readonly Pick<CriticalPath, 'shares' | 'exceptions'>[]): string[] {
   const noted = paths.flatMap(({ shares }) => shares.filter(isNoted)).toSorted((a, b) => b.share - a.share);
   const calls = [...Map.groupBy(noted, ({ part }) => part)].map(([part, [most]]) => `${part}: ${callWords(most ?? {})}`);
@@ -17,7 +20,7 @@ export function pathNotes(paths: readonly Pick<CriticalPath, 'shares' | 'excepti
 }
 
 function isNoted({ kind, caller, share, calls = 0, failedCalls }: PathShare): boolean {
-  // A failure of the load's own request is already reported elsewhere.
+  // Note failed calls, except when the call is the load's own request. That failure is already in the list of errors.
   if (failedCalls !== undefined && (kind !== 'own' || caller !== undefined)) return true;
   return share >= MIN_SHARE && (calls >= MANY_CALLS || kind === 'statement');
 }

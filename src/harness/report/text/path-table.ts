@@ -23,7 +23,7 @@ const BUCKETS_SHOWN: readonly PathBucket[] = ['p50', 'p90', 'p99', 'slowest'];
 const MIN_SHARE = 0.005;
 const INDENT = 4;
 const GAP = '    ';
-/** Names are cut to make room for the columns, but not to less than this. */
+/** Names are cut to make room for the columns, but never to fewer characters than this. */
 const MIN_NAME_WIDTH = 32;
 const MAX_HEAD_WIDTH = 24;
 
@@ -144,7 +144,10 @@ export function pathSentence(head: string, shares: CriticalPath['shares']): stri
   return `${head}: ${mostOf(shares)}`;
 }
 
-/** Names the largest parts, such as '62% fsync, 40% network'. The second part needs at least half of the first's share. */
+/**
+ * Names the largest parts, such as '62% fsync, 40% network'. The second part is named only if its share is at least half that of
+ * the first.
+ */
 export function mostOf(shares: CriticalPath['shares'], afterFirstShare = ''): string {
   const [most, next] = shares.toSorted((a, b) => b.share - a.share);
   if (most === undefined) return 'nothing';

@@ -30,7 +30,7 @@ export interface ProgressOptions {
   readonly stream: ProgressStream;
   readonly clock: Clock;
   readonly colour: boolean;
-  /** Makes every step a permanent line. Outside a terminal, a load gets a line a second. */
+  /** Whether to print every step as a permanent line. Outside a terminal, a running load then also prints a line each second. */
   readonly isVerbose?: boolean | undefined;
 }
 
@@ -186,8 +186,8 @@ class LoggedProgress implements Progress {
     this.end();
     const waitMs = this.#dueMs - this.#clock.now();
     if (this.#isVerbose || waitMs <= 0) this.#print(plain(text));
-    // Print a delayed line only for a step without a share. The others follow each other quickly, and a timer would disturb what
-    // they measure.
+    // Schedule a delayed line only for a step without a `share`. Steps with a share follow each other quickly, and a timer would
+    // disturb what they measure.
     else if (share === undefined) this.#cancelStep = this.#clock.scheduleBackground(waitMs, () => this.#print(plain(text)));
   }
 
@@ -255,7 +255,7 @@ function factsOf(state: ProgressState, totalMs: number, style: Style): Cell[] {
   if (failed !== undefined) facts.push({ text: `failed ${formatCount(failed)}`, paint: failed > 0 ? style.bad : style.faint });
   if (dropped !== undefined)
     facts.push({ text: `dropped ${formatCount(dropped)}`, paint: dropped > 0 ? style.doubtful : style.faint });
-  // The fault's name implies the phase.
+  // Show either the fault or the phase. An active fault already implies the phase.
   if (fault !== undefined) facts.push({ text: plain(fault), paint: style.bad });
   else if (phase !== undefined) facts.push({ text: plain(phase), paint: style.faint });
   return facts;

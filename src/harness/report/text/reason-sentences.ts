@@ -78,7 +78,7 @@ function describeCheck({ kind, check: at }: ReasonOf<'violation'>, { checks, che
 function describeThreshold(reason: ReasonOf<'threshold'>, scenario: ScenarioResult): string {
   const result = known(shownThresholds(scenario)[reason.threshold], 'the threshold of a reason');
   const { metric, threshold, observed, note } = result;
-  // Without a value, only the note explains the result.
+  // If nothing was observed, show the threshold's note instead of the value, because only the note explains the result.
   const why = observed === undefined ? (note ?? observedText(result)) : observedText(result);
   if (reason.kind === 'threshold') return `threshold ${metric} ${threshold} did not hold: ${why}`;
   const doubt = observed === undefined || note === undefined ? why : `${why}, ${note}`;
@@ -100,7 +100,7 @@ function describeBreakdown({ statusReason = 'no reason given', invalid }: Scenar
   // Skip this sentence if it would only repeat the reasons why the scenario is invalid.
   const unsaid = invalid.reduce((rest, text) => rest.replace(text, ''), statusReason);
   if (invalid.length > 0 && /^[; ]*$/.test(unsaid)) return undefined;
-  // Other lines may contain a program's output, which is shown with the scenario.
+  // Use only the first line. Further lines may contain a program's output, which is shown in the scenario's section.
   const [why = ''] = statusReason.split('\n');
   return `failed: ${why.replace(/( The end of .*)?:$/, '')}`;
 }

@@ -11,7 +11,10 @@ import { formatCount, formatShare } from '../../../runtime/numbers.ts';
 import { mostOf } from './path-table.ts';
 import { kneeWords } from './saturation-table.ts';
 
-/** At most one sentence each about faults, fsyncs, an outage, failures, and slow requests or the knee. */
+/**
+ * Returns at most one sentence on each of these topics: faults, fsyncs, an outage, failures, and speed. The sentence on speed
+ * describes the slow requests, or the knee (the highest sustained rate) of a rising load.
+ */
 export function reasonsOf(scenario: ScenarioResult): string[] {
   const { saturation } = scenario;
   const speed = saturation === undefined ? slownessWords(scenario) : `knee: ${kneeWords(saturation)}`;
@@ -26,7 +29,9 @@ export function briefReasonsOf(scenario: ScenarioResult): string[] {
   return reasonsOf(scenario).filter((sentence) => sentence !== failures && !sentence.endsWith(NO_CAUSE));
 }
 
-/** Lists the doubts about the faults' proofs, such as that a fault's target may have had no load. Each is listed once. */
+/**
+ * Lists the doubts about whether the faults took effect, such as that a fault's target may have had no load. Each is listed once.
+ */
 export function faultDoubts({ faults }: ScenarioResult): string[] {
   return [...new Set(faults.flatMap(({ kind, proof }) => (proof.doubt === undefined ? [] : `${kind}: ${proof.doubt}`)))];
 }
@@ -44,8 +49,8 @@ export function namesInShort(names: readonly string[]): string {
 }
 
 /**
- * Formats the time without successes. If it is at least twice the longest gap, it must be a sum of several gaps, and
- * the text says so.
+ * Formats the time without successes. If that time is at least twice the longest gap between writes, it must be a sum of several
+ * gaps, and the text says so.
  */
 export function unavailableWords(unavailableMs: number, { longestWriteGapMs = Infinity }: Partial<FaultWindow>): string {
   return `${formatDuration(unavailableMs)}${unavailableMs >= 2 * longestWriteGapMs ? ' in all, in several gaps' : ''}`;
@@ -90,7 +95,9 @@ function outageWords({ timeline }: ScenarioResult): string | undefined {
   return `no operation succeeded from ${formatDuration(first.atMs)} to the end of the run`;
 }
 
-/** Describes the failures, unless a load had no success: the exit code's reasons cover that. */
+/**
+ * Describes the failures. Undefined if a load had no success at all, because the reasons for the exit code then describe them.
+ */
 function failureWords(scenario: ScenarioResult): string | undefined {
   const { headline = [], faults } = scenario;
   const all = headline.filter(({ load }) => load === undefined);
@@ -104,7 +111,7 @@ function failureWords(scenario: ScenarioResult): string | undefined {
   return `${formatCount(worst.failed)} operations (${share}) failed${phaseWords(worst.phase, faults.length)}${why}`;
 }
 
-/** Explains where the slowest requests spent their time. Prefers those that met a fault. */
+/** Explains where the slowest requests spent their time. Prefers the requests that ran during a fault. */
 function slownessWords(scenario: ScenarioResult): string | undefined {
   const { traces, headline = [], faults } = scenario;
   if (traces === undefined) return undefined;

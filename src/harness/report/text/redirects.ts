@@ -1,4 +1,4 @@
-// Says where redirected requests ended, because a login page also responds with 200.
+// Says where redirected requests ended, because a redirect to a login page ends with status 200 and looks like a success.
 
 import type { ScenarioResult } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';

@@ -1,11 +1,11 @@
-// Table of the steps of a rising load, and its knee.
+// Table of the steps of a rising load, and its knee: the highest rate that the system sustained.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { Saturation, ScenarioResult } from '../../result/schema.ts';
 import { formatCount, formatLatency, formatRate } from '../../../runtime/numbers.ts';
 import { type Cell, hang, type Style, table } from './text.ts';
 
-/** Returns the table of saturation steps. Empty if the scenario does not look for a knee. */
+/** Returns the table of saturation steps. Empty if the scenario does not look for the highest sustained rate (the knee). */
 export function saturationTable({ saturation }: ScenarioResult, style: Style, width: number): string[] {
   if (saturation === undefined) return [];
   const { load, operation, limitMs, steps } = saturation;
@@ -35,7 +35,7 @@ export function saturationTable({ saturation }: ScenarioResult, style: Style, wi
   ];
 }
 
-/** Names the knee, or why it is unknown. */
+/** Names the knee (the highest rate that the system sustained), or says why it is unknown. */
 export function kneeWords({ outcome, knee = 0, steps }: Saturation): string {
   const rate = `${formatRate(knee)}/s`;
   const first = formatRate(Math.min(...steps.map((step) => step.rate)));

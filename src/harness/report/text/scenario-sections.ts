@@ -129,7 +129,7 @@ function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, w
   const nameWidth = Math.max(LOST.length, ...all.map((check) => nameOfCheck(check).length));
   for (const check of all) {
     const { verdict, operations, durationMs, counts, reason, explanation, explanationFile } = check;
-    // Checkers that share one pass over a history have a duration of 0, except the first.
+    // Omit a duration of 0. If several checkers share one pass over a history, only the first of them gets its duration.
     const took = durationMs > 0 ? ` in ${formatDuration(durationMs)}` : '';
     const facts = [`${formatCount(operations)} operations${took}`, ...countedWords(counts)];
     const [symbol, paint] = VERDICTS[verdict](style);
@@ -139,7 +139,7 @@ function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, w
     lines.push(...promiseWords(check).flatMap((words) => hang('      ', words, width)));
     // Print the reason only if the explanation does not already contain it.
     if (reason !== undefined && explanation?.includes(reason) !== true) lines.push(...hang('      ', reason, width));
-    // Keeps line breaks and indentation, because they may be a drawing.
+    // Keeps line breaks and indentation, because the explanation may be a text drawing.
     const drawn = (explanation ?? '').split('\n').filter((text) => text.trim() !== '');
     const shown = explanationFile === undefined ? drawn : drawn.slice(0, MAX_EXPLANATION_LINES);
     for (const line of shown) lines.push(...fold(`      ${line}`, width));
@@ -231,7 +231,7 @@ function skippedLines({ kind, target, atMs, reason }: SkippedFault, style: Style
   return hang('    – ', `${kind} of ${target} at ${formatDuration(atMs)} skipped: ${reason}`, width).map(style.doubtful);
 }
 
-/** Shown for a fault that overlaps another one. */
+/** Note for a fault that overlaps another fault. */
 export const SHARED_FIGURES = "the window of another fault overlaps this one's, so these are the figures of both";
 
 function faultLines(fault: FaultWindow, scenario: ScenarioResult, style: Style, width: number): string[] {
@@ -282,8 +282,8 @@ export function recoveryWords(fault: Partial<FaultWindow>): string | undefined {
 }
 
 /**
- * Returns the times until a new leader and the first write, and the longest gap between writes. Leaves out those that
- * do not apply.
+ * Returns the times until a new leader and the first write, and the longest gap between writes. Leaves out the times that do not
+ * apply.
  */
 export function recoveryTimes(
   { electionMs, firstWriteMs, longestWriteGapMs }: Partial<FaultWindow>,
@@ -349,7 +349,7 @@ function instrument({ instrument: all, phases }: ScenarioResult, style: Style, w
   return [`  ${style.strong('instrument')}`, ...wrapFacts(facts, ' ·', width - 4).map((line) => `    ${line}`)];
 }
 
-/** Returns when operations after the warm-up started latest, and on which generator. */
+/** Says when the generators were furthest behind their schedule after the warm-up, and which generator that was. */
 function worstMoment(generators: readonly GeneratorInstrument[], warmupMs: number): string[] {
   const moments = generators
     .flatMap(({ generator, moments: all }) => all.map((moment) => ({ ...moment, generator, lagMax: moment.lagMax ?? 0 })))

@@ -7,8 +7,8 @@ const NAMES = ['p99', 'p95', 'p50'] as const;
 export type OverTime = (typeof NAMES)[number];
 
 /**
- * Returns a percentile for drawing. Each percentile is taken over its own window of seconds, so the value is clamped between the
- * lower percentiles and this second's maximum.
+ * Returns a percentile for drawing. Each percentile is taken over its own window of seconds, so the values may contradict each
+ * other. The result is therefore clamped between the lower percentiles and this second's maximum.
  */
 export function percentileOf(second: Second, name: OverTime): number | undefined {
   if (second[name] === undefined) return undefined;
@@ -25,7 +25,7 @@ export function tailOf(second: Second): { readonly name: OverTime; readonly ms: 
   return undefined;
 }
 
-/** Returns the highest percentile that at least half of the seconds with successes have. */
+/** Returns the highest percentile that is known for more than half of the seconds in which operations succeeded. */
 export function tailNameOf(seconds: readonly Second[]): OverTime | undefined {
   const answered = seconds.filter(({ max }) => max !== undefined);
   return NAMES.find((name) => answered.filter((second) => second[name] !== undefined).length * 2 > answered.length);

@@ -10,7 +10,7 @@ import { formatCount, formatShare } from '../../../runtime/numbers.ts';
 
 type SubjectReason = ReasonOf<'never-succeeded' | 'too-many-failures' | 'not-recovered' | 'recovery-unknown'>;
 
-/** Largest number of subjects that a sentence names. */
+/** Largest number of operations, requests or checks that a sentence names. */
 const MAX_NAMED = 3;
 
 export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioResult): string {
@@ -47,7 +47,7 @@ export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<Scen
   if (isWholeLoad({ kind, load, name }, scenario)) return `the load ${load}`;
   const what = kind === 'check' || kind === 'step' ? `the ${kind} ` : '';
   const isShared = scenario.subjects?.some((other) => other.name === name && other.load !== load) === true;
-  // Replace backticks in the name, because one would end the quoted name early.
+  // Replace backticks in the name, because a backtick would end the quoted name early.
   return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of the load ${load}` : ''}`;
 }
 
@@ -57,7 +57,10 @@ export function listInShort(names: readonly string[]): string {
   return `${names.slice(0, MAX_NAMED).join(', ')}${rest > 0 ? ` and ${formatCount(rest)} more` : ''}`;
 }
 
-/** Whether the subject is its load's only operation. The load's name then says more than a name such as `function` or `GET`. */
+/**
+ * Whether the subject (an operation, request or check) is its load's only operation. The load's name then says more than a name
+ * such as `function` or `GET`.
+ */
 function isWholeLoad({ kind, load }: SubjectId, { subjects = [] }: Pick<ScenarioResult, 'subjects'>): boolean {
   return isOperation({ kind }) && subjects.filter((each) => isOperation(each) && each.load === load).length === 1;
 }
@@ -76,7 +79,10 @@ const NOUNS: Readonly<Record<Subject['kind'], string>> = {
   connection: 'connections',
 };
 
-/** Describes a subject's failures with the most frequent error code, such as '50 of 50 requests failed (HTTP_503)'. */
+/**
+ * Describes the failures of an operation, request or check, with the most frequent error code, such as '50 of 50 requests failed
+ * (HTTP_503)'.
+ */
 function countFailures(
   { subject, failed, tried }: Pick<ReasonOf<'never-succeeded'>, 'subject' | 'failed' | 'tried'>,
   { subjects = [] }: ScenarioResult,
@@ -89,11 +95,11 @@ function countFailures(
   return `${formatCount(failed)} of ${formatCount(tried)} ${NOUNS[subject.kind]} failed${code}`;
 }
 
-/** Returns a threshold that allows the subject's failures, in the syntax of a scenario file. */
+/** Returns a threshold that allows the failures of an operation, request or check, in the syntax of a scenario file. */
 function allowance(subject: SubjectId, scenario: ScenarioResult): string {
   const { kind, load, name } = subject;
-  // Name the subject in a tag only if that is safe: a tag cannot hold commas or braces, and quotes or backslashes would break the
-  // advice.
+  // Put the name in a tag only if that is safe. A tag cannot hold commas or braces, and quotes or backslashes would break the
+  // quoting of the suggested threshold.
   const isNamed = kind !== 'connection' && !isWholeLoad(subject, scenario) && !/[,{}'`\\]/.test(name);
   const tags = [`load:${load}`, ...(isNamed ? [`${kind === 'check' ? 'name' : 'operation'}:${name}`] : [])];
   const metric = kind === 'check' ? 'checks' : kind === 'request' && isNamed ? 'requests_failed' : 'operations_failed';

@@ -153,7 +153,8 @@ function ending(run: Run, { path, page, next = [] }: SummaryOptions, style: Styl
     { text: command, paint: style.strong },
     { text: why, paint: style.faint },
   ]);
-  // A command must stay complete so that it can be copied. If it is long, the reason follows below.
+  // Never truncate a command, so that it can be copied. If a command and its explanation do not fit on one line, the explanation
+  // goes on the next line.
   const isTight = next.some(({ command, why }) => indent + command.length + 2 + why.length > width);
   const lines = isTight
     ? whole.flatMap((cells) => cells.map(({ text, paint }) => ' '.repeat(indent) + paint(text)))

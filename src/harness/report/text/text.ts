@@ -79,7 +79,10 @@ function sgr(on: string, off: string): Paint {
   return (text) => (text === '' ? '' : `\u001b[${on}m${text}\u001b[${off}m`);
 }
 
-/** Shortens texts to `width`, and keeps them distinct. If two would become equal, a part that they share is removed instead. */
+/**
+ * Shortens texts to `width`, and keeps them distinct. If truncating would make two texts equal, a part that they share is removed
+ * instead of their ends.
+ */
 export function fitDistinct(texts: readonly string[], width: number): Map<string, string> {
   const shown = new Map(texts.map((text) => [text, fit(text, width)]));
   const separate = (all: readonly string[]) => {
@@ -99,7 +102,7 @@ export function fitDistinct(texts: readonly string[], width: number): Map<string
     }
   };
   separate([...shown.keys()]);
-  // Number the texts that are still equal.
+  // Append '#1', '#2' and so on to the texts that are still equal.
   for (const alike of Map.groupBy(shown.keys(), (text) => shown.get(text)).values())
     for (const [at, text] of alike.length === 1 ? [] : alike.entries())
       shown.set(text, `${fit(shown.get(text) ?? '', width - `#${at + 1}`.length)}#${at + 1}`);

@@ -28,8 +28,8 @@ export function shownThresholds({ thresholds, statistics }: ScenarioResult): Thr
 }
 
 /**
- * Returns the thresholds for the short report. It omits the rule that something must succeed, if that held and another threshold
- * judges failures.
+ * Returns the thresholds for the short report. Omits the default threshold "at least one operation must succeed" if it held, and
+ * another threshold judges failures.
  */
 export function askedThresholds(scenario: ScenarioResult): ThresholdResult[] {
   const all = shownThresholds(scenario);
@@ -59,7 +59,7 @@ export function thresholdRows(all: readonly ThresholdResult[], style: Style, wid
       aborted ? { text: 'ended the run', paint: style.bad } : { text: remark(result), paint: style.faint },
     ];
   });
-  // Metrics often differ only at the end, so a long one gets its own line instead of being cut.
+  // Metrics often differ only at the end, so a long metric name gets its own line instead of being cut.
   const longest = (column: number) => Math.max(...rows.map((row) => row[column]?.text.length ?? 0));
   const isTight = 4 + longest(0) + 2 + longest(1) + 2 + longest(2) + 2 + longest(3) > width;
   const lines = isTight
@@ -74,7 +74,8 @@ export function thresholdRows(all: readonly ThresholdResult[], style: Style, wid
 
 function remark({ metric, threshold, isDefault }: ThresholdResult): string {
   if (isDefault === true) return 'default';
-  // Label the threshold that something must succeed. Next to a stricter one, it would look like a mistake.
+  // Label the default threshold that requires at least one success. Next to a stricter threshold on failures, it would otherwise
+  // look like a mistake.
   return metric === 'operations_failed' && threshold === NO_SUCCESS ? 'one must succeed' : '';
 }
 

@@ -66,7 +66,7 @@ function standing({ points, band, changes, exact }: Trend, style: Style): Cell {
   const latest = points.at(-1)?.value ?? 0;
   if (changes !== undefined && changes.length > 0) return { text: 'changed?', paint: style.doubtful };
   if (band === undefined) return { text: 'too few', paint: style.faint };
-  // Converting to logarithms and back causes small rounding errors.
+  // Allow a small tolerance, because converting to logarithms and back causes rounding errors.
   const isOutside = latest < band.low * (1 - ROUNDING) || latest > band.high * (1 + ROUNDING);
   return isOutside ? { text: 'outside', paint: style.doubtful } : { text: 'within', paint: style.faint };
 }
@@ -84,7 +84,7 @@ function refusals({ refused }: Trends, style: Style, width: number): string[] {
   return [rule('not read', style, width), ...refused.flatMap(({ reason }) => hang('  - ', reason, width).map(style.doubtful))];
 }
 
-/** Explains how reliable the marks are. */
+/** Explains how reliable the marks for changes in the sparklines are. */
 function howToRead({ series: all, falseRate, leastPoints }: Trends, style: Style, width: number): string[] {
   const series = all.filter(({ exact }) => exact !== true);
   const looked = series.filter(({ changes }) => changes !== undefined).length;

@@ -37,7 +37,10 @@ function share(count: number, { benchmarks }: ValidationRow): string {
   return `${count} (${formatShare(count / benchmarks)})`;
 }
 
-/** Describes the false alarms with swapped sides. This is an estimate, because the simulated gates are not independent. */
+/**
+ * Describes the rate of false alarms that was found by randomly swapping BASE and HEAD. This is an estimate, because the
+ * simulated gates are not independent.
+ */
 function swappedSides({ draws, benchmarks, gates }: SwappedSides): string {
   return `With BASE and HEAD of the same code swapped by chance in every round, ${draws} times: ${formatShare(benchmarks)} of benchmarks, ${formatShare(gates)} of gates.`;
 }

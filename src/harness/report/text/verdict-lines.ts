@@ -102,7 +102,7 @@ function successWords({ loads = [] }: ScenarioResult): string[] {
 
 function correctWords(scenario: ScenarioResult): string {
   const { checks, checked, verdicts } = scenario;
-  // Older versions counted the health of the nodes as correctness.
+  // Leave out the checks of the nodes' own events, except in results of older versions, which counted those as correctness.
   const own = checked === undefined ? checks : checks.filter((check) => !isAboutNodes(check));
   if (verdicts.correct === 'unchecked')
     return checked === undefined || checked.of === 0
@@ -124,7 +124,9 @@ function correctWords(scenario: ScenarioResult): string {
   return [words[verdicts.correct], ...decisive.flatMap(promiseWords), ...evidence].join('; ');
 }
 
-/** Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has one. */
+/**
+ * Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has that option.
+ */
 function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioResult): string[] {
   const options = configuration['loads'] as Record<string, { workload?: { isChecked?: boolean } }> | undefined;
   const judged = loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
@@ -140,8 +142,8 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
 }
 
 /**
- * For a violation, adds the number of operations in the whole history. The explanation uses that number, which is
- * larger than the load's.
+ * For a violation, adds the number of operations in the whole history. The violation's explanation quotes that number. It is
+ * larger than the load's number of operations, because it includes the final reads.
  */
 function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOperations): string {
   const sizes = new Map<string, number>();

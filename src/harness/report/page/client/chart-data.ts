@@ -64,7 +64,7 @@ export interface HeatMap {
   /** Lowest and highest bucket that is not empty. */
   readonly lowest: number;
   readonly highest: number;
-  /** The colour scale: the smallest operation count that each colour stands for, ascending from 1. */
+  /** The colour scale. Each entry has a colour and the smallest operation count that gets this colour. Counts ascend from 1. */
   readonly levels: readonly { readonly from: number; readonly colour: number }[];
 }
 
@@ -91,7 +91,7 @@ export interface PageData {
   readonly groups: readonly Moments[];
   readonly charts: readonly ChartData[];
   readonly heatMaps: readonly HeatMap[];
-  /** Whether the run is still in progress, so that the server has more data. */
+  /** Whether the run is still in progress, so that the page must ask the server for updates. */
   readonly isLive?: true;
 }
 

@@ -6,7 +6,7 @@ import { markMoments, namesHeight, shadeMoments } from './moments.ts';
 import { colourOf } from './theme.ts';
 import { percentileText, positionText, tickText } from './values.ts';
 
-/** Margins in pixels. The role timeline below has the same, so that times line up. */
+/** Margins in pixels. The role timeline below has the same margins, so that times line up. */
 const LEFT = 56;
 const RIGHT = 20;
 
@@ -48,7 +48,7 @@ export function chartNumbers({ at, series }: ChartData): Plot.AlignedData {
   return [at, ...series.map(({ values }) => values)] as unknown as Plot.AlignedData;
 }
 
-/** Options for charts and heat maps. Those of one group share their cursor and mouse zoom. */
+/** Options for charts and heat maps. The charts of one group share their cursor and mouse zoom. */
 export function frameOf(element: HTMLElement, { height, group }: { height: number; group?: number }) {
   const cursor: Plot.Cursor = {
     y: false,
@@ -61,7 +61,8 @@ export function frameOf(element: HTMLElement, { height, group }: { height: numbe
 }
 
 export function timeScale(shown: Shown<{ readonly at: readonly number[] }>): Plot.Scale {
-  // Points are in the middle of their seconds. Unless zoomed in, show the whole scenario.
+  // Unless zoomed in, extend the axis to the whole scenario. The data alone would not reach the ends, because each point lies in
+  // the middle of its second.
   return {
     time: false,
     range: (_, min, max) => {
@@ -149,7 +150,7 @@ function seriesOf(chart: ChartData, { label, colour, style }: ChartSeries): Plot
     label,
     stroke: () => colourOf(colour),
     width: style === 'thin' ? 1 : chart.at.length > 300 ? 1.5 : 2,
-    // Between two rates or results nothing was measured, so mark the measured points.
+    // Mark the measured points, because nothing was measured on the line between two rates or two results.
     points: { show: chart.x === 'rate' || (chart.x === 'result' && style === 'line'), filter: pointsToShow },
     ...(style === 'area' && { fill: () => `${colourOf(colour)}22` }),
     ...(dash !== undefined && { dash }),

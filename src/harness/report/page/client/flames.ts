@@ -1,4 +1,4 @@
-// Draws the flame graphs of profiles with d3-flame-graph. Only pages that have one contain it.
+// Draws the flame graphs of profiles with d3-flame-graph. Only pages with a profile contain this script.
 
 import { formatShare } from '../../../../runtime/numbers.ts';
 import type { FlameData } from './chart-data.ts';
@@ -37,7 +37,8 @@ const widths = new WeakMap<Element, number>();
 
 drawAll();
 addEventListener('resize', drawAll);
-// Redraw when the page changes: a live page gets its profiles at the end of a scenario, and each update empties their elements.
+// Redraw when the page changes: a live page gets its profiles at the end of a scenario, and each update empties the elements of
+// the flame graphs.
 new MutationObserver(drawAll).observe(document.body, { childList: true, subtree: true });
 
 function drawAll(): void {
@@ -75,8 +76,8 @@ function treeOf({ name, busyMs, functions, stacks }: FlameData): Frame {
 }
 
 /**
- * The service's own code gets warm colours, and all other code cool ones. The shade varies with the
- * name, to set neighbours apart.
+ * The service's own code gets warm colours, and all other code gets cool colours. The shade varies with the function's name, so
+ * that neighbouring frames can be told apart.
  */
 function colourOf({ name, place }: Frame): string {
   const shade = (name.length * 7 + name.charCodeAt(name.length - 1)) % 12;

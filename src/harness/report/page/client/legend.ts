@@ -1,4 +1,4 @@
-// Legend with a button for each series that hides it, and values at the cursor.
+// A chart's legend. Each series has a button that hides it, and shows its value at the cursor.
 
 import type Plot from 'uplot';
 import type { ChartData, Shown } from './chart-data.ts';

@@ -62,7 +62,7 @@ function draw(place: HTMLElement, data: ChartData | HeatMap, moments: PageData['
   fillNumbers(place, figure);
 }
 
-/** Fills the table of a chart only while it is open, because it may be long. */
+/** Fills the table of a chart only while the table is unfolded, because it may have many rows. */
 function fillNumbers(place: HTMLElement, figure: Figure): void {
   if (place.querySelector('details.numbers[open]')) place.querySelector('.scroll')?.replaceChildren(figure.table());
 }

@@ -4,7 +4,7 @@ import type Plot from 'uplot';
 import type { Moments } from './chart-data.ts';
 import { colourOf } from './theme.ts';
 
-/** With more leader changes than this, they are drawn as short marks without names. */
+/** With more leader changes than this, the changes are drawn as short marks without names. */
 const MAX_LINES = 30;
 const TICK = 7;
 
@@ -48,7 +48,7 @@ function namesOf({ faults, leaders, violations, warmupEndS }: Moments): Name[][]
   return [[...warmUp, ...ofFaults], leaders.length > MAX_LINES ? [] : ofLeaders, ofViolations].filter((row) => row.length > 0);
 }
 
-/** Describes the active faults for readers who cannot see the shades. */
+/** Describes the active faults for readers who cannot see the shaded areas. */
 export function momentText({ faults, violations, warmupEndS }: Moments, atS: number): string {
   const active = faults.filter(({ fromS, toS }) => fromS <= atS && atS <= toS).map(({ label }) => `during ${label}`);
   const wrong = violations.filter((each) => Math.abs(each.atS - atS) <= 0.5).map(({ label }) => label);

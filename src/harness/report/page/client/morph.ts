@@ -23,8 +23,8 @@ function morphAttributes(old: Element, next: Element): void {
 }
 
 /**
- * Updates the children of `old` to match those of `next`. Both have the same order, so each search starts after the previous
- * match.
+ * Updates the children of `old` to match those of `next`. Both lists of children have the same order, so the search for each
+ * child starts after the previous match.
  */
 function morphChildren(old: Element, next: Element): void {
   let at: ChildNode | null = old.firstChild;

@@ -1,4 +1,4 @@
-// Makes links within the page open folded parts.
+// Makes a link within the page unfold the sections that hide its target.
 
 export function followLinks(): void {
   const open = () => reveal(location.hash.slice(1));

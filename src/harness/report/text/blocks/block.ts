@@ -1,5 +1,5 @@
-// A report is a list of blocks. The lists for a run, a gate and a comparison choose and word the
-// facts. One renderer lays them out for the terminal, and another as Markdown.
+// A report is a list of blocks. The functions that build the lists for a run, a gate and a comparison decide what is said, and in
+// which words. One renderer lays the blocks out for the terminal, and another as Markdown.
 
 import type { ScreenPart } from '../fit-screen.ts';
 import type { Style } from '../text.ts';
@@ -17,8 +17,8 @@ interface Placed {
   /** Default: both formats show the block. */
   readonly only?: 'terminal' | 'markdown' | undefined;
   /**
-   * Moves the block in Markdown, where readers start at the top. The terminal keeps the order of
-   * the list. A paragraph in 'title' or 'footer' becomes a part of that one line.
+   * Position of the block in Markdown, where the most important facts must be at the top. The terminal keeps the order of the
+   * list. A paragraph in 'title' or 'footer' is joined into the single line of the title or footer.
    */
   readonly place?: 'title' | 'top' | 'footer';
 }
@@ -49,7 +49,7 @@ export interface Sides extends Placed {
 export interface Heading extends Placed {
   readonly kind: 'heading';
   readonly text: Phrase;
-  /** The most important fact comes first. The terminal drops those that do not fit on the line. */
+  /** Short facts, the most important first. The terminal drops the facts that do not fit on the line. */
   readonly facts: readonly string[];
 }
 
@@ -58,7 +58,9 @@ export interface Alarm extends Placed {
   readonly kind: 'alarm';
   readonly label: string;
   readonly text: string;
-  /** Says where the terminal has the details. Markdown has another order, and leaves it out. */
+  /**
+   * Text that says where in the terminal output the details are. Markdown leaves it out, because its blocks have another order.
+   */
   readonly pointer?: string;
 }
 
@@ -108,7 +110,7 @@ export interface Table extends Placed {
   readonly caption?: string;
   /** Spaces before each row in the terminal. Default 2. */
   readonly indent?: number;
-  /** Names the rows that share a note in the terminal. Default: their names, with commas. */
+  /** Formats the names of the rows that share a note in the terminal. Default: their names, with commas. */
   readonly nameRows?: (names: readonly string[]) => string;
   /** How the table is shortened when the screen is full. The first `fixedRows` rows are always shown. */
   readonly shortening?: Shortening & { readonly fixedRows: number };
@@ -119,7 +121,7 @@ export interface Table extends Placed {
 export interface Column {
   readonly head: string;
   readonly align: 'left' | 'right';
-  /** A terminal with fewer columns than this leaves the column out. */
+  /** The table column is left out if the terminal is narrower than this many characters. */
   readonly minScreenWidth?: number;
 }
 

@@ -24,13 +24,13 @@ import { type Phrase, phrase, quote, series } from './phrase.ts';
 /** Allocated bytes that differ by less than this share count as unchanged. */
 const ALLOCATION_NOISE = 0.05;
 
-/** Terminal columns that a table of times needs besides its labels, if it includes the interval. */
+/** Width in characters that a table of times needs besides its labels, if the table shows the confidence interval. */
 const NUMBERS_WIDTH = 69;
 
 /** Maximum number of names in the lists 'only in BASE' and 'only in HEAD', unless `all` is set. */
 const MAX_MISSING = 20;
 
-/** Maximum number of inconclusive times to list, and the smallest effect that they must have. */
+/** Maximum number of inconclusive times to list, and the smallest effect that a time must have to be listed. */
 const MAX_UNCLEAR = 10;
 const MIN_UNCLEAR_EFFECT = Math.log(1.25);
 

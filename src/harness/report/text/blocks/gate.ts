@@ -110,7 +110,7 @@ function acceptanceText({ ratio, commit, reason }: Acceptance): string {
   return `up to ${changeText(ratio)}, by ${commit.slice(0, 7)}: ${reason}`;
 }
 
-/** Lists the functions that grew in the profiles of slower subjects. */
+/** Lists the functions whose time grew in the CPU profiles of the benchmarks and scenarios that became slower. */
 function grownFunctionsTable(subjects: readonly GateSubject[]): Table {
   const rows = subjects.flatMap(({ id, grown = [] }): Row['cells'][] => {
     const functions = grown.map(({ name, base, head }) => [

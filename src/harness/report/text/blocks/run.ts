@@ -81,7 +81,7 @@ function verdict(run: Run): Block[] {
     : ({ symbol: '✗', tone: 'bad', emoji: '❌' } as const);
   return [
     { kind: 'outcome', ...marks, words, exitCode: run.exit.code },
-    // On the screen, the missed thresholds are right above the verdict, so they are not repeated.
+    // On the screen, the missed thresholds are right above the verdict, so leave them out of the verdict's reasons.
     { ...reasonList(outcomeOf(run, 'threshold').reasons), only: 'terminal' },
     { ...reasonList(reasons), only: 'markdown' },
   ];

@@ -92,7 +92,8 @@ function alarm({ status, invalid }: ScenarioResult): Block[] {
 function figures(scenario: ScenarioResult): Block[] {
   const { heads, rows, totals } = figuresOf(scenario);
   const [nameHead, ...valueHeads] = heads;
-  // On a full screen, keep the rows of a flow's requests longer than the rows of other scenarios' loads, which matter less.
+  // If the screen is full, the rows of a flow's requests are among the last to be dropped. Without flows, the rows only split the
+  // total by load or operation, and are dropped early.
   const shortening: Shortening = scenario.steps
     ? { rank: RANK.figure, more: (count) => `and ${formatCount(count)} more` }
     : { rank: RANK.aside };
@@ -121,8 +122,8 @@ function figures(scenario: ScenarioResult): Block[] {
 }
 
 /**
- * Markdown gets a table of thresholds. The screen gets the same rows as the whole summary. If it is full, it drops the
- * thresholds that held first.
+ * Markdown gets a table of thresholds. The screen gets the same rows as the whole summary. If the screen is full, the thresholds
+ * that held are the first to be dropped.
  */
 function thresholds(scenario: ScenarioResult): Block[] {
   const asked = askedThresholds(scenario);
@@ -167,7 +168,7 @@ function verdicts(scenario: ScenarioResult): List {
 
 function failures(scenario: ScenarioResult): List {
   const rows = shownFailures(scenario);
-  // The reason for the exit code already names the only failure of a load that had no success.
+  // If the only error belongs to a load without any success, leave it out. The reason for the exit code already names that error.
   const isInReason = rows.length === 1 && loadsWithoutSuccess(scenario).some(({ load }) => load === rows[0]?.load);
   const items = (isInReason ? [] : rows).map((row) => {
     const message = row.sample === undefined ? '' : phrase`: ${quote(row.sample)}`;
@@ -181,7 +182,10 @@ function failures(scenario: ScenarioResult): List {
   return { kind: 'list', marker: '✗', tone: 'doubtful', items, maxLines: MAX_SENTENCE_LINES, shortening };
 }
 
-/** Returns the most frequent errors first. Errors that a flow caught follow, unless it also failed with them. */
+/**
+ * Returns the most frequent errors first. Errors that a flow caught come last, and are left out if iterations of that load also
+ * failed with the same code.
+ */
 function shownFailures(scenario: ScenarioResult): FailureRow[] {
   const own = failureRows(scenario);
   const caught = failureRows({ ...scenario, failures: scenario.stepFailures ?? [] }).filter(
@@ -217,7 +221,8 @@ function quotations({ checks, casualties = [], statusReason = '' }: ScenarioResu
       .map((line) => clip(fold(`      ${line}`, width), MAX_SENTENCE_LINES, width)),
   });
   const [reason = '', ...output] = statusReason.split('\n');
-  // Introduce the program's output with the last sentence of the reason, which names it. The verdict shows the whole reason.
+  // Introduce the program's output with the last sentence of the reason, because that sentence says whose output follows. The
+  // verdict shows the whole reason.
   const source = fold(`    ${reason.split(/(?<=\.) (?=[A-Z])/).at(-1)}`, width);
   return [
     ...checks.flatMap(({ explanation = '', explanationFile: file }): ScreenPart[] => [
