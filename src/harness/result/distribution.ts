@@ -5,14 +5,15 @@
 const PER_DECADE = 10;
 
 /**
- * Number of buckets. The first begins at 1 us and also counts faster times. The last ends at 1.1 h and also counts slower ones.
+ * Number of buckets. The first bucket begins at 1 us and also counts shorter times. The last bucket ends at 1.1 h and also counts
+ * longer times.
  */
 export const BUCKETS = 96;
 
 /** Edges of the buckets, in microseconds. */
 const EDGES = Array.from({ length: BUCKETS + 1 }, (_, bucket) => 10 ** (bucket / PER_DECADE));
 
-/** Milliseconds at which `bucket` (0 to 96) begins, and the one below it ends. */
+/** Returns the lower bound of `bucket` (0 to 96) in milliseconds. It is also the upper bound of the previous bucket. */
 export function edgeMs(bucket: number): number {
   return (EDGES[bucket] as number) / 1_000;
 }

@@ -1,4 +1,4 @@
-// Describes the machine and the checkout of a run, which decide whether results can be compared.
+// Describes the machine and the checkout of a run. These facts decide whether two results can be compared.
 
 import { readFileSync } from 'node:fs';
 import * as os from 'node:os';
@@ -78,7 +78,8 @@ function loadAverage(): Environment['loadAverage'] {
 }
 
 function isContainerised(readSystemFile: (path: string) => string | undefined): boolean {
-  // Docker and Podman leave a file. Others show in the control group of process 1 (cgroup v1 only).
+  // Docker and Podman create a marker file. Other container runtimes can be recognised in the control group of process 1 (cgroup
+  // v1 only).
   const marked = ['/.dockerenv', '/run/.containerenv'].some((path) => readSystemFile(path) !== undefined);
   return marked || /docker|kubepods|containerd|libpod|lxc/.test(readSystemFile('/proc/1/cgroup') ?? '');
 }

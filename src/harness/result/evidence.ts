@@ -34,8 +34,8 @@ export function nameOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'wor
 }
 
 /**
- * Returns 'at least ' if more values are missing than are counted as `lost`. Dequeues with an unknown outcome may have
- * taken the others.
+ * Returns 'at least ' if more values are missing than are counted as `lost`. Dequeues with an unknown outcome may have taken the
+ * other missing values, so those are not certainly lost.
  */
 export function boundOfLosses(checks: readonly Pick<CheckResult, 'counts'>[]): string {
   return checks.some(({ counts: { lost = Infinity, missing = 0 } }) => missing > lost) ? 'at least ' : '';
@@ -82,7 +82,7 @@ export function hasNoSuccess(scenario: Pick<ScenarioResult, 'loads' | 'status'>)
   return loads.length > 0 && loadsWithoutSuccess(scenario).length === loads.length;
 }
 
-/** Members that did not survive a fault, although the scenario expects them to. */
+/** Members that did not survive a fault, although the scenario expects them to survive. */
 export function failingCasualties({ casualties = [] }: Pick<ScenarioResult, 'casualties'>): Casualty[] {
   return casualties.filter(({ excused }) => !excused);
 }

@@ -7,7 +7,10 @@ import { git } from './environment.ts';
 import { ResultError } from './error.ts';
 import { RUN_FILE } from './files.ts';
 
-/** Matches the name of a result folder, such as '20261122T160259Z-eb14d2c-dirty-2', where 2 tells equal names apart. */
+/**
+ * Matches the name of a result folder, such as '20261122T160259Z-eb14d2c-dirty-2', where '-2' distinguishes folders that would
+ * have the same name.
+ */
 const RESULT_NAME = /^(?<utc>\d{8}T\d{6}Z)-(?<commit>[0-9a-f]{7,40}|unversioned)(?<dirty>-dirty)?(?:-(?<number>\d+))?$/;
 
 interface Found {

@@ -1,4 +1,4 @@
-// Schema of what `windtunnel gate --validate` records: every sample, to be judged again.
+// Schema of what `windtunnel gate --validate` records: every sample, so that the verdicts can be computed again later.
 
 import { z } from 'zod';
 import { environment } from './schema.ts';
@@ -68,8 +68,8 @@ export interface ValidationRow {
   /** Mean time for a benchmark. */
   readonly seconds: number;
   /**
-   * For each control method, the number of benchmarks that it called changed: in the direction of the injected
-   * slowdown, or in either direction without one.
+   * For each control method, the number of benchmarks that it reported as changed. With an injected slowdown, only changes in
+   * that direction count. Without an injected slowdown, changes in both directions count.
    */
   readonly controls: Readonly<Record<Control, number>>;
 }
@@ -85,7 +85,10 @@ export interface ValidationSummary {
 /** The gate's false alarm rate on identical code, estimated by randomly swapping BASE and HEAD in measured gates. */
 export interface SwappedSides {
   readonly draws: number;
-  /** Share of benchmarks with a false alarm, from 0 to 1. `gates` is the share of gates with one. NaN without any. */
+  /**
+   * Share of benchmarks with a false alarm, from 0 to 1. `gates` is the share of gates with a false alarm. Both are NaN if there
+   * were no gates.
+   */
   readonly benchmarks: number;
   readonly gates: number;
 }

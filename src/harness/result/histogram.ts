@@ -1,18 +1,18 @@
-// Latencies in fixed memory, which can be merged: HdrHistogram (Gil Tene). Results store them as
-// base64 of its V2 encoding, which every HDR tool reads. The library only encodes and decodes: it
-// takes a logarithm and two powers for each sample, and visits every bucket to merge.
+// Latencies in fixed memory, which can be merged: HdrHistogram (Gil Tene). Results store them as base64 of its V2 encoding, which
+// every HDR tool reads. The HdrHistogram library is used only to encode and decode, because it is slow otherwise: it computes a
+// logarithm and two powers for each sample, and visits every bucket to merge.
 
 import * as hdr from 'hdr-histogram-js';
 import { AssertionError } from '../../runtime/assert.ts';
 import { quantileRanks95 } from './quantile-ranks.ts';
 
-/** Longest latency that can be recorded, an hour. Longer ones are recorded as this, and counted in `clipped`. */
+/** Longest latency that can be recorded, an hour. Longer latencies are recorded as an hour, and counted in `clipped`. */
 const HIGHEST_US = 3_600_000_000;
 
 /** Minimum number of samples above a percentile. With fewer, the percentile is too noisy to report. */
 const SAMPLES_ABOVE = 10;
 
-/** Each doubling of the latency has 2^10 buckets. Below 2^11 us, each microsecond has its own. */
+/** Each doubling of the latency has 2^10 buckets. Below 2^11 us, each microsecond has its own bucket. */
 const BITS = 10;
 
 /**
@@ -32,7 +32,10 @@ function startOf(bucket: number): number {
 
 /** Latencies in microseconds, from 1 us to 1 h, with 3 significant digits. */
 export class LatencyHistogram {
-  /** Count per bucket; grows with the maximum. 32 bits would overflow within hours. */
+  /**
+   * Count per bucket. The array grows with the largest latency. It holds doubles, because 32-bit counts would overflow within
+   * hours.
+   */
   #counts = new Float64Array(0);
   /** The first bucket with a sample, if there is any. */
   #first = bucketOf(HIGHEST_US);

@@ -1,4 +1,5 @@
-// Schema of what `windtunnel gate --validate --instructions` records: every count, to be judged again.
+// Schema of what `windtunnel gate --validate --instructions` records: every count, so that the verdicts can be computed again
+// later.
 
 import { z } from 'zod';
 import { environment } from './schema.ts';

@@ -23,7 +23,7 @@ export function latencyOf(histogram: LatencyHistogram): Latency {
   };
 }
 
-/** Returns percentiles in milliseconds. Those with fewer than 10 samples above them are absent. */
+/** Returns percentiles in milliseconds. Percentiles with fewer than 10 samples above them are absent. */
 export function percentilesMs<Name extends PercentileName>(
   histogram: LatencyHistogram,
   ...names: readonly Name[]

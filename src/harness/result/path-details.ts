@@ -10,7 +10,7 @@ export const PART_KINDS = [
   'network',
   /** From sending a call until the span of `service` began: a backlog, a proxy, a stall. */
   'queue',
-  /** From the end of the span of `service` until `caller` had the response. Either may be stalled. */
+  /** From the end of the span of `service` until `caller` had the response. Either of the two services may have been stalled. */
   'answer',
   /** Time in `service` while it handled the route `name`, outside all child spans. */
   'own',

@@ -6,10 +6,10 @@ import { assert } from '../../runtime/assert.ts';
 const TAIL = 0.025;
 
 /**
- * Ranks, from 1, of the samples that enclose the true p-quantile with a probability of at least
- * 0.95: the number of samples below it is binomial (Conover, Practical Nonparametric Statistics,
- * section 3.2). With too few samples, they are the first or the last. Neighbouring samples on a
- * busy machine are not quite independent, so the true coverage is somewhat lower.
+ * Ranks, from 1, of the samples that enclose the true p-quantile with a probability of at least 0.95: the number of samples below
+ * it is binomial (Conover, Practical Nonparametric Statistics, section 3.2). With too few samples, the ranks are those of the
+ * first or the last sample. Neighbouring samples on a busy machine are not quite independent, so the true coverage is somewhat
+ * lower.
  * @param p above 0 and below 1
  */
 export function quantileRanks95(n: number, p: number): readonly [low: number, high: number] {

@@ -16,8 +16,8 @@ import type { Run } from './schema.ts';
 const ignore: OnSecret = () => {};
 
 /**
- * Hides the values that a scenario sends: queries, headers, bodies, messages and parameters. Hiding
- * twice changes nothing more, so results of any version can be compared after it.
+ * Hides the values that a scenario sends: queries, headers, bodies, messages and parameters. Applying this function again changes
+ * nothing. So the configurations of old and new results can be compared after passing both through it.
  * @param configuration plain JSON
  * @param sent names of further options whose values are sent
  */
@@ -26,9 +26,9 @@ export function withoutSecrets<T>(configuration: T, sent: readonly string[] = []
 }
 
 /**
- * Remembers the secrets of a scenario and of the environment, so that they are hidden where a
- * server repeats them. Some values are hidden only as a precaution, because nothing says what they
- * are. If the scenario's description has such a value, its author wants it shown.
+ * Remembers the secrets of a scenario and of the environment, so that they are also hidden if a server repeats them. Some values
+ * are hidden only as a precaution, because their names do not say whether they are secret. Such a value is not remembered if the
+ * scenario's description contains it, because the author then wants it shown.
  * @param variables names of the environment variables that the scenario reads
  */
 export function rememberSecretsOf(configuration: unknown, variables: readonly string[] = [], sent: readonly string[] = []): void {
@@ -95,8 +95,8 @@ export function commandWithoutSecrets(args: readonly string[]): string[] {
       if (value === '' && !flag.endsWith('=')) ofNext = shown;
       return value === '' ? arg : flag + shown(value, onSecret);
     }
-    // Find URLs after a prefix too, as in 'otlp=URL' and '--traces=otlp=URL'. Requiring a scheme leaves globs and thresholds
-    // alone.
+    // Find URLs after a prefix too, as in 'otlp=URL' and '--traces=otlp=URL'. A URL must have a scheme, so that globs and
+    // thresholds are not mistaken for URLs.
     const [, start = '', url] = /^((?:[\w-]+=)*)([a-z\d+.-]+:\/\/.*)$/is.exec(arg) ?? [];
     if (url !== undefined) return start + shownUrl(url, onSecret);
     return args[0] === 'http' && !arg.startsWith('-') ? shownUrl(arg, onSecret) : arg;

@@ -52,7 +52,7 @@ export function tally(periods: readonly Pick<Period, 'succeeded' | 'failures'>[]
   return { succeeded, failed, tried: succeeded + failed };
 }
 
-/** Whether the subject is a whole operation of its load, and not a part of one. */
+/** Whether the subject is a whole operation of its load, and not a part of an operation such as a request, step or check. */
 export function isOperation({ kind }: Pick<SubjectId, 'kind'>): boolean {
   return kind === 'operation' || kind === 'iteration';
 }

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { count, ms, outcome, phase } from './fields.ts';
 import { partDetails, pathDetails } from './path-details.ts';
 
-/** Parts of a request's time, in the order in which it passes through them. */
+/** Parts of a request's time, in the order in which a request passes through them. */
 export const PATH_PARTS = [
   'generator wait',
   'generator connections',

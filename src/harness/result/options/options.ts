@@ -222,7 +222,7 @@ type Optional<Shape extends z.ZodRawShape> = {
   [Name in keyof Shape]: undefined extends z.input<Shape[Name]> ? Name : never;
 }[keyof Shape];
 
-/** The options that users write. Mapped in a way that keeps the comments for editors. */
+/** The options that users write. The type is mapped in a way that lets editors still show each option's doc comment. */
 export type OptionsInput<Shape extends z.ZodRawShape> = {
   readonly [Name in keyof Omit<Shape, Optional<Shape>>]: z.input<Shape[Name & keyof Shape]>;
 } & { readonly [Name in keyof Pick<Shape, Optional<Shape>>]?: z.input<Shape[Name]> };
@@ -325,20 +325,21 @@ export class Kinds<T extends Descriptor> {
   }
 }
 
-// Separates the part of a message that follows the value, such as 'did you mean ...'.
+// Separator within an error message. The text after it, such as 'did you mean ...', is printed after the offending value.
 const SUGGESTION = '\u0000';
 
 /** Converts zod's issues to sentences: `origin: loads.a.rate must be a number > 0, not -5`. */
 export function problemsOf(error: z.ZodError, origin: string): string[] {
   return error.issues.flatMap((issue) => {
     const [message = '', suggestion = ''] = issue.message.split(SUGGESTION);
-    // For an unknown variant, zod gives the path of the option but the object as input.
+    // For an unknown variant, zod reports the path of the option, but gives the whole object as the input. Take the option's
+    // value from that object.
     const input = 'discriminator' in issue ? (issue.input as Record<PropertyKey, unknown>)[issue.path.at(-1) ?? ''] : issue.input;
     return message.split('\n').map((line) => `${origin}: ${sentence(issue.path, line, input)}${suggestion}`);
   });
 }
 
-/** Completes a message that begins with 'must' with the value. */
+/** Builds the sentence for one problem. If the message begins with 'must', the offending value is appended. */
 function sentence(path: readonly PropertyKey[], message: string, input: unknown): string {
   const where = path.length === 0 ? 'the scenario' : pathText(path);
   if (!message.startsWith('must')) return message.startsWith('has ') ? `${where} ${message}` : `${where}: ${message}`;
