@@ -1,9 +1,10 @@
-// Statistical tests that tell real failure rates from chance. A scenario has many subjects, and some are tried only a
-// few times, so comparing each share with a limit would fail healthy systems.
+// Statistical tests that tell real failure rates from chance. A scenario has many subjects (operations, requests and checks), and
+// some are tried only a few times. Simply comparing each share of failures with a limit would therefore fail healthy systems by
+// chance.
 
 import type { Tally } from '../result/subjects.ts';
 
-/** Maximum probability that a test reports a subject that is within its limit. */
+/** Maximum probability of a false alarm: that a test reports a failure rate which is really within its limit. */
 const FALSE_ALARM = 0.001;
 
 type Counts = Pick<Tally, 'failed' | 'tried'>;

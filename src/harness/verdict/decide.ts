@@ -11,7 +11,10 @@ import { findLimits } from './limits.ts';
 import { judgeRecovery } from './recovery.ts';
 import { neverSucceeded, tooManyFailures } from './subject-failures.ts';
 
-/** Returns the reasons that a result has recorded. Results of earlier releases have none, so they are computed again. */
+/**
+ * Returns the reasons that a result has recorded. Results of earlier releases have recorded no reasons, so their reasons are
+ * computed now.
+ */
 export function reasonsFor(scenario: ScenarioResult): readonly Reason[] {
   return scenario.reasons ?? decide(scenario);
 }
@@ -20,7 +23,7 @@ export function isWarning({ exitCode }: Reason): boolean {
   return exitCode === EXIT.passed;
 }
 
-/** Returns the first reason that is about the failures of a single subject. */
+/** Returns the first reason that is about the failures of a single operation, request or check (a "subject"). */
 export function findFailedSubject(scenario: ScenarioResult): Reason | undefined {
   return reasonsFor(scenario).find((reason) => 'subject' in reason && !isWarning(reason));
 }
@@ -29,7 +32,7 @@ export function findFailedSubject(scenario: ScenarioResult): Reason | undefined 
 export function decide(scenario: ScenarioResult): Reason[] {
   const violations = judgeChecks(scenario, 'violated');
   const invalid = scenario.invalid.map((_, at): Reason => ({ kind: 'invalid', exitCode: EXIT.invalid, invalid: at }));
-  // If the scenario itself broke, its counts prove no failure of the system.
+  // If the scenario could not run properly, its failure counts say nothing about the system, so they are not judged.
   if (scenario.status === 'failed') return [...violations, ...invalid, { kind: 'failed', exitCode: EXIT.error }];
   const found = [...judgeMembers(scenario), ...judgeLoads(scenario), ...judgeSubjects(scenario), ...doubtfulThresholds(scenario)];
   const missed = judgeThresholds(scenario);
@@ -40,8 +43,8 @@ export function decide(scenario: ScenarioResult): Reason[] {
 }
 
 /**
- * Puts failures before the reasons that make a run invalid, and gives those the failures' exit code. A late load generator does
- * not excuse failed operations.
+ * Puts failures before the reasons that make a run invalid, and gives the latter the exit code of the failures too. A late load
+ * generator must not excuse failed operations.
  */
 function failuresFirst(reasons: readonly Reason[]): Reason[] {
   const doubts = reasons.filter(({ exitCode }) => exitCode === EXIT.invalid);
@@ -67,7 +70,7 @@ function judgeMembers({ casualties = [] }: ScenarioResult): Reason[] {
 /** Returns a reason for each fault whose effect was not observed. A run with such a fault proves nothing. */
 function unprovenFaults({ faults, status }: ScenarioResult): Reason[] {
   return faults.flatMap(({ proof }, at) => {
-    // A run that was killed has stored its faults without observations.
+    // A killed run has stored its faults without observations. Such a fault counts as unfinished, not as having had no effect.
     const isUnfinished = proof.cutShort === true || (proof.observations.length === 0 && status !== 'complete');
     return proof.proven
       ? []
@@ -88,7 +91,7 @@ function judgeLoads(scenario: ScenarioResult): Reason[] {
   });
 }
 
-/** Gives each subject at most one reason: the most specific. */
+/** Judges each subject (an operation, request or check). A subject gets at most one reason, the most specific that applies. */
 function judgeSubjects(scenario: ScenarioResult): Reason[] {
   // Do not judge an interrupted run: Ctrl-C may have stopped the members too, and caused failures.
   if (scenario.subjects === undefined || scenario.status === 'interrupted') return [];
@@ -106,8 +109,8 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
     const isWholeLoad = isOperation(subject) && operations.length === 1;
     const never = isWholeLoad ? undefined : neverSucceeded(subject, limits);
     if (never !== undefined && !isWarning(never)) return [never];
-    // Skip the subject if the failures are already reported, or if its load is a saturation test, which is meant to overload the
-    // system.
+    // Do not judge this failure rate if another reason already reports the failures. Also skip a saturation test, which is meant
+    // to overload the system.
     const isExempt = isKnown || ofLoad.length > 0 || scenario.saturation?.load === subject.load;
     return (isExempt ? undefined : tooManyFailures(subject, limits, operations)) ?? never ?? [];
   });
@@ -115,7 +118,7 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
 }
 
 function judgeThresholds(scenario: ScenarioResult): Reason[] {
-  // If nothing succeeded, a threshold on failures adds nothing.
+  // If no operation succeeded, that is reported as its own reason. Missed thresholds on failures would only repeat it.
   const isDown = hasNoSuccess(scenario);
   return scenario.thresholds.flatMap((result, threshold): Reason[] => {
     if (result.passed || (isDown && isAboutFailures(result))) return [];
@@ -128,8 +131,8 @@ function judgeThresholds(scenario: ScenarioResult): Reason[] {
 }
 
 /**
- * Gives an aborted run a reason if it has no other. The threshold that aborted it may hold again once the operations in
- * flight have ended.
+ * Gives an aborted run a reason if it has no other reason. That can happen because the threshold that aborted the run may hold
+ * again once the operations in flight have ended.
  */
 function judgeEnding(scenario: ScenarioResult, missed: readonly Reason[]): Reason[] {
   const isUnexplained = scenario.status === 'aborted' && missed.length + loadsWithoutSuccess(scenario).length === 0;

@@ -1,5 +1,5 @@
-// Default thresholds for the failures of loads and for checks that a scenario does not judge itself.
-// A service that refuses most requests must not pass because its few responses were quick.
+// Default thresholds on failed operations and failed checks. They apply where the scenario has no threshold of its own. A service
+// that refuses most requests must not pass because its few responses were quick.
 
 import { isAboutFailures } from '../result/evidence.ts';
 import type { LoadResult, ThresholdResult } from '../result/schema.ts';
@@ -17,7 +17,10 @@ export interface DefaultsInput {
   readonly subjects: readonly Subject[];
   /** Results of the scenario's own thresholds. */
   readonly thresholds: readonly ThresholdResult[];
-  /** The load that rises to saturation. Its operations fail beyond the knee, and each step is judged by itself. */
+  /**
+   * Name of the load that rises until the system is saturated. It is exempt from the defaults: its operations are expected to
+   * fail at high rates, and each step of the rate is judged separately.
+   */
   readonly saturatedLoad: string | undefined;
   /** Whether every load ran for its full time. If not, a load that never began does not count as failed. */
   readonly isWhole: boolean;
@@ -25,13 +28,16 @@ export interface DefaultsInput {
 
 interface Default {
   readonly result: ThresholdResult;
-  /** Whether the threshold is hidden by default. It is reported only if it fails and no other threshold on failures does. */
+  /**
+   * Whether the threshold is hidden by default. A hidden threshold is reported only if it is missed, and no other threshold on
+   * failures is missed.
+   */
   readonly isQuiet: boolean;
 }
 
 /**
- * The periods that a default threshold judges. `isRest` is true if the scenario's thresholds judge some of the
- * subjects' failures.
+ * The periods that a default threshold judges. `isRest` is true if the scenario's own thresholds judge some of the failures, so
+ * that the default judges only the rest.
  */
 interface Unjudged {
   readonly periods: readonly Period[];
@@ -56,8 +62,8 @@ export function hasTooManyFailures(result: ThresholdResult): boolean {
 }
 
 /**
- * Returns the default thresholds on failed operations: one for all loads together, and a hidden one for each load, so that a
- * large load does not mask a small one.
+ * Returns the default thresholds on failed operations. One threshold covers all loads together. Each load also gets a hidden
+ * threshold, so that the successes of a large load do not mask the failures of a small load.
  */
 function failureDefaults({ loads, subjects, saturatedLoad }: DefaultsInput, limits: readonly Limit[]): Default[] {
   const operations = subjects.filter((subject) => isOperation(subject) && subject.load !== saturatedLoad);
@@ -73,14 +79,17 @@ function failureDefaults({ loads, subjects, saturatedLoad }: DefaultsInput, limi
   return [...(isTogether ? judge('operations_failed', FEW_FAILURES, unjudged(operations, limits), false) : []), ...ofLoads];
 }
 
-/** Returns the scenario's thresholds that count all failures of the subject's load, in one phase or in all. */
+/**
+ * Returns the scenario's thresholds that count all failures of the load to which an operation (`subject`) belongs, in one phase
+ * or in all phases.
+ */
 function limitsOnLoad(subject: Subject, limits: readonly Limit[]): Limit[] {
   return limitsOn(subject, limits).filter((limit) => !isPartial(limit) && !isNamed(limit));
 }
 
 /**
- * Returns a load's default failure thresholds for each phase. The phase `after` gets none, because `recovery.ts` compares it with
- * the baseline.
+ * Returns a load's default failure thresholds for each phase. The phase `after` gets no threshold, because `recovery.ts` compares
+ * that phase with the baseline.
  */
 function phaseDefaults(load: string, { periods, isRest }: Unjudged, ofBaseline: Limit | undefined): Default[] {
   return (['warmup', 'baseline', 'fault', 'recovery'] as const).flatMap((phase) =>
@@ -95,7 +104,7 @@ function phaseDefaults(load: string, { periods, isRest }: Unjudged, ofBaseline: 
 
 /**
  * Returns the default threshold on checks. It skips checks for which the scenario allows failures in the baseline, because
- * `subject-failures.ts` judges those.
+ * `subject-failures.ts` judges those checks.
  */
 function checkDefaults({ subjects }: DefaultsInput, limits: readonly Limit[]): Default[] {
   const checks = subjects.filter(({ kind }) => kind === 'check');
@@ -124,7 +133,10 @@ function judge(metric: string, threshold: string, { periods, isRest }: Unjudged,
   return [{ result: { metric, threshold, observed, ...note, passed, aborted: false, isDefault: true }, isQuiet }];
 }
 
-/** Returns a failed threshold if the load had no success. Successes in the warm-up do not count if the load went on after it. */
+/**
+ * Returns a failed threshold if the load had no success. Successes in the warm-up do not count if the load continued after the
+ * warm-up.
+ */
 function missingSuccess(
   { load, droppedIn = [] }: DefaultsInput['loads'][number],
   { subjects, isWhole }: DefaultsInput,

@@ -28,7 +28,8 @@ export function doubtfulThresholds(scenario: Pick<ScenarioResult, 'thresholds' |
 
 /**
  * Finds a threshold such as `errors: ['rate<0.1']` that selects a built-in metric, although a flow has a custom metric of that
- * name. It is not reported if another threshold selects the custom metric, or if a tag fits only the built-in one.
+ * name. The threshold is not reported if another threshold selects the custom metric, or if one of its tags fits only the
+ * built-in metric.
  */
 function ambiguous(written: readonly Written[], ownMetrics: NonNullable<ScenarioResult['ownMetrics']>): Reason[] {
   return ownMetrics.flatMap(({ kind, load, name }, ownMetric): Reason[] => {

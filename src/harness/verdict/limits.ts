@@ -1,5 +1,5 @@
-// Finds the scenario's own thresholds that judge a subject's failures. A threshold replaces the
-// defaults only for the subjects, phases and errors that it selects.
+// Finds the scenario's own thresholds that judge the failures of a subject (an operation, request or check). A threshold replaces
+// the defaults only for the subjects, phases and errors that it selects.
 
 import { countsFailures } from '../result/metric-names.ts';
 import type { Phase, ThresholdResult } from '../result/schema.ts';
@@ -10,12 +10,12 @@ import { holds, parseExpression, parseMetric, type Threshold } from '../scenario
 /** A threshold that limits failures. */
 export type Limit = Pick<Threshold, 'threshold' | 'selector' | 'expression'>;
 
-/** Share of failures that a subject may have if no threshold selects it. */
+/** Share of failures that an operation, request or check may have if no threshold selects it. */
 export const DEFAULT_SHARE = 0.01;
 
 /**
- * Returns the scenario's own thresholds on failures. A `count` threshold on `checks` is not one, because it counts
- * passed checks too.
+ * Returns the scenario's own thresholds on failures. A `count` threshold on `checks` is left out, because it counts passed checks
+ * too.
  */
 export function findLimits(thresholds: readonly Pick<ThresholdResult, 'metric' | 'threshold' | 'isDefault'>[]): Limit[] {
   return thresholds.flatMap(({ metric, threshold, isDefault }) => {
@@ -27,7 +27,7 @@ export function findLimits(thresholds: readonly Pick<ThresholdResult, 'metric' |
   });
 }
 
-/** Returns the limits that count failures of the subject, in any phase. */
+/** Returns the limits that count failures of the subject (an operation, request or check), in any phase. */
 export function limitsOn({ kind, load, name }: SubjectId, limits: readonly Limit[]): Limit[] {
   return limits.filter(({ selector: { name: metric, tags } }) => {
     if ((metric === 'checks') !== (kind === 'check') || (tags.load ?? load) !== load) return false;
@@ -38,7 +38,7 @@ export function limitsOn({ kind, load, name }: SubjectId, limits: readonly Limit
   });
 }
 
-/** Whether the limit counts only errors with some code or outcome. */
+/** Whether the limit counts only errors with a particular code or outcome. */
 export function isPartial({ selector: { tags } }: Limit): boolean {
   return tags.code !== undefined || tags.outcome !== undefined;
 }
@@ -57,7 +57,9 @@ function covers({ selector: { tags } }: Limit, phase: Phase): boolean {
   return (tags.phase ?? phase) === phase;
 }
 
-/** Returns the periods and failures that none of these limits counts. */
+/**
+ * Returns the periods without the failures that these limits already judge. A period that a limit judges entirely is left out.
+ */
 export function withoutJudged(periods: readonly Period[], limits: readonly Limit[]): Period[] {
   return periods.flatMap((period) => {
     const inPhase = limits.filter((limit) => covers(limit, period.phase));
@@ -72,9 +74,9 @@ export function withoutJudged(periods: readonly Period[], limits: readonly Limit
 }
 
 /**
- * Returns the periods and failures that the default thresholds must judge. If a scenario has failure thresholds for chosen
- * phases, it has said when the subject must work, so the fault and recovery phases are left out. A threshold on the warm-up alone
- * does not have that effect.
+ * Returns the periods and failures that the default thresholds must judge. A scenario with failure thresholds for chosen phases
+ * has said when the subject (an operation, request or check) must work. The defaults then skip the fault and recovery phases. A
+ * threshold on the warm-up alone does not have that effect.
  * @param limits the thresholds that select the subject
  */
 export function leftToDefaults(periods: readonly Period[], limits: readonly Limit[]): Period[] {
@@ -92,7 +94,10 @@ export function baselineLimit(limits: readonly Limit[]): Limit | undefined {
   return limits.find((limit) => !isPartial(limit) && covers(limit, 'baseline') && allowsSome(limit));
 }
 
-/** Whether a failure of the subject fails the operation that it belongs to, unless a flow catches it. */
+/**
+ * Whether the subject is a part of an operation, such as a request or a step. Its failure then fails the whole operation, unless
+ * a flow catches the error. Checks do not count, because a failed check fails no operation.
+ */
 export function isInsideOperation(subject: SubjectId): boolean {
   return !isOperation(subject) && subject.kind !== 'check';
 }

@@ -1,4 +1,5 @@
-// Finds a subject that fails or hangs in the phase `after`, although it worked before the faults.
+// Finds a subject (an operation, request or check) that fails or hangs in the phase `after`, although it worked before the
+// faults.
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { ReasonOf } from '../result/reasons.ts';
@@ -9,7 +10,7 @@ import { withoutUnfinished } from './subject-failures.ts';
 
 type NotRecovered = ReasonOf<'not-recovered'>;
 
-/** Minimum time for which an operation must have hung after the end of `recovery`. */
+/** Minimum time without a response, after the end of the phase `recovery`, before an operation counts as hanging. */
 const MIN_WAIT_MS = 1_000;
 
 /** Returns a reason for the first `after` phase in which the subject (an operation, request or check) did not work. */
@@ -21,7 +22,7 @@ export function firstFailure(scenario: Faulted, watched: Watched): NotRecovered 
   return undefined;
 }
 
-/** Judges one `after` phase. A scenario with several faults may have several. */
+/** Judges one `after` phase. A scenario with several faults may have several such phases. */
 function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: number, endMs: number): NotRecovered | undefined {
   const { subject, operations } = watched;
   const soFar = watched.periods.filter((period) => period.startMs < endMs);
@@ -55,7 +56,10 @@ function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: n
   return { kind: 'still-waiting', ...found, failed, tried, exitCode: isProven ? EXIT.thresholds : EXIT.invalid };
 }
 
-/** Whether the subject has worked for so long since its last failure that occasional failures have probably stopped. */
+/**
+ * Whether the failures have probably stopped: successes continued after the last failure for over ten times the mean gap between
+ * failures.
+ */
 function worksAgain({ failed }: Tally, startMs: number, lastFailureMs: number, lastSuccessMs: number): boolean {
   const meanGapMs = (lastFailureMs - startMs) / failed;
   return lastSuccessMs - lastFailureMs > 10 * meanGapMs;
@@ -66,7 +70,7 @@ function patienceMs({ longestMs }: Subject): number {
   return Math.max(MIN_WAIT_MS, 2 * longestMs);
 }
 
-/** Chooses the fault to blame: the first one after which nothing succeeded, or else the one that ended last. */
+/** Chooses the fault to blame: the first fault after whose end nothing succeeded, or else the fault that ended last. */
 function blame(ended: readonly FaultWindow[], lastSuccessMs: number): FaultWindow {
   return ended.toSorted((a, b) => a.endMs - b.endMs).find(({ endMs }) => endMs > lastSuccessMs) ?? lastToEnd(ended);
 }

@@ -1,4 +1,5 @@
-// Compares a subject's failures before and after faults. `not-recovered.ts` and `unknown-recovery.ts` both use these functions.
+// Compares the failures of a subject (an operation, request or check) before and after faults. `not-recovered.ts` and
+// `unknown-recovery.ts` both use these functions.
 
 import type { FaultWindow, ScenarioResult } from '../result/schema.ts';
 import { isDisturbed, type Period, type Subject, type SubjectId, type Tally, tally } from '../result/subjects.ts';
@@ -10,18 +11,19 @@ export type Faulted = Pick<ScenarioResult, 'faults' | 'phases' | 'loads' | 'casu
 /** A subject (an operation, request or check), with the data that is needed to judge its recovery. */
 export interface Watched {
   readonly subject: Subject;
-  /** The subject's periods, without the failures that a threshold on the phase `after` judges. */
+  /** The subject's counts by period. Failures that one of the scenario's thresholds on the phase `after` judges are left out. */
   readonly periods: readonly Period[];
   /** The operations of the subject's load. */
   readonly operations: readonly Subject[];
 }
 
-/** Number of failures in a row that show that a subject which never failed before is broken. */
+/** An operation, request or check that never failed before counts as broken after this many failures in a row. */
 const MIN_FAILURES_IN_A_ROW = 3;
 
 /**
- * Whether recovery can be judged up to `untilMs`. It cannot after an unproven fault, which may not have been undone. Nor can it
- * after a member stayed down, which is reported separately or is allowed.
+ * Whether recovery can be judged up to `untilMs`. Two earlier events prevent that. The first is a fault whose effect was not
+ * observed, because such a fault may not have been undone. The second is a member that stayed down, because that is either
+ * reported separately or allowed by the scenario.
  */
 export function canBeJudged({ faults, casualties = [] }: Faulted, untilMs: number): boolean {
   return (
@@ -30,8 +32,8 @@ export function canBeJudged({ faults, casualties = [] }: Faulted, untilMs: numbe
 }
 
 /**
- * Counts a subject's successes and failures outside faults and recovery. A warm-up with failures counts only if there is no other
- * data.
+ * Counts the successes and failures in the periods outside the phases `fault` and `recovery`. A warm-up with failures counts only
+ * if there is no other data.
  */
 export function tallyBefore(periods: readonly Period[]): Tally {
   const undisturbed = periods.filter((period) => !isDisturbed(period));
@@ -52,7 +54,10 @@ export function lastToEnd(faults: readonly FaultWindow[]): FaultWindow {
   return faults.reduce((last, fault) => (fault.endMs > last.endMs ? fault : last));
 }
 
-/** Keeps only the innermost failing subjects, because a request that fails makes its step and its iteration fail too. */
+/**
+ * Keeps only the innermost failures: a request rather than its step, and a step rather than its iteration. A request that fails
+ * makes its step and its iteration fail too.
+ */
 export function withoutConsequences<T extends { readonly subject: SubjectId }>(all: readonly T[]): T[] {
   const inner: Partial<Record<Subject['kind'], readonly Subject['kind'][]>> = {
     iteration: ['step', 'request'],

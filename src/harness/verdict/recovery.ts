@@ -1,6 +1,6 @@
-// After a fault has ended and `recovery` has passed, every subject that worked before must work
-// again. This file selects the subjects and periods to judge. `not-recovered.ts` and
-// `unknown-recovery.ts` have the two rules.
+// After a fault has ended and the phase `recovery` has passed, every subject (an operation, request or check) that worked before
+// must work again. This file selects the subjects and periods to judge. `not-recovered.ts` and `unknown-recovery.ts` have the two
+// rules.
 
 import type { Reason } from '../result/reasons.ts';
 import { isOperation, type Period, type Subject } from '../result/subjects.ts';
@@ -9,7 +9,10 @@ import { firstFailure } from './not-recovered.ts';
 import { type Faulted, type Watched, withoutConsequences } from './recovery-evidence.ts';
 import { unknownRecovery } from './unknown-recovery.ts';
 
-/** Returns a reason for each subject that did not recover, and a warning if that is not known for some. */
+/**
+ * Returns a reason for each operation, request or check that did not recover. Adds a warning if the recovery of some of them is
+ * not known.
+ */
 export function judgeRecovery(scenario: Faulted, subjects: readonly Subject[], limits: readonly Limit[]): Reason[] {
   if (scenario.faults.length === 0) return [];
   const onPhase = (phase: Period['phase']): Limit[] => limits.filter(({ selector }) => selector.tags.phase === phase);
@@ -20,14 +23,14 @@ export function judgeRecovery(scenario: Faulted, subjects: readonly Subject[], l
 }
 
 /**
- * Prepares a subject for the recovery rules. Returns nothing for a connection, or if a threshold on the phase `after` judges the
- * subject.
+ * Prepares a subject (an operation, request or check) for the recovery rules. Returns nothing for a connection, or if a threshold
+ * on the phase `after` judges the subject.
  */
 function watch(subject: Subject, all: readonly Subject[], onAfter: readonly Limit[]): Watched[] {
   // A connection is not judged itself, because the operations that use it show whether it works.
   if (subject.kind === 'connection') return [];
   const ofLoad = all.filter(({ load }) => load === subject.load);
-  // A flow and its requests fail together, so a threshold on either applies to both.
+  // A flow and its requests fail together, so a threshold on the flow also applies to its requests, and the other way round.
   const isTied = (other: Subject): boolean =>
     isInsideOperation(subject) ? other.kind === 'iteration' : subject.kind === 'iteration' && isFailingPart(other);
   const own = [subject, ...ofLoad.filter(isTied)].flatMap((each) => limitsOn(each, onAfter));

@@ -1,4 +1,5 @@
-// Judges each subject by itself, so that the successes of others cannot hide its failures.
+// Judges each subject (an operation, request or check) separately, so that the successes of other subjects cannot hide its
+// failures.
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
@@ -17,18 +18,22 @@ import {
   withoutJudged,
 } from './limits.ts';
 
-/** A subject that never succeeded fails the run if it failed at least this often. Fewer failures give a warning. */
+/**
+ * An operation, request or check that never succeeded fails the run if it failed at least this often. Fewer failures give a
+ * warning.
+ */
 export const MIN_FAILURES = 5;
 
 /**
- * Reports a subject that had no success. Only a threshold that names it, or that allows every
- * failure, switches this off. Failures during faults and their recovery give only a warning.
+ * Reports a subject (an operation, request or check) that had no success. Only a threshold that names the subject, or that allows
+ * every failure, switches this rule off. Failures during faults and their recovery give only a warning.
  */
 export function neverSucceeded(subject: Subject, limits: readonly Limit[]): ReasonOf<'never-succeeded'> | undefined {
-  // Skip connections: one that worked for a long time still counts only as a failure when it is lost.
+  // Skip connections. A lost connection is counted only as a failure, however long it worked, so it would seem never to have
+  // succeeded.
   if (subject.kind === 'connection') return undefined;
   const later = subject.periods.filter(({ phase }) => phase !== 'warmup');
-  // A success in the warm-up does not excuse a subject that has none afterwards.
+  // Ignore successes in the warm-up if the load continued afterwards. They do not excuse failing every time later on.
   const periods = later.length > 0 && tally(subject.periods).succeeded > 0 ? later : subject.periods;
   const { succeeded, tried } = tally(periods);
   const excusing = limitsOn(subject, limits).filter((limit) => isNamed(limit) || allowsAll(limit));
@@ -47,8 +52,8 @@ export function neverSucceeded(subject: Subject, limits: readonly Limit[]): Reas
 }
 
 /**
- * Reports a subject that no threshold selects, and that failed significantly more often than the
- * default allows.
+ * Reports a subject (an operation, request or check) that failed significantly more often than the default allows. Only failures
+ * that no threshold of the scenario judges are counted.
  * @param operations the operations of the subject's load
  */
 export function tooManyFailures(
@@ -56,8 +61,8 @@ export function tooManyFailures(
   limits: readonly Limit[],
   operations: readonly Subject[],
 ): ReasonOf<'too-many-failures'> | undefined {
-  // Thresholds on the enclosing operation apply to its requests too. In a mix, the counts do not say which operation made a
-  // request.
+  // Thresholds on the enclosing operation apply to its requests too. The exception is a load with a mix of operations, because
+  // the counts do not say which operation made a request.
   const owners = isInsideOperation(subject)
     ? operations.filter(({ kind }) => kind === 'iteration' || operations.length === 1)
     : [];
@@ -69,7 +74,10 @@ export function tooManyFailures(
   return { kind: 'too-many-failures', exitCode: EXIT.thresholds, subject: identify(subject), ...counts, allowed };
 }
 
-/** Removes the failures of operations that the end of the load cut off, because they might have succeeded. */
+/**
+ * Removes the failures of operations that were still in flight when the load ended, because those operations might have
+ * succeeded.
+ */
 export function withoutUnfinished(period: Period): Period {
   return { ...period, failures: period.failures.filter(({ code }) => code !== CUT_OFF) };
 }

@@ -1,4 +1,5 @@
-// Finds subjects whose recovery is not known, because the load ended too soon after the last fault.
+// Finds subjects (operations, requests and checks) whose recovery is not known, because the load ended too soon after the last
+// fault.
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { Reason } from '../result/reasons.ts';
@@ -17,12 +18,16 @@ import {
 } from './recovery-evidence.ts';
 import { withoutUnfinished } from './subject-failures.ts';
 
-/** If a subject failed more often than this after the last fault, the load did not end too soon to judge it. */
+/**
+ * With more failures than this after the last fault, there is enough evidence to judge recovery, so it is not reported as
+ * unknown.
+ */
 const MAX_UNJUDGED_FAILURES = 10;
 
 /**
- * Reports subjects that worked before the last fault, and were not seen to work after it. That is a
- * warning, unless one was still failing when the load ended and no threshold on `recovery` allows it.
+ * Reports the subjects (operations, requests and checks) that worked before the last fault, and were not seen to work after that
+ * fault. Normally this is a warning. The run becomes invalid if a subject was still failing when the load ended, and no threshold
+ * on the phase `recovery` allows those failures.
  */
 export function unknownRecovery(scenario: Faulted, watched: readonly Watched[], onRecovery: readonly Limit[]): Reason[] {
   const { faults, status } = scenario;
@@ -52,7 +57,8 @@ function isUnknown({ subject, periods }: Watched, last: FaultWindow): boolean {
   const withFailures = periods.filter((period) => withoutUnfinished(period).failures.length > 0);
   const lastFailureMs = latest(withFailures, 'lastFailureMs');
   const works = after.succeeded > 0 || latest(periods, 'lastSuccessMs') > Math.max(last.endMs, lastFailureMs);
-  // Expect a request to run again only if it failed since the fault began. It may belong to a login that no user repeats.
+  // Expect a request to run again only if it failed since the fault began. Any other request may belong to a login, which no user
+  // repeats.
   const isExpected = isOperation(subject) || lastFailureMs >= last.startMs;
   return isExpected && !works && after.failed <= MAX_UNJUDGED_FAILURES && tallyBefore(periods).succeeded > 0;
 }
