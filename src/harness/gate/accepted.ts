@@ -1,5 +1,5 @@
-// results/accepted.json lists intended slowdowns, reviewed like code. Each applies to gates
-// whose HEAD contains the commit that it names and whose BASE does not.
+// results/accepted.json lists intended slowdowns, reviewed like code. Each entry names a commit. The entry applies to a gate if
+// HEAD contains that commit and BASE does not.
 
 import { z } from 'zod';
 import { ExpectedError } from '../../runtime/exit-code.ts';
@@ -33,8 +33,8 @@ export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promi
 }
 
 /**
- * Returns the acceptances whose commit is in HEAD but not in BASE.
- * @throws AcceptanceError if a shallow clone cannot tell
+ * Returns the accepted slowdowns whose commit is in HEAD but not in BASE.
+ * @throws AcceptanceError if a shallow clone lacks the history to decide that
  */
 export async function acceptancesBetween(
   accepted: readonly Acceptance[],
@@ -57,7 +57,7 @@ export async function acceptancesBetween(
   return holding;
 }
 
-/** Returns the acceptances whose commit is not an ancestor of HEAD, as after a rebase or a squash. */
+/** Returns the accepted slowdowns whose commit is not an ancestor of HEAD, as after a rebase or a squash. */
 export async function lapsedAcceptances(accepted: readonly Acceptance[], head: Tree, clock: Clock): Promise<Acceptance[]> {
   const lapsed: Acceptance[] = [];
   for (const each of accepted)
@@ -66,8 +66,9 @@ export async function lapsedAcceptances(accepted: readonly Acceptance[], head: T
 }
 
 /**
- * Accepts a slower subject whose estimate exceeds an accepted ratio by at most 3 % (0.5 % for instruction counts), because no two
- * runs agree exactly. The confidence interval is ignored; otherwise noisier measurements would pass more easily.
+ * Marks a slower metric as accepted if accepted.json lists its slowdown. The measured ratio may exceed the listed ratio by 3 %
+ * (0.5 % for instruction counts), because no two runs agree exactly. The confidence interval is ignored; otherwise noisier
+ * measurements would pass more easily.
  */
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
   const { verdict, better, first, id } = subject;

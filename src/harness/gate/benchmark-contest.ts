@@ -1,4 +1,5 @@
-// Adapts a microbenchmark to the gate's `Contest` interface. Each round is a duet (see duet.ts).
+// Adapts a microbenchmark to the gate's `Contest` interface. In each round, a process of BASE and a process of HEAD take samples
+// in turn (see duet.ts).
 
 import { assert } from '../../runtime/assert.ts';
 import { medianOf } from '../../runtime/median.ts';

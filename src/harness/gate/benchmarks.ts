@@ -52,7 +52,7 @@ export async function listBenchmarks(
   surroundings: Surroundings,
 ): Promise<BenchmarkList> {
   const [base, head] = await Promise.all([
-    // With renamings, list all of BASE: the filter matches HEAD's names, and BASE may use other names.
+    // If benchmarks were renamed, list all benchmarks of BASE: the filter matches HEAD's names, and BASE may use other names.
     listSide('base', projects, { patterns, filter: renamings.length === 0 ? filter : '' }, surroundings),
     listSide('head', projects, { patterns, filter }, surroundings),
   ]);
@@ -80,7 +80,7 @@ export async function listBenchmarks(
         edited,
       });
   }
-  // If one commit cannot load a file, its benchmarks in the other commit are not reported as added or removed.
+  // If one commit cannot load a file, the benchmarks that the other commit has in that file are not reported as added or removed.
   const paired = new Set([...pairs].flat());
   const missing = (one: SideList, other: SideList) =>
     one.found.flatMap((each) =>
@@ -111,7 +111,10 @@ interface SideList {
   readonly skipped: readonly Skipped[];
 }
 
-/** Lists one side's benchmarks. Files share a process, which is replaced if a file crashes or hangs it. */
+/**
+ * Lists one side's benchmarks. The files are loaded in one process. If a file makes that process crash or hang, a new process
+ * takes over.
+ */
 async function listSide(
   side: Side,
   projects: Projects,
@@ -172,9 +175,9 @@ export interface PreparedBenchmark {
 }
 
 /**
- * BASE and HEAD get the same number of calls per sample, unless a call takes this many times as long in one of them. Equal
- * numbers matter because the first calls of a sample cost more than the others: with a third of the calls, the same code of one
- * benchmark differed by 5 %.
+ * BASE and HEAD get the same number of calls per sample, unless a call takes this many times as long on one side as on the other.
+ * Equal numbers matter because the first calls of a sample cost more than the others: with a third of the calls, the same code of
+ * one benchmark differed by 5 %.
  */
 const MUCH_LONGER = 50;
 
@@ -184,8 +187,8 @@ const ALIKE = 1.5;
 /**
  * Prepares a benchmark in BASE and HEAD: finds the calls per sample, reads its exact counts, and calibrates the slowdown that is
  * injected into HEAD, if any.
- * @throws IdleError when neither side does any work; DuetError when a side cannot be measured, or only HEAD does nothing, because
- * that is no improvement
+ * @throws IdleError when neither side does any work; DuetError when a side cannot be measured, or when only HEAD does no work,
+ *   which must not count as an improvement
  */
 export async function prepareBenchmark(
   { id, files, names }: Pick<CommonBenchmark, 'id' | 'files' | 'names'>,
@@ -241,7 +244,10 @@ function requireWork(base: Work, head: Work): void {
   throw new DuetError(`in head: ${head.doubt}`);
 }
 
-/** Runs two tasks, in parallel if `atOnce` is set. It then waits for both even if one fails, and prefers the error of `first`. */
+/**
+ * Runs two tasks, in parallel if `atOnce` is set. In parallel, it always waits until both have ended. If both fail, it throws the
+ * error of `first`.
+ */
 async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
   if (!atOnce) return [await first, await second()];
   const [a, b] = await Promise.allSettled([first, second()]);

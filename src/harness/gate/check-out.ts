@@ -37,7 +37,7 @@ export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): P
   let isChanged = content !== committed;
   for (const submodule of await submodulesOf(content, tree, signal)) {
     const own = join(repository, submodule.path);
-    // The project does not need a submodule that the checkout has not initialised.
+    // Skip a submodule that is not initialised in the user's checkout: the project evidently does not need it.
     if (!existsSync(join(own, '.git'))) continue;
     await fetchMissing(own, submodule.commit, signal);
     const place = { repository: own, tree: join(tree, submodule.path), commit: submodule.commit };
@@ -56,7 +56,8 @@ async function removeTree(repository: string, tree: string): Promise<void> {
 }
 
 /**
- * Removes the git worktrees that killed gates left behind. Other missing worktrees are kept: their disk may only be unmounted.
+ * Removes the git worktrees that were left behind by gates whose process was killed. Other missing worktrees are kept: their disk
+ * may only be unmounted.
  */
 async function removeAbandoned(repository: string, signal: AbortSignal): Promise<void> {
   const listed = await ask(['worktree', 'list', '--porcelain'], { cwd: repository, signal });

@@ -92,7 +92,10 @@ function selected({ figures }: Figures, filter: string): ReadonlyMap<string, Fig
   return new Map(figures.filter(({ benchmark }) => benchmark.includes(filter)).map((figure) => [figure.id, figure]));
 }
 
-/** Returns the ids of figures that `other` lacks. A benchmark that `other` lacks entirely is listed once, by its name. */
+/**
+ * Returns the ids of the figures that `one` has and `other` lacks. A benchmark that `other` lacks entirely is listed once, by its
+ * name.
+ */
 function missing(one: ReadonlyMap<string, Figure>, other: ReadonlyMap<string, Figure>): Set<string> {
   const benchmarks = new Set([...other.values()].map(({ benchmark }) => benchmark));
   const lacking = [...one.values()].filter(({ id }) => !other.has(id));

@@ -10,7 +10,7 @@ export interface Contest {
   /** 'suite/name' of a benchmark, or the name of a scenario. */
   readonly id: string;
   readonly metrics: readonly Metric[];
-  /** Whether a round runs only on its assigned core, so that other contests can use the remaining cores. */
+  /** Whether a round runs only on its assigned core, so that other benchmarks can use the remaining cores. */
   readonly needsOneCore?: boolean;
   /**
    * Plays one round. Resolves with a pair for each metric.
@@ -44,11 +44,11 @@ export interface Surroundings {
   readonly random: Random;
   /** Core for both sides; undefined where processes cannot be pinned. */
   readonly core: number | undefined;
-  /** Another core, on which one side can prepare meanwhile. Without it, they prepare in turn. */
+  /** Another core, on which one side can prepare meanwhile. Without a spare core, the sides prepare one after the other. */
   readonly spareCore?: number | undefined;
 }
 
-/** 'first' rounds lead to a verdict. 'rerun' rounds are fresh ones that confirm it. */
+/** 'first' rounds lead to a verdict. 'rerun' rounds are measured afterwards, to confirm a slowdown. */
 export type RoundKind = 'first' | 'rerun';
 
 /** One side cannot be measured. The message says which, and why. */

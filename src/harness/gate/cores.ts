@@ -1,4 +1,4 @@
-// Pins processes to CPU cores. The processes of BASE and HEAD share one core, so that neither has a faster one.
+// Pins processes to CPU cores. The processes of BASE and HEAD share one core, so that neither has a faster core.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';

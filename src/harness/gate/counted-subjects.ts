@@ -38,7 +38,10 @@ export async function countSides(
 
 type Options = Pick<PlayOptions, 'budgetMs' | 'random' | 'clock' | 'signal' | 'onProgress'>;
 
-/** Counts and judges each synchronous benchmark. Any that the budget or an abort cuts off are 'undecided'. */
+/**
+ * Counts and judges each synchronous benchmark. A benchmark is 'undecided' if the budget ends or the gate is aborted before it
+ * has been counted.
+ */
 export async function countSubjects(benchmarks: readonly BenchmarkContest[], options: Options): Promise<GateSubject[]> {
   const { clock, onProgress } = options;
   const startMs = clock.now();

@@ -1,5 +1,5 @@
-// Provides node_modules for the temporary checkout (tree) of a commit. Copies the user's installed packages if they are proven to
-// be the same; otherwise the project's package manager installs them.
+// Provides node_modules for the temporary checkout (tree) of a commit. Copies the user's installed packages if they are certain
+// to be the packages that the commit needs. Otherwise the project's package manager installs the packages.
 
 import { existsSync } from 'node:fs';
 import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
@@ -37,7 +37,10 @@ const DEPENDENCIES = ['dependencies', 'devDependencies', 'optionalDependencies',
 
 const DECISIVE = [...DEPENDENCIES, 'bundleDependencies', 'overrides', 'resolutions', 'pnpm', 'workspaces'];
 
-/** Scripts that npm runs when it installs a project. They may write outside node_modules, where a copy would miss it. */
+/**
+ * Scripts that npm runs when it installs a project. They may write outside node_modules, so a copy of node_modules would miss
+ * their output.
+ */
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'prepare', 'postprepare'];
 
 export interface DependencyOptions {
@@ -73,7 +76,7 @@ export async function provideDependencies(options: DependencyOptions): Promise<v
     const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
     if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return copy(!isWritten);
   }
-  // Without a lock file, the checkout's versions are kept where they fit package.json.
+  // Without a lock file, copy the checkout's packages first, so that npm keeps their versions where they fit package.json.
   if (manager === NPM && !isLocked) await copy(false);
   onStep(`installing the dependencies of ${folder} with ${manager.name}`);
   await install(manager, folder, installed, signal);
@@ -83,7 +86,8 @@ export async function provideDependencies(options: DependencyOptions): Promise<v
 }
 
 /**
- * Removes node_modules symlinks, or the install would write through them. Git's pattern 'node_modules/' does not ignore a link.
+ * Removes node_modules symlinks, or the install would write into their targets. The tree can have such a link, because git's
+ * ignore pattern 'node_modules/' matches only folders.
  */
 async function unlinkPackages(folder: string, manifests: readonly string[]): Promise<void> {
   for (const path of manifests.map((place) => join(folder, place, 'node_modules')))
@@ -175,8 +179,8 @@ async function install({ name, install: args }: Manager, folder: string, install
 }
 
 /**
- * Links packages outside the repository ('file:../shared') to those of the checkout. They belong to
- * no commit, and their relative links lead nowhere from the tree.
+ * Creates links for dependencies outside the repository ('file:../shared'), pointing to the packages that the user's checkout
+ * uses. Such packages belong to no commit, and their relative paths lead nowhere from the temporary tree.
  */
 async function linkOutside(declared: readonly Declared[], { tree, checkout }: DependencyOptions, root: string): Promise<void> {
   for (const { place, manifest } of declared)

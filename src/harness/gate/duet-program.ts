@@ -2,7 +2,7 @@
 // benchmark files are loaded from the tree.
 //
 // Started in the project's folder as `node duet-program.ts FOLDER [CHECKOUT]`, with an IPC channel. Exits when the channel
-// closes. Refuses modules below CHECKOUT, which belong to no commit.
+// closes. Refuses modules below CHECKOUT (the user's checkout), because they may not match the measured commit.
 
 import { Session } from 'node:inspector/promises';
 import { runInNewContext } from 'node:vm';
@@ -30,7 +30,10 @@ const CALIBRATION_MS = 60;
 const WARM_UP_MS = 100;
 const LONGEST_WARM_UP_MS = 8 * WARM_UP_MS;
 
-/** Code counts as warmed up when its latest batches take at least this share of the time of the batches before them. */
+/**
+ * Code counts as warmed up when it has stopped getting faster: its latest batches take at least this share of the time that the
+ * batches before them took.
+ */
 const STEADY = 0.97;
 
 const clock = systemClock;
@@ -38,7 +41,7 @@ const clock = systemClock;
 const ownTime = new OwnTime(clock);
 const folder = known(process.argv[2], 'the folder of the project is the argument');
 const checkout = process.argv[3];
-// Used only to choose which calls get an injected slow tail.
+// Used only to choose the calls that an injected slowdown of the kind 'tail' makes slow.
 const random = new Random(freshSeed());
 const never = new AbortController().signal;
 
@@ -118,7 +121,7 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   const clockMs = clock.now() - clockStartMs;
   const after = process.resourceUsage();
   const helpedMs = Math.max(0, helperTimeMs() - helpedBeforeMs);
-  // Add the helper threads' CPU time: `ownTime` excludes it if they ran while this thread waited for the core.
+  // Add the helper threads' CPU time: `ownTime` leaves that time out if the helpers ran while this thread waited for the core.
   const elapsedMs = Math.min(clockMs, ownMs + helpedMs);
   return {
     nanoseconds: ((timedMs === undefined ? elapsedMs : timedMs + workMs) * 1e6) / (calls * each.operationsPerCall),
@@ -127,7 +130,7 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   };
 }
 
-/** Node exposes `gc` only behind a flag. Setting it at run time affects new contexts. */
+/** Node exposes `gc` only behind a flag. Setting the flag at run time affects only new contexts. */
 function collectGarbage(): void {
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();

@@ -16,16 +16,21 @@ const SAMPLES = 24;
 const MAX_SAMPLING_MS = 250;
 const MIN_SAMPLES = 3;
 
-/** Samples that another process disturbed are repeated, until the total is this multiple of the wanted number of samples. */
+/**
+ * Samples that another process disturbed are repeated. The total number of samples is limited to this multiple of the wanted
+ * number.
+ */
 const MAX_TIMES_AS_MANY = 3;
 
-/** Disturbed samples are dropped, unless the remaining ones would be less than this share of the wanted number. */
+/** Disturbed samples are dropped only if at least this share of the wanted number of samples remains. */
 const MIN_UNDISTURBED = 1 / 3;
 
 /** Allocation is measured over one batch that has as many calls as this many samples. */
 const ALLOCATION_SAMPLES = 8;
 
-/** Retained memory is measured after a fixed number of calls: as many as the slower of BASE and HEAD makes in this time. */
+/**
+ * Retained memory is measured after a fixed number of calls: as many calls as the slower side (BASE or HEAD) makes in this time.
+ */
 const RETAINING_MS = 90;
 
 export interface Projects extends Readonly<Record<Side, string>> {
@@ -36,7 +41,7 @@ export interface Projects extends Readonly<Record<Side, string>> {
 export interface DuetSide {
   /** Benchmark file, relative to the project. */
   readonly file: string;
-  /** The benchmark's key in that file. Default: the duet's `name`. */
+  /** The benchmark's key in that file. Default: `Duet.name`. */
   readonly name?: string | undefined;
   readonly calls: number;
   readonly sampleMs: number;
@@ -106,7 +111,8 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   const samples: Record<Side, Sample[]> = { base: [], head: [] };
   const wanted = Math.min(samplesFor(duet.base), samplesFor(duet.head));
   const isEnough = (side: Side) => undisturbed(samples[side]).length >= wanted;
-  // Always take one sample of each side. Repeating only one side would favour it, because its CPU caches are still warm.
+  // Always take one sample of each side. Sampling the same side twice in a row would favour it, because its CPU caches are still
+  // warm.
   while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
   // Use the same number of calls on both sides, because the noise floor depends on it.
@@ -129,7 +135,10 @@ function undisturbed(samples: readonly Sample[]): Sample[] {
   return samples.filter(({ preempted }) => !preempted);
 }
 
-/** Drops preempted samples, unless too few would remain, as when a benchmark's own threads compete for its single core. */
+/**
+ * Drops the samples that another process or thread interrupted. Keeps them if too few samples would remain, as when a benchmark's
+ * own threads compete for its single core.
+ */
 function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: number): DuetSamples {
   const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < MIN_UNDISTURBED * wanted);
   const of = (side: Side) => (keepsAll ? samples[side] : undisturbed(samples[side])).map(({ nanoseconds }) => nanoseconds);

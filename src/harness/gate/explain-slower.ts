@@ -5,8 +5,8 @@ import { ContestError, type Surroundings } from './contest.ts';
 import type { ScenarioContest } from './scenario-contest.ts';
 
 /**
- * Runs each slower scenario with tracing, and adds the parts that take more time to its first slower metric (subject). A tracing
- * failure changes no verdict.
+ * Runs each slower scenario with tracing, to find the parts of a request that take more time. Attaches these parts to the
+ * scenario's first slower metric. A tracing failure changes no verdict.
  */
 export async function explainSlower(
   judged: readonly GateSubject[],

@@ -4,7 +4,10 @@ import { abandonedFolders, makeTemporaryFolder } from '../../runtime/temporary-f
 
 const COMPILE_CACHE = 'NODE_COMPILE_CACHE';
 
-/** Variables with which git tells a hook its repository. They must be unset, because a gate works with several. */
+/**
+ * Variables with which git tells a hook its repository. They must be unset, because a gate runs git in several repositories and
+ * worktrees.
+ */
 const OF_ONE_REPOSITORY = ['GIT_DIR', 'GIT_WORK_TREE', 'GIT_INDEX_FILE', 'GIT_PREFIX', 'GIT_COMMON_DIR'];
 
 /**

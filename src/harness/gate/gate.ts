@@ -72,7 +72,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly budgetMs: number | undefined;
   /** Text that 'suite/name' of a benchmark must contain; undefined selects all. */
   readonly filter: string | undefined;
-  /** Globs of benchmark files; undefined selects the usual ones, an empty list none. */
+  /** Globs of benchmark files; undefined selects the default globs, and an empty list selects no file. */
   readonly patterns: readonly string[] | undefined;
   readonly scenarios: readonly ValidScenario[];
   /** Shell commands of other benchmark runners. */
@@ -88,7 +88,10 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** The commit to judge. Undefined means the working tree. */
   readonly head: string | undefined;
   readonly seed: number;
-  /** Whether an undecided metric (subject) fails the gate even if a large slowdown is ruled out. */
+  /**
+   * Whether every metric with the verdict 'undecided' fails the gate. If false, such a metric passes when its rounds rule out a
+   * large slowdown and do not suggest a small one.
+   */
   readonly strict: boolean;
   /** Paths of accepted.json and thresholds.json; the files may be missing. */
   readonly acceptedPath: string;
@@ -184,7 +187,8 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     ? await profileSlower(judged, benchmarks, { clock, signal, random, core: cores[0] }, onStep)
     : { subjects: judged, profiles: new Map<string, Profiler.Profile>() };
   const used = new Set(subjects.map(({ acceptance }) => acceptance));
-  // A shard reports an acceptance as unused only for its own metrics, because another shard may use the rest.
+  // A shard (one CI job's part of the gate) reports an entry of accepted.json as unused only if the entry names one of the
+  // shard's own metrics. Another shard may use the other entries.
   const metrics = new Set([...benchmarks, ...timed].flatMap((contest) => contest.metrics.map(({ id }) => id)));
   const isHere = (metric: string) => shard === undefined || metrics.has(metric);
   const result: Omit<Gate, 'exit'> = {
@@ -254,7 +258,8 @@ function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] 
 }
 
 /**
- * Judges all metrics and returns them as subjects. Metrics other than time are listed only if they seem to have changed.
+ * Judges all metrics and returns the entries (subjects) of the gate's result. Metrics other than time are listed only if they
+ * seem to have changed.
  * @param by what ended the measuring, named for metrics with too few rounds
  */
 export function subjectsOf(all: readonly Series[], benchmarks: readonly BenchmarkContest[], by: CutShort): GateSubject[] {
@@ -294,8 +299,9 @@ export function subjectsOf(all: readonly Series[], benchmarks: readonly Benchmar
 }
 
 /**
- * Whether another entry of the result already reports this change. A change of a benchmark's median implies that of its mean. A
- * change of a suite's prepared memory implies that of the prepared and retained memory of all its benchmarks.
+ * Whether another entry of the result already reports this change. If a benchmark's median changed, a change of its mean is no
+ * news. If a suite uses a different amount of memory once prepared, that also shows in the prepared and retained memory of all
+ * its benchmarks.
  */
 function isRepetition({ id, measure, verdict }: GateSubject, all: readonly GateSubject[]): boolean {
   const suiteOf = (name: string) => name.split('/', 1)[0];
@@ -305,7 +311,10 @@ function isRepetition({ id, measure, verdict }: GateSubject, all: readonly GateS
   return (measure === 'prepared' || measure === 'retained') && prepared !== undefined && prepared.id !== id;
 }
 
-/** Returns a metric's verdict and reason. If it is undecided because the machine was too busy to measure, that is the reason. */
+/**
+ * Returns a metric's verdict and reason. If the metric is undecided because the machine was too busy to measure, the reason says
+ * so.
+ */
 function verdictOf(
   { error, idle, disturbed }: Pick<Series, 'error' | 'idle' | 'disturbed'>,
   concluded: ReturnType<typeof conclude>,
@@ -355,7 +364,7 @@ export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean): Gate['exit'
     const text = `${benchmark}: ${perOperation(base)} ${count} an operation became ${perOperation(head)}`;
     reasons.push({ code: EXIT.regression, text });
   }
-  // A suite that only BASE cannot load counts as repaired if HEAD changed its file.
+  // A file that only BASE cannot load is no problem if HEAD changed the file: the change counts as its repair.
   const ofHead = new Set(gate.broken.flatMap(({ side, file }) => (side === 'head' ? [file] : [])));
   for (const { side, file, error, unchanged } of gate.broken) {
     if (side === 'head') reasons.push({ code: EXIT.error, text: `not measured: ${error}` });

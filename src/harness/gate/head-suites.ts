@@ -1,4 +1,4 @@
-// Measures HEAD's benchmarks on the code of BASE, for pull requests that add or change them.
+// Measures HEAD's benchmarks on the code of BASE, for pull requests that add or change benchmarks.
 
 import { cp, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -76,7 +76,10 @@ function lowerQuartile(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[numbers.length >>> 2] as number;
 }
 
-/** Returns a function that does a batch's extra work. Random numbers are drawn now, because that function is timed. */
+/**
+ * Returns a function that does a batch's extra work. Random numbers are drawn now, because the returned function runs while time
+ * is measured.
+ */
 export function injectedWork({ kind, share }: Injection, units: UnitsPerBatch, calls: number, random: Random): () => void {
   const work = workOf(kind);
   if (kind !== 'tail') return () => work(Math.round(share * units));

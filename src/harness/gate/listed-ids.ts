@@ -37,7 +37,7 @@ export function withListedIds(lists: GateLists, benchmarks: readonly GatedIds[],
     const benchmark = `${found.id}${suffix}`;
     return applies('accepted.json', entry.benchmark, benchmark, found.isAmbiguous) ? { ...entry, benchmark } : entry;
   });
-  // The first matching threshold wins, so translated entries go before all others.
+  // The first matching threshold wins, so entries whose id was translated from version 0.1 go before all others.
   const added = changed.flatMap(({ id, formerId, isAmbiguous }): Threshold[] => {
     const first = lists.thresholds.find((each) => matchesThreshold(id, each) || matchesThreshold(formerId, each));
     if (first === undefined || matchesThreshold(id, first)) return [];

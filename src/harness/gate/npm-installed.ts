@@ -1,5 +1,5 @@
-// Checks whether the installed packages are those of package-lock.json. Copying them takes a second,
-// while installing takes half a minute in many projects.
+// Checks whether the installed packages are those of package-lock.json. If so, they can be copied. Copying takes a second, while
+// installing takes half a minute in many projects.
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -49,7 +49,7 @@ export async function npmHasInstalled(folder: string, manifests: readonly string
 async function isUpToDate(locked: Locked, folder: string, manifests: readonly string[]): Promise<boolean> {
   for (const place of manifests) {
     const repeated = locked[place] as Readonly<Record<string, unknown>> | undefined;
-    // A package outside the workspace has its own lock file, or none.
+    // A package outside the workspace is not in this lock file: it has a lock file of its own, or no lock file.
     if (repeated === undefined && place !== '') continue;
     const manifest = await manifestOf(join(folder, place));
     if (!REPEATED.every((field) => isDeepStrictEqual(manifest[field] ?? {}, repeated?.[field] ?? {}))) return false;

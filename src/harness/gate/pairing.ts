@@ -27,7 +27,10 @@ export interface FoundBenchmark extends ListedBenchmark {
   readonly file: string;
 }
 
-/** Returns the symbols in a name, which its id drops but which may change its meaning: 'a + b' is not 'a * b'. */
+/**
+ * Returns the symbols in a benchmark's name. The id drops symbols, but they may change the name's meaning: 'a + b' is not 'a *
+ * b'.
+ */
 function symbolsOf({ key }: FoundBenchmark): string {
   return key.replaceAll(/ > |(?<=\S)-(?=\S)|[\p{L}\p{N}\p{M}\s.,:_()'"]/gu, '');
 }
@@ -66,7 +69,8 @@ export function pairBenchmarks(
     (before, after) => before.key === after.key && before.suite === after.suite,
     (before, after) => isRenamed(before.id, after.id),
     (before, after) => before.key === after.key && isRenamed(before.suite, after.suite),
-    // Pairs names that differ only in spelling, such as 'Parse JSON' and 'parse json', and files that moved to another runner.
+    // Pairs names that differ only in spelling, such as 'Parse JSON' and 'parse json', and the benchmarks of files that moved to
+    // another runner.
     (before, after) => before.id === after.id && symbolsOf(before) === symbolsOf(after),
   ];
   const left = new Set(base);

@@ -1,4 +1,5 @@
-// Measures rounds of every contest until each metric can be judged, and reruns slowdowns, all within a time budget.
+// Measures rounds of every contest (a benchmark, scenario or command) until each metric can be judged, and reruns slowdowns, all
+// within a time budget.
 //
 // Contests take turns, one round each. The rounds of a contest are thus minutes apart, and a busy minute affects only one of
 // them. When the budget ends, all contests have about the same number of rounds.
@@ -92,7 +93,7 @@ export const RERUN_SHARE = 0.15;
 /** The gate gives up on a benchmark or scenario after this many disturbed rounds in a row: the machine is too busy. */
 const MAX_DISTURBANCES = 5;
 
-/** Returns one series per metric, in the order of the contests. Series are shorter if the budget ends or the gate is aborted. */
+/** Returns one series per metric, in the order of `contests`. Series are shorter if the budget ends or the gate is aborted. */
 export async function playRounds(contests: readonly Contest[], options: PlayOptions): Promise<Series[]> {
   const gate = new RoundKeeper(contests, options);
   for (const rounds of STAGES) {
@@ -178,7 +179,7 @@ class RoundKeeper {
       const due = random.shuffle(entries.filter((each) => this.#isDue(each, which, rounds)));
       if (isOver || due.length === 0) return;
       const narrow = which === 'first' ? due.filter(({ contest }) => contest.needsOneCore === true) : [];
-      // A lane runs rounds on one core. Give each at least two benchmarks, or lanes would often wait for each other.
+      // A lane runs rounds on one core. Give each lane at least two benchmarks, or lanes would often wait for each other.
       const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MAX_LANES, narrow.length >>> 1));
       const play = async (entry: Entry, lane: number | undefined) => {
         const isLate = this.#elapsedMs() > (1 - RERUN_SHARE) * budgetMs;
@@ -266,7 +267,10 @@ class RoundKeeper {
   }
 }
 
-/** Whether a benchmark or scenario needs more rounds: a time is undecided, or another metric is undecided and seems worse. */
+/**
+ * Whether a benchmark or scenario needs more rounds: a metric of time is undecided, or another metric is undecided and seems
+ * worse.
+ */
 function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
   const { metrics } = entry.contest;
   const verdictOf = ({ id }: Metric) => judged.get(id)?.verdict;

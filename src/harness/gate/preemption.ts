@@ -4,8 +4,9 @@ const MAX_TAKEN = 0.01;
 type Usage = Pick<NodeJS.ResourceUsage, 'userCPUTime' | 'systemCPUTime' | 'involuntaryContextSwitches'>;
 
 /**
- * Whether another process used the core during `elapsedMs`. Context switches alone do not prove it, because this process's own GC
- * threads take the core several times in a sample. Unused time alone does not either, because the process may have waited.
+ * Whether another process used the core during `elapsedMs`. Context switches alone do not prove that, because this process's own
+ * GC threads take the core several times in a sample. Unused CPU time alone does not prove it either, because this process may
+ * have been waiting for something.
  *
  * Measured on two cores with samples of 3 ms: undisturbed samples used all of their time, within 0.1 ms. Samples beside a busy
  * process used 1 to 3 ms less.

@@ -38,7 +38,7 @@ export interface ScenarioContestOptions {
   readonly run?: typeof runWhereNeeded;
 }
 
-/** Smallest slowdown whose cause a single traced round can locate. */
+/** Smallest slowdown, as a ratio, for which a single traced round can show the part of a request that caused it. */
 const MIN_GROWTH = 1.1;
 
 interface Figure extends Metric {
@@ -167,7 +167,10 @@ function figuresOf(scenario: ValidScenario): readonly Figure[] {
   ];
 }
 
-/** The highest percentile for which there are enough operations, even after faults and failures. */
+/**
+ * Returns the highest percentile that the scenario's operations are enough to measure. Assumes that faults and failures leave
+ * 70 % of the operations.
+ */
 function tailOf({ loads, totalDurationMs, warmupMs }: ValidScenario): readonly number[] {
   const perSecond = sum(Object.values(loads), (load) => executorOf(load).demand(load).ratePerSecond ?? 0);
   const expected = (0.7 * perSecond * (totalDurationMs - warmupMs)) / 1_000;
@@ -178,7 +181,10 @@ function baselineOf({ statistics }: ScenarioResult): ScenarioResult['statistics'
   return statistics.filter(({ phase, outcome }) => phase === 'baseline' && outcome === 'ok');
 }
 
-/** Returns a percentile of the baseline's response times in ms, or undefined if there are too few operations. */
+/**
+ * Returns a percentile of the response times outside faults (phase 'baseline') in ms, or undefined if there are too few
+ * operations.
+ */
 function quantile(result: ScenarioResult, loads: readonly string[], percentile: number): number | undefined {
   const all = new LatencyHistogram();
   for (const { load, responseTime } of baselineOf(result))

@@ -1,4 +1,4 @@
-// Runs a scenario in a child process if it needs namespaces. The gate itself stays outside them,
+// Runs a scenario in a child process if the scenario needs Linux namespaces. The gate itself stays outside the namespaces,
 // because it installs packages and may run other scenarios.
 
 import { fileURLToPath } from 'node:url';

@@ -22,7 +22,7 @@ export interface ScenarioSide {
 
 /**
  * Returns the system to start for BASE and for HEAD. Both use the checkout's load, faults and thresholds; only the system comes
- * from each commit. If BASE lacks the scenario, it starts the system of the checkout.
+ * from each commit. If BASE lacks the scenario, BASE starts the system that the checkout defines.
  * @throws DuetError when the system does not come from the commits, so that both sides would be the same; ScenarioError when a
  * commit's scenario is invalid
  */

@@ -1,5 +1,5 @@
 // Splits the benchmarks and scenarios of a gate across CI jobs. The shard is a hash of the name, so jobs need no coordination,
-// and adding a benchmark moves no other.
+// and a new benchmark moves no other benchmark to another shard.
 
 import { hash } from 'node:crypto';
 import type { Gate } from '../result/gate.ts';

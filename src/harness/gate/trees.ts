@@ -10,7 +10,7 @@ import { runInTree, TreeError } from './run-in-tree.ts';
 
 export interface Tree {
   readonly folder: string;
-  /** Folder in the tree that corresponds to the one in which the gate was started. */
+  /** Folder in the temporary tree that corresponds to the folder in which the gate was started. */
   readonly project: string;
   readonly commit: string;
   readonly dirty: boolean;

@@ -16,7 +16,10 @@ import type { VariantMessage, VariantOrder } from './variant-process.ts';
 
 export interface RoundOptions {
   readonly seed: number;
-  /** This duration and `measuredMs` count only the time in which a variant runs, not the time in which it is frozen. */
+  /**
+   * This duration and `measuredMs` count only the time in which a variant (one tracing set-up) runs, not the time in which it is
+   * frozen while other variants run.
+   */
   readonly warmUpMs: number;
   readonly measuredMs: number;
   readonly clock: Clock;

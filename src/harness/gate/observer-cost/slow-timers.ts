@@ -1,6 +1,7 @@
 // Preloaded by every process and thread of a variant (one tracing set-up under measurement). Variants take turns, so each is
-// frozen most of the time. This file slows its periodic work, such as exports and scrapes, by the same factor. Timers shorter
-// than a turn already fire only while the variant runs.
+// frozen most of the time. This file stretches the variant's periodic timers, such as those for exports and scrapes, so that they
+// fire as often per second of running time as without freezing. Timers shorter than a turn already fire only while the variant
+// runs.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { TURN_MS } from './turns.ts';

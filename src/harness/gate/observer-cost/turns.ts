@@ -1,6 +1,6 @@
-// Lets programs use the machine in short turns. All but one are frozen, so each pays for its own
-// work, including garbage collection and timers. The speed of a shared machine changes by tens of
-// percent within seconds, but hardly from one turn to the next.
+// Lets programs use the machine in short turns. All programs but one are frozen at any time, so each program pays for its own
+// work, including garbage collection and timers. The speed of a shared machine changes by tens of percent within seconds, but
+// hardly from one turn to the next.
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
@@ -23,7 +23,8 @@ export interface TurnOptions {
 }
 
 /**
- * Runs the programs in turns, and returns the turns of each. All are resumed afterwards, even if this process dies.
+ * Runs the programs in turns, and returns the turns of each. All programs are resumed afterwards. They are also resumed if this
+ * process dies.
  * @param roots the first process of each program. Processes that they start later are not frozen
  */
 export async function takeTurns(roots: readonly number[], { clock, random, isOver }: TurnOptions): Promise<Period[][]> {
