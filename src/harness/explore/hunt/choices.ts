@@ -25,14 +25,17 @@ export interface HuntTarget {
 export interface Wishes {
   /**
    * The kinds of faults that the hunt may draw; may include the keyword `USUAL`. Default: the kinds of the scenario's nemesis, or
-   * else the usual ones.
+   * else the kinds of `USUAL`.
    */
   readonly kinds?: readonly string[] | undefined;
   /** Whether a majority of a service, or all members, may be killed at once. */
   readonly majorities: boolean;
 }
 
-/** Keyword of --faults for all kinds that the system supports, except harsh ones, which may break even a correct system. */
+/**
+ * Keyword of --faults. It stands for all kinds of faults that the system supports, except the harsh kinds, which may break even a
+ * correct system.
+ */
 export const USUAL = 'usual';
 
 /**
@@ -68,7 +71,7 @@ export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): C
   });
 }
 
-/** Returns the harsh kinds that the system supports and that are not among the choices. */
+/** Returns the harsh kinds of faults (which may break even a correct system) that the system supports and `choices` lacks. */
 export function harshKinds({ system }: ValidScenario, choices: readonly Choice[]): string[] {
   return faultKinds
     .all()
@@ -107,7 +110,10 @@ function templatesOf(descriptor: FaultKind, members: readonly Member[], majoriti
   );
 }
 
-/** Returns a fault's possible targets. 'random' is never one of them, so that a plan hits the same members while it is shrunk. */
+/**
+ * Returns a fault's possible targets. The target 'random' is left out, so that a plan keeps hitting the same members while it is
+ * shrunk.
+ */
 function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], majorities: boolean): string[] {
   const single = [...roleSelectors('leader', members), ...roleSelectors('follower', members), ...members.map(({ id }) => id)];
   if (hunted?.isHarsh === true) return single;
@@ -120,11 +126,17 @@ function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], maj
   return [...single, ...inServicesOf(5, 'minority'), ...many];
 }
 
-/** The hunt stops drawing a kind of fault (or one target of it) after this many such faults had no proven effect. */
+/**
+ * The hunt stops drawing a kind of fault if it was injected this many times and its effect was never observed. `TARGET_PATIENCE`
+ * is the same limit for one target of that kind.
+ */
 const KIND_PATIENCE = 4;
 const TARGET_PATIENCE = 2;
 
-/** Drops faults that never have an observable effect and so make tries invalid, such as faults on an unused disk. */
+/**
+ * Drops faults whose effect is never observed, such as faults on an unused disk. Such a fault makes its try (one run of the hunt)
+ * invalid.
+ */
 export function withoutIdle(choices: readonly Choice[], tries: readonly Pick<HuntTry, 'faults'>[]): readonly Choice[] {
   const begun = tries.flatMap(({ faults }) => faults);
   const isIdle = (all: typeof begun, patience: number): boolean => all.length >= patience && all.every(({ proven }) => !proven);

@@ -4,7 +4,7 @@ import { plural } from '../../../runtime/numbers.ts';
 import { subjectOf } from '../../faults/begin-fault.ts';
 import type { SearchSpace, Plan, Template } from './plan.ts';
 
-/** Options to omit from a description, because the fault's kind and subject already show them. */
+/** Options to omit from a fault's description, because the description already begins with the fault's kind and target. */
 const NAMED = new Set(['kind', 'like', 'target', 'between', 'shape']);
 
 /** Returns a text such as 'partition isolate-leader (mode cut, clients)'. */

@@ -1,4 +1,4 @@
-// Draws the plan of a try from a seed. Each try has only a few kinds of faults, so that those which
+// Draws the plan of a try (one run of the hunt) from a seed. Each try has only a few kinds of faults, so that the kinds which
 // matter are not crowded out by the rest (Groce and others, "Swarm Testing", ISSTA 2012).
 
 import { known } from '../../../runtime/assert.ts';
@@ -16,7 +16,10 @@ type Rhythm = (typeof RHYTHMS)[number];
 /** The first try, and every fourth after it, runs the scenario's own fault schedule. */
 const AS_WRITTEN_EVERY = 4;
 const MAX_KINDS = 3;
-/** Probability of choosing among only the faults that target a leader. The other draws may hit a leader too. */
+/**
+ * Probability that a draw considers only the faults that target a leader. The other draws consider all faults, so they may hit a
+ * leader too.
+ */
 const AT_LEADERS = 0.6;
 
 /**
@@ -70,7 +73,9 @@ function drawTemplate(mix: readonly Choice[], hasHarm: boolean, random: Random):
   return random.pick(aimed.length > 0 && random.chance(AT_LEADERS) ? aimed : templates);
 }
 
-/** Draws a fault's duration. Most outlast the usual timeouts of failure detectors; some end before they are detected. */
+/**
+ * Draws a fault's duration. Most faults outlast the usual timeouts of failure detectors. Some end before the system detects them.
+ */
 function drawDuration({ lasts, shortestFaultMs }: SearchSpace, random: Random): number {
   const luck = random.float();
   const [low, high] = lasts
@@ -95,7 +100,7 @@ function placed(
   if (rhythm === 'apart' || isSolitary(last) || isSolitary(next))
     return { ...next, atMs: endOf(last) + space.recoveryMs + between(0, 1_500, random) };
   if (rhythm === 'overlapping') {
-    // The two faults overlap only partly. Each must be the only active fault for a while, so that its effect can be proven.
+    // The two faults overlap only partly. Each must be the only active fault for a while, so that its effect can be observed.
     const atMs = last.atMs + Math.max(space.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
     const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + space.shortestFaultMs) };
     if (atMs < endOf(last) && mayOverlap(last, overlapping, space)) return overlapping;
@@ -103,7 +108,10 @@ function placed(
   return { ...next, atMs: endOf(last) + between(100, 1_500, random) };
 }
 
-/** Whether the fault must not overlap another. True for harsh and unknown kinds, whose overlaps a system need not survive. */
+/**
+ * Whether the fault must not overlap another fault. True for harsh kinds (which may break even a correct system) and unknown
+ * kinds, because a system need not survive their overlaps.
+ */
 function isSolitary({ fault }: Template): boolean {
   const { hunted } = faultKind(fault.kind);
   return hunted === undefined || hunted.isHarsh === true;
@@ -112,7 +120,7 @@ function isSolitary({ fault }: Template): boolean {
 function mayOverlap(first: TimedFault, second: TimedFault, { members, majorities }: SearchSpace): boolean {
   const timed = ({ fault, atMs, durationMs }: TimedFault) => ({ ...fault, atMs, durationMs });
   const killsBoth = [first, second].every(({ fault }) => faultKind(fault.kind).needs.includes('processes'));
-  // A fault that only slows traffic cannot be proven while that traffic is blocked.
+  // The effect of a fault that only slows traffic cannot be observed while another fault blocks that traffic.
   const isHidden = faultKind(second.fault.kind).impact === 'slower';
   return (majorities || !killsBoth) && !isHidden && !collide(timed(first), timed(second), members);
 }

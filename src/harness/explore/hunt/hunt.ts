@@ -1,4 +1,5 @@
-// The stages of a hunt: search, shrink, repeat. This file only decides what to try, and `play` runs each try.
+// The stages of a hunt: search, shrink, repeat. This file only decides what to run. `play` carries out each run, which is called
+// a try.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { ConfigurationError, EXIT } from '../../../runtime/exit-code.ts';
@@ -34,7 +35,7 @@ export interface Hunted {
   readonly smallest: Plan | undefined;
 }
 
-/** The search ends after this many tries in a row whose load could not start. */
+/** The search ends if the load could not start in this many tries in a row. */
 const MAX_BROKEN = 3;
 const MAX_DRAWS = 50;
 

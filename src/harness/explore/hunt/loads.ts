@@ -1,4 +1,4 @@
-// Adapts a scenario's loads to one try of a hunt: sets their duration, and scales their rate or number of users.
+// Adapts a scenario's loads to one try (run) of a hunt: sets their duration, and scales their rate or number of users.
 
 import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
@@ -12,9 +12,12 @@ type Options = Readonly<Record<string, unknown>>;
 /** Names of the options that set a load's number of users, and of those that set its rate. */
 const USERS = ['vus', 'startVUs', 'preAllocatedVUs', 'connections'];
 const RATES = ['rate', 'startRate'];
-/** Lowest rate, in operations per second. At a lower one, a short fault might affect no operation. */
+/** Lowest rate, in operations per second. At a lower rate, a short fault might affect no operation. */
 const MIN_RATE = 2;
-/** Multiplier for the number of users that an open loop needs, because a timeout may be noticed late. */
+/**
+ * Safety factor for the number of virtual users that an open loop needs. An operation may occupy its user for longer than its
+ * timeout, because the timeout may be noticed late.
+ */
 const HEADROOM = 1.5;
 
 export function sizeOf(load: ValidLoad): LoadSize {
@@ -25,7 +28,9 @@ export function sizeOf(load: ValidLoad): LoadSize {
   return { size, least: canShrink ? Math.min(size, isOpen ? MIN_RATE : 1) : size, isOpen };
 }
 
-/** Whether all loads can be stretched. False if a custom executor has neither a `duration` nor a `stages` option. */
+/**
+ * Whether the duration of every load can be changed. False if a custom executor has neither a `duration` nor a `stages` option.
+ */
 export function isStretchable({ valid, written }: HuntTarget): boolean {
   return Object.entries(valid.loads).every(
     ([name, load]) => isCounted(load) || 'stages' in load || 'duration' in (written.loads[name] ?? {}),
@@ -65,7 +70,7 @@ function isCounted(load: ValidLoad): boolean {
 function timesOf(load: ValidLoad, stretch: number, totalMs: number): Options {
   const startMs = Math.round(load.startTimeMs * stretch);
   const start = startMs === load.startTimeMs ? {} : { startTime: durationText(startMs) };
-  // Give such a load a duration instead: its fixed number of iterations might be over before the first fault.
+  // Give a load that counts iterations a duration instead, because its iterations might be over before the first fault.
   if (isCounted(load))
     return {
       ...start,

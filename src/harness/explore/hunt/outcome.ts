@@ -1,4 +1,4 @@
-// Extracts a try's outcome from the result of its run.
+// Extracts the outcome of a try (one run of the hunt) from the run's result.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { describeReason } from '../../report/text/reason-sentences.ts';
@@ -37,7 +37,7 @@ export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonl
   return {
     findings,
     doubts: findings.length > 0 ? [] : isBroken ? [scenario.statusReason ?? 'it did not start'] : doubts,
-    // Ignore the faults of an interrupted run: Ctrl-C may have ended one before it could be proven.
+    // Ignore the faults of an interrupted run: Ctrl-C may have ended a fault before its effect was observed.
     faults:
       scenario.status === 'interrupted'
         ? []
@@ -66,7 +66,10 @@ function findingsFor(reason: Reason, scenario: ScenarioResult, members: readonly
   return kind === undefined ? [] : [{ kind, what: 'failure', reason: describeReason(reason, scenario) ?? kind }];
 }
 
-/** Names a persistent failure or a failed check. Returns undefined for others, because operations may fail during a fault. */
+/**
+ * Names a persistent failure or a failed check. Returns undefined for any other reason, because operations are allowed to fail
+ * during a fault.
+ */
 function failureKind(reason: Reason, scenario: ScenarioResult): string | undefined {
   switch (reason.kind) {
     case 'not-recovered':

@@ -1,4 +1,4 @@
-// Types for the plan of a try, and for the search space from which plans are drawn.
+// Types for the plan of a try (one run of the hunt), and for the search space from which plans are drawn.
 
 import type { UntimedFault } from '../../faults/fault-kind.ts';
 import type { Member } from '../../systems/running-system.ts';

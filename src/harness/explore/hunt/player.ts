@@ -1,4 +1,4 @@
-// Runs one try of a hunt: writes its scenario file, runs that, and keeps the folder if the try has a finding.
+// Runs one try of a hunt: writes its scenario file, runs the file, and keeps the try's folder if the try has a finding.
 
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ export interface PlayerOptions {
 }
 
 const TRY_FILE = 'try.scenario.ts';
-/** A try that takes this much longer than its load is considered hung. The limit leaves time to build images. */
+/** A try counts as hung if it exceeds the duration of its load by this much. The limit leaves time to build images. */
 const MAX_OVERRUN_MS = 10 * 60_000;
 
 export async function play(plan: Plan, number: number, options: PlayerOptions): Promise<Outcome> {

@@ -22,12 +22,15 @@ export interface SearchSpaceOptions {
 
 /** Range of a try's default duration. Several faults must fit, but many short tries find more than a few long ones. */
 const TRY_MS = { least: 30_000, most: 60_000 };
-/** Limit on the warm-up. A hunt does not judge response times, so it needs no long one. */
+/** Limit on the warm-up. A hunt does not judge response times, so it needs no long warm-up. */
 const LONGEST_WARMUP_MS = 2_000;
 /** Duration of the load between the warm-up and the first fault, so that the fault has traffic to affect. */
 const BASELINE_MS = 1_000;
 const RECOVERY_MS = { least: 1_000, most: 5_000 };
-/** A fault on an elected leader is proven by the election of a new leader, which takes time. */
+/**
+ * Minimum duration of a fault. It is longer in a system with elections: there, a fault on the leader counts as effective only if
+ * a new leader is elected, which takes time.
+ */
 const SHORTEST_FAULT_MS = { withElections: 3_000, without: 500 };
 
 export function createSearchSpace(target: HuntTarget, options: SearchSpaceOptions): SearchSpace {

@@ -11,16 +11,19 @@ export type Sighting =
   | { readonly outcome: 'absent' | 'invalid' };
 
 /**
- * A gradual step (see `Step.isGradual`) is accepted only after its plan has failed this many times. After a single failure, a
- * step that makes the failure rarer could be accepted by luck.
+ * A shrinking step that may only make the failure rarer (`Step.isGradual`) is accepted after its plan has failed this many times.
+ * A single failure could be luck.
  */
 const FAILURES_OF_GRADUAL_STEP = 2;
-/** Accepted risk of dropping a shrinking step by bad luck, although its plan fails as often as the larger plans did. */
+/**
+ * Accepted probability of dropping a good shrinking step by bad luck. A step is good if its plan fails as often as the larger
+ * plans did.
+ */
 const OVERLOOKED = 0.15;
 const PATIENCE = { least: 2, most: 8 };
 /**
- * Weight of an invalid run in `#wear`, where a run that passed has weight 1. An invalid run proves nothing, but must count so
- * that shrinking ends.
+ * Weight of an invalid run when the runs without the failure are counted (`#wear`). A run that passed has weight 1. An invalid
+ * run proves nothing, but must count so that shrinking ends.
  */
 const WEAR_OF_INVALID = 0.5;
 

@@ -6,7 +6,7 @@ export interface Step {
   /** Describes the step. The same step on a later plan has the same label. */
   readonly label: string;
   readonly plan: Plan;
-  /** Whether the step may keep the failure's cause and only make the failure rarer. */
+  /** Whether the step may make the failure rarer without removing its cause. */
   readonly isGradual: boolean;
   /** Multiplier for the number of retries of this step. Default 1. */
   readonly worth?: number;
@@ -78,7 +78,10 @@ function shorterRuns(plan: Plan, space: SearchSpace): Step[] {
     .map(([label, each]) => ({ label, plan: each, isGradual: true }));
 }
 
-/** Moves faults earlier to remove idle time. A fault that overlaps another fault or its recovery keeps its offset from it. */
+/**
+ * Moves faults earlier to remove idle time. A fault that overlaps another fault or its recovery keeps its offset from that other
+ * fault.
+ */
 function withoutGaps(plan: Plan, { firstFaultMs, recoveryMs }: SearchSpace): Plan {
   let savedMs = 0;
   let freeFromMs = firstFaultMs;
