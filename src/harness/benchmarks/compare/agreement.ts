@@ -1,20 +1,22 @@
 // Sequential test that two sides agree. It can stop after any round, so that the gate spends its time on other benchmarks.
 //
-// This is a test by betting. Each round bets a part of one stake that HEAD is less than `closely` slower, and a part of another
-// that it is less than `closely` faster. If the rounds are symmetric around such a limit, the bet is fair. The probability that a
-// fair bet ever multiplies its stake by 60 is at most 1/60, however often it is checked (Ville's inequality).
+// This is a test by betting. There are two stakes. Each round bets a part of the first stake that HEAD is less than `closely`
+// slower than BASE, and a part of the second stake that HEAD is less than `closely` faster. If the rounds are symmetric around
+// such a limit, the bet is fair. The probability that a fair bet ever multiplies its stake by 60 is at most 1/60, however often
+// it is checked (Ville's inequality).
 
 import { medianOf } from '../../../runtime/median.ts';
 
 export const AGREEMENT = {
   /**
    * Factor by which the stakes of both bets (see above) must have grown before the sides count as the same. That takes seven
-   * rounds or more. With a factor of 20, the rule missed one more in a hundred slowdowns of 5 % among rounds that scatter by 5 %.
+   * rounds or more. A factor of 20 was too low: of a hundred slowdowns of 5 %, the rule then missed one more (in rounds that
+   * scatter by 5 %).
    */
   gain: 60,
   /**
-   * The median of the rounds must also lie within this share of the limit `closely`. That of a slowdown near the limit seldom
-   * does.
+   * The sides count as the same only if the median of the rounds also lies within this share of the limit `closely`. The median
+   * of a slowdown near the limit is seldom that small.
    */
   centre: 0.25,
 } as const;
@@ -23,8 +25,8 @@ export const AGREEMENT = {
 const MAX_BET = 0.95;
 
 /**
- * Scatter of the rounds that is assumed before any is measured, as a share of the limit `closely`. The assumption has the weight
- * of `ASSUMED_ROUNDS` rounds.
+ * Scatter of the rounds that the test assumes before it has measured any, as a share of the limit `closely`. The assumption
+ * weighs as much as `ASSUMED_ROUNDS` measured rounds.
  */
 const ASSUMED_SCATTER = 0.5;
 const ASSUMED_ROUNDS = 2;

@@ -1,7 +1,7 @@
-// Finds where a series changes its level: E-divisive (D. Matteson, N. James, "A nonparametric
-// approach for multiple change point analysis of multivariate data", JASA 109, 2014), with energy
-// distance of exponent 1. Splits a series where its parts differ most, unless shuffled series often
-// split as well, and then splits the parts.
+// Finds where a series changes its level: E-divisive (D. Matteson, N. James, "A nonparametric approach for multiple change point
+// analysis of multivariate data", JASA 109, 2014), with energy distance of exponent 1. The method splits a series where its two
+// parts differ most, and then splits each part in the same way. A split is rejected if shuffled copies of the series often have
+// an equally good split.
 
 import { assert } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';

@@ -27,8 +27,8 @@ export const ON_TIMES =
   'Times are reported, never gated: the same code, recorded minutes apart, differs. Slower and faster is only what lies beyond a factor of 2.5, or of 3 without a yardstick.';
 
 /**
- * From this ratio of response times on, the comparison lists the parts of a request that got slower. Recordings of the same code
- * often differ by less.
+ * If response times grew by at least this factor, the comparison lists the parts of a request that got slower. Two runs of the
+ * same code often differ by a smaller factor.
  */
 const MIN_GROWTH = 1.5;
 

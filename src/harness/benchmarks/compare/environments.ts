@@ -39,7 +39,8 @@ const MATTERS: Readonly<Record<string, Difference['matters']>> = {
 };
 
 /**
- * Rates how much a difference matters. Another patch release of the kernel or of Node hardly changes times; another series may.
+ * Rates how much a difference matters. Another patch release of the kernel or of Node hardly changes times; another release
+ * series may change them.
  */
 function weigh(what: string, base: string, head: string): Difference['matters'] {
   const seriesOf = (version: string) => version.split('.', what === 'Node' ? 1 : 2).join('.');

@@ -44,14 +44,16 @@ export const LOOKS: readonly Look[] = [
 
 /**
  * A change is huge if each of the first four rounds is beyond a factor of 1.5, in the same direction. In 4,420 recorded rounds of
- * the same code (by `gate --validate`, some on a busy machine), 12 were beyond it, in either direction. Even at seven times that
- * rate, 2 % in one direction, four in a row have a probability of 1.6e-7, far below the level for a thousand benchmarks.
+ * the same code (by `gate --validate`, some on a busy machine), 12 were beyond that factor, in either direction. To be safe,
+ * `chance` assumes seven times that rate: 2 % in one direction. Four such rounds in a row then have a probability of 1.6e-7, far
+ * below the significance level for a thousand benchmarks.
  */
 export const HUGE = { rounds: 4, change: Math.log(1.5), chance: 0.02 } as const satisfies Leap;
 
 /**
- * Memory has changed if each of the first ten rounds is beyond 10 %, in the same direction. Even if a quarter of all rounds of
- * unchanged code were beyond it, far more than observed, ten in a row would have a probability of 1e-6.
+ * Memory has changed if each of the first ten rounds is beyond 10 %, in the same direction. To be safe, `chance` assumes that a
+ * quarter of all rounds of unchanged code are beyond 10 %, far more than observed. Ten such rounds in a row then have a
+ * probability of 1e-6.
  */
 export const GROWN = { rounds: 10, change: Math.log(1.1), chance: 0.25 } as const satisfies Leap;
 
@@ -80,7 +82,10 @@ export type GateWord = 'slower' | 'faster' | 'same' | 'undecided';
 
 export interface Judgement {
   readonly verdict: GateWord;
-  /** Number of rounds on which the verdict is based, or else the latest scheduled test (see `LOOKS`). 0 before the first test. */
+  /**
+   * Number of rounds on which the verdict is based. Without a verdict, the number of rounds at the latest scheduled test (see
+   * `LOOKS`), or 0 before the first test.
+   */
   readonly rounds: number;
   /** Number of all measured rounds, including those after the test that `rounds` refers to. */
   readonly measured: number;
@@ -102,8 +107,9 @@ interface State {
 }
 
 /**
- * Judges each benchmark at the first scheduled test (see `LOOKS`) that reaches a verdict. Later rounds do not count, nor do
- * rounds between two tests. So this can be called after every test, and again for all rounds.
+ * Judges each benchmark at the first scheduled test (see `LOOKS`) that reaches a verdict. Rounds after the verdict are ignored. A
+ * scheduled test uses only its own number of rounds, however many were measured. So this function can be called after every test,
+ * and again for all rounds.
  * @param benchmarks the rounds of each, in the order in which they were measured
  */
 export function judgeRounds(
@@ -166,8 +172,8 @@ export const HARMLESS = Math.log(1.2);
 const HARMLESS_CONFIDENCE = 0.93;
 
 /**
- * Whether undecided rounds exclude a slowdown above 20 % (or `leastChange`, if larger), and do not
- * suggest a smaller one either. That takes at least four rounds.
+ * Whether an undecided benchmark is harmless: its rounds rule out a slowdown above 20 % (or `leastChange`, if larger), and do not
+ * suggest a smaller slowdown either. Always false for fewer than four rounds.
  */
 export function isHarmless(rounds: readonly number[], leastChange = MIN_CHANGE): boolean {
   if (rounds.length === 0) return false;
@@ -179,8 +185,8 @@ export function isHarmless(rounds: readonly number[], leastChange = MIN_CHANGE):
 export type CutShort = 'the budget' | 'the interruption';
 
 /**
- * The final verdict. A slowdown counts only if fresh rounds confirm it, judged by themselves. An
- * unconfirmed slowdown is undecided.
+ * Returns the final verdict. A slowdown counts only if a rerun confirms it. The rerun's rounds are judged without the first
+ * rounds. An unconfirmed slowdown is undecided.
  * @param by what ended the measuring, if it was cut short
  */
 export function conclude(
@@ -243,8 +249,8 @@ function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: n
 }
 
 /**
- * Whether the rounds differ by at most half of the smallest change among them. A very noisy benchmark can exceed a `Leap` by
- * chance. A rerun catches a false 'slower', but 'faster' gets no rerun and needs this check.
+ * Whether the largest change among the rounds is at most 1.5 times the smallest. A very noisy benchmark can meet a shortcut rule
+ * (`Leap`) by chance. A rerun catches a false 'slower', but 'faster' gets no rerun and needs this check.
  */
 function agree(rounds: readonly number[]): boolean {
   const sizes = rounds.map(Math.abs);

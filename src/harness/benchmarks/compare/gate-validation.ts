@@ -1,5 +1,5 @@
-// Computes how often the gate was right in recorded gates with a known ground truth, and how often
-// other methods would have been right on the same data.
+// Evaluates recorded gates whose correct verdicts are known. Computes how often the gate was right, and how often other methods
+// would have been right on the same data.
 
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
@@ -39,7 +39,10 @@ export const RULE: Validation['rule'] = {
   agreement: AGREEMENT,
 };
 
-/** Significance level for tests on raw samples. It is strict, because there are many. The usual level of benchstat is 5 %. */
+/**
+ * Significance level for tests on raw samples. The level is strict, because there are many samples. The usual level of benchstat
+ * is 5 %.
+ */
 const RAW_LEVEL = 0.01;
 const BENCHSTAT_LEVEL = 0.05;
 

@@ -15,7 +15,10 @@ export const COUNT_SEEDS: readonly number[] = [1, 2, 3];
 /** Smallest change that counts: half of the 1 % that instruction counting is meant to detect. */
 export const MIN_COUNTED_CHANGE = Math.log(1.005);
 
-/** A change must exceed the range of the ratios by this factor. Pure noise of any size passes in about one case of 200. */
+/**
+ * A change must exceed the range of the ratios by this factor. Pure noise of any size then counts as a change in about one case
+ * of 200.
+ */
 const TIMES_THE_SCATTER = 3;
 
 export interface CountJudgement {

@@ -1,7 +1,7 @@
 // Turns two recordings of a quantity into a verdict. Recordings of the same code differ by far more than their intervals suggest,
 // because the intervals ignore other load on the machine. In 896 comparisons of one commit (32 benchmarks, some on a busy
-// machine), four had their whole interval beyond a factor of 2, with and without the yardstick's correction; the largest was 2.3.
-// The factor for a verdict is set above that, to avoid false alarms.
+// machine), four had their whole interval beyond a factor of 2, with and without the correction for the machine's speed; the
+// largest was 2.3. The factor for a verdict is set above that, to avoid false alarms.
 
 import { medianOf } from '../../../runtime/median.ts';
 import type { Measurement, Quantity, VerdictWord } from '../../result/comparison.ts';
@@ -19,8 +19,8 @@ export const CLEARLY_WITHOUT_YARDSTICK = 3;
 const CLOSELY = 1.25;
 
 /**
- * Minimum number of benchmarks from whose median ratio a change in the machine's speed (drift) is estimated. With fewer, a single
- * benchmark could move the median.
+ * A change in the machine's speed (drift) can be estimated from the median ratio of the benchmarks. That needs at least this many
+ * benchmarks. With fewer, a single benchmark could move the median.
  */
 const MIN_FOR_DRIFT = 5;
 
@@ -55,8 +55,8 @@ export interface MachineSpeed {
   /** HEAD / BASE of the time for the same work, above 1 if the machine was slower. */
   readonly ratio: number;
   /**
-   * Source of the ratio: the fixed reference work of yardstick.ts, or the change that all benchmarks have in common. The latter
-   * may also be due to the code.
+   * Source of the ratio: the fixed reference work of yardstick.ts, or the change that all benchmarks have in common. Such a
+   * common change may also be due to the code.
    */
   readonly by: 'yardstick' | 'benchmarks';
 }
@@ -66,7 +66,8 @@ export function judge(measurement: Measurement, machine: MachineSpeed | undefine
   const { kind, ratio, ratioInterval, better, verdict } = measurement;
   // Where higher is better, a slow machine lowers the value.
   const correction = better === 'lower' ? (machine?.ratio ?? 1) : 1 / (machine?.ratio ?? 1);
-  // A scenario also waits, for timers or other machines, and a faster machine shortens no wait.
+  // A scenario spends part of its time waiting for timers or other machines. A faster machine does not shorten those waits, so
+  // the correction may only weaken a scenario's change.
   const mayWait = kind === 'scenario';
   const correct = (raw: number): number => (mayWait ? weakened(raw, correction) : raw / correction);
   const judged = { ...measurement, ...(machine !== undefined && ratio !== undefined && { corrected: correct(ratio) }) };

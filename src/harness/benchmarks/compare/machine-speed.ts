@@ -4,9 +4,10 @@ import { sum } from '../../../runtime/sum.ts';
 import type { Run, Speed } from '../../result/schema.ts';
 
 /**
- * The yardstick kernels that best predict the speed of benchmarks. In eight recordings of one commit (32 benchmarks, some on a
- * busy machine), 90 % of the pairs of medians differed by less than 1.78 without this correction, and by less than 1.47 with it.
- * 4.1 % differed by more than 2 without it, and 0.7 % with it. The memory and allocation kernels add more noise than they remove.
+ * The kernels (fixed pieces of work, see yardstick.ts) that best predict the speed of benchmarks. In eight recordings of one
+ * commit (32 benchmarks, some on a busy machine), 90 % of the pairs of medians differed by less than 1.78 without this
+ * correction, and by less than 1.47 with it. 4.1 % differed by more than 2 without it, and 0.7 % with it. The memory and
+ * allocation kernels add more noise than they remove.
  */
 const TELLING = ['arithmetic', 'systemCall'] as const;
 

@@ -37,12 +37,16 @@ const MAX_ASLEEP = 0.1;
 /** The machine counts as busy if the thread waits for a CPU for more than this share of its runnable time. */
 const MAX_CROWDED = 0.2;
 
-/** If the slower side's fastest sample is below this multiple of the faster side's median, its code may be just as fast. */
+/**
+ * A slowdown may be due to a busy machine if the slower side's fastest sample is below this multiple of the faster side's median.
+ * The slower side's code may then be just as fast.
+ */
 const STILL_FAST = 1.5;
 
 /**
- * Whether other load on the machine may explain the difference. Times exclude this thread's wait for a CPU, but include the CPU
- * waits of processes that the benchmark depends on, and of V8's compiler threads, which delay optimisation.
+ * Whether other load on the machine may explain the difference. Times exclude this thread's wait for a CPU. But they still grow
+ * when a process that the benchmark depends on waits for a CPU, or when V8's compiler threads wait and so optimise the code
+ * later.
  *
  * In ten recordings of one commit beside about ten programs on two CPUs (65 benchmarks, 5,850 comparisons), 40 were called slower
  * without this check, and none with it.

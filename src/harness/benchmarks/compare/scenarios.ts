@@ -1,5 +1,5 @@
-// Compares a scenario of two results: response times by load, operation and phase, and figures that
-// a run has only once.
+// Compares one scenario between two results: its response times by load, operation and phase, and the figures that have a single
+// value per run.
 
 import type { Comparison, Measurement, Quantity } from '../../result/comparison.ts';
 import { failingCasualties, isAboutFailures } from '../../result/evidence.ts';
@@ -10,7 +10,7 @@ import { configurationDifferences, loadOf } from './configurations.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
 
-/** The explanation of why two runs cannot be compared names at most this many differences in their configurations. */
+/** Maximum number of configuration differences that are listed in the message about two incomparable runs. */
 const MAX_DIFFERENCES = 3;
 
 /** A rise in the failure rate is reported if the rate doubled and rose by `SOME_MORE`, or if it rose by `MUCH_MORE`. */

@@ -1,7 +1,7 @@
-// Estimates the gate's false alarm rate by simulating far more gates than can be measured. Which of two fresh processes is BASE
-// is arbitrary, so swapping them gives an equally likely round. The simulation keeps the measured sizes of the differences and
-// randomises their signs. The signed-rank test rests on the same idea (R. A. Fisher, "The design of experiments", 1935). Here it
-// is applied to the whole rule, including its looks, its minimum change and its rerun.
+// Estimates the gate's false alarm rate by simulating far more gates than can be measured. With unchanged code, the processes of
+// BASE and HEAD are interchangeable, so swapping them gives an equally likely round. The simulation keeps the measured sizes of
+// the differences and randomises their signs. The signed-rank test rests on the same idea (R. A. Fisher, "The design of
+// experiments", 1935). Here it is applied to the whole rule, including its scheduled tests, its minimum change and its rerun.
 
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';

@@ -122,7 +122,10 @@ function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
   return run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, usual);
 }
 
-/** Returns HEAD's values in a gate. They form separate series, because a gate measures in many fresh processes. */
+/**
+ * Returns the values that a gate measured for HEAD. They are kept in other series than the values of runs, because a gate
+ * measures differently: in many fresh processes.
+ */
 function ofGate({ subjects, injected }: Gate): TrendReading[] {
   if (injected !== undefined) return [];
   return subjects.flatMap(({ id, unit, better, head }): TrendReading[] => {
@@ -192,7 +195,7 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
 }
 
 /**
- * Finds the changes in a series of instruction counts. Compares each point with the first one since the last change, so that
+ * Finds the changes in a series of instruction counts. Compares each point with the first point since the last change, so that
  * small steps add up to a change.
  */
 function exactChanges(counts: readonly (readonly number[])[]): NonNullable<Trend['changes']> {

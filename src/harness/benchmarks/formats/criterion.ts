@@ -1,5 +1,5 @@
-// Parses the output of Criterion.rs under `cargo bench`. Its files below target/ are not used, because
-// their format is private, and those of deleted benchmarks stay there.
+// Parses the output of Criterion.rs under `cargo bench`. Criterion's files below target/ are not used, because their format is
+// private, and because the files of deleted benchmarks stay there.
 
 import type { Format, RunnerReading } from './format.ts';
 import { scaleOf } from './units.ts';

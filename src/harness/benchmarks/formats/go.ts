@@ -46,7 +46,7 @@ function linesOf(text: string) {
   const lines: Line[] = [];
   const settings = new Map<string, string>();
   const directions = new Map<string, 'lower' | 'higher'>();
-  // Name of the benchmark whose numbers are still to come: the benchmark's own output may lie between the two.
+  // Name of the benchmark whose numbers are still to come. The benchmark's own output may lie between its name and its numbers.
   let begun: string | undefined;
   for (const line of text.split('\n').map((each) => each.trim())) {
     const [, key, setting = ''] = /^(pkg|cpu|commit|commit-time):\s+(.*)/.exec(line) ?? [];

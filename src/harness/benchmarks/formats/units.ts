@@ -6,7 +6,10 @@ export interface Scale {
   readonly factor: number;
   /** Whether lower or higher values are better. Undefined if the unit does not imply it. */
   readonly better: 'lower' | 'higher' | undefined;
-  /** Suffix for the benchmark's name, such as 'B/op'. Empty for its time, and the same for all multiples of a unit. */
+  /**
+   * Suffix for the benchmark's name, such as 'B/op'. Empty if the value is the benchmark's time. All multiples of a unit have the
+   * same label.
+   */
   readonly label: string;
   readonly isMemory: boolean;
 }

@@ -5,7 +5,10 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { highMedianOf, medianOf } from '../../../runtime/median.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
-/** Target duration of a sample. It outweighs reading the clock (about 50 ns) and a timer interrupt (a few us). */
+/**
+ * Target duration of a sample. It is long enough that reading the clock (about 50 ns) and a timer interrupt (a few us) do not
+ * matter.
+ */
 const SAMPLE_MS = 2;
 
 /** Limit on the calls in a sample. No real operation needs more to last 2 ms. */
@@ -44,9 +47,9 @@ export function emptySink(): void {
 }
 
 /**
- * Runs several different operations through the synchronous loop before any is measured. If the loop had only ever called one, V8
- * would inline it and might remove its work, for the first benchmark only. After priming, every operation is an opaque call,
- * which adds 2-3 ns to every result.
+ * Runs several different operations through the synchronous loop before any is measured. If the loop had only ever called one
+ * operation, V8 would inline that operation and might remove its work. That would favour the first benchmark. After priming,
+ * every operation is an opaque call, which adds 2-3 ns to every result.
  */
 export function primeLoops(): void {
   let count = 0;
@@ -60,7 +63,7 @@ export function primeLoops(): void {
 const COMPARED_CALLS = 20_000;
 const COMPARISONS = 21;
 
-/** Empty functions, used in rotation, because a loop that always calls the same one is optimised away. */
+/** Empty functions, used in rotation, because a loop that always calls the same empty function is optimised away. */
 const EMPTY_OPERATIONS: readonly (() => unknown)[] = [() => undefined, () => null, () => false, () => 0];
 
 /**
@@ -81,8 +84,8 @@ export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): n
 }
 
 /**
- * Finds how many calls last about `sampleMs`, 1 to `MAX_CALLS`, and warms the operation up. Runs batches for `budgetMs`, at least
- * one, and uses the last ones, when the code is compiled.
+ * Finds how many calls last about `sampleMs`, 1 to `MAX_CALLS`, and warms the operation up. Runs batches for `budgetMs`, and at
+ * least one batch. The result comes from the last batches, because the code is compiled by then.
  * @throws Error if even `MAX_CALLS` calls take no measurable time
  */
 export async function calibrate(

@@ -27,7 +27,7 @@ export function failed(id: string, error: unknown): Microbenchmark {
 
 /**
  * Returns a reason if the median, in ns per operation, is too low for real work. Asynchronous calls are not compared with an
- * empty call, because one whose result is already available is just as fast.
+ * empty call, because a real asynchronous call is just as fast if its result is already available.
  */
 export function doubtOf(benchmark: ReadyBenchmark, median: number, clock: Clock): string | undefined {
   if (median < MIN_NANOSECONDS) return `${median.toPrecision(2)} ns per operation is less than any work takes: optimised away?`;

@@ -1,4 +1,4 @@
-// Detects from a file's source how it must be loaded. Trying the wrong way could do harm: without vitest, a module that should be
+// Detects from a file's source how it must be loaded. Finding out by trial could do harm: without vitest, a module that should be
 // mocked would run for real.
 
 import { attempt } from '../../../runtime/attempt.ts';

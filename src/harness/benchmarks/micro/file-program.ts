@@ -48,7 +48,7 @@ async function carryOut(job: FileJob): Promise<unknown> {
       const { benchmark, stop } = await offer.start();
       return { benchmarks: [{ ...benchmark, name }], close: stop };
     };
-    // Take the last result: a hook that fails before or after the benchmark adds a failed one.
+    // Take the last result: a hook that fails before or after the benchmark adds a failed result.
     const result = (await runSuites([{ name: job.suite, prepare }], options)).at(-1);
     if (result !== undefined)
       await tell({ is: 'measured', result: { ...result, id, ...(formerId !== undefined && { formerId }) } });

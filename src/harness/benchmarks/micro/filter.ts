@@ -1,4 +1,4 @@
-// Selects benchmarks whose current id, or id of version 0.1, contains a filter text.
+// Filters benchmarks by a text. The text may occur in the current id, or in the id that Windtunnel 0.1 gave the benchmark.
 
 import { type BenchmarkIds, formerSuiteNameFor } from './former-ids.ts';
 import { suiteNameFor } from './names.ts';
@@ -21,13 +21,13 @@ export function matchesFilter({ id, formerId }: BenchmarkIds, filter: string): b
   return id.includes(filter) || formerId?.includes(filter) === true;
 }
 
-/** Whether a filter leaves out a file whose benchmarks are unknown, judged by the file's name. */
+/** Whether the filter excludes a file whose benchmarks are unknown. Only the file's name can decide then. */
 export function isExcludedBy(filter: string, file: string): boolean {
   const suite = nameSuite(file);
   return filter.includes('/') ? !canContain(suite, filter) : !suite.name.includes(filter) && !suite.formerName.includes(filter);
 }
 
-/** Whether the id of a benchmark of this suite can contain the filter. */
+/** Whether any benchmark of this suite could have an id that contains the filter text. */
 export function canContain({ name, formerName = name }: SuiteNames, filter: string): boolean {
   const slash = filter.indexOf('/');
   return slash < 0 || [name, formerName].some((each) => each.endsWith(filter.slice(0, slash)));

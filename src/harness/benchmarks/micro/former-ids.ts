@@ -12,7 +12,8 @@ export interface BenchmarkIds {
 }
 
 /**
- * Ids of version 0.1 that are longer than this are dropped. Such an id of a `test.each` row can contain all of the row's data.
+ * Maximum length of an id of version 0.1. Longer ids are dropped. They occur for rows of `test.each`, whose id can contain all of
+ * the row's data.
  */
 const MAX_FORMER_ID_LENGTH = 4_096;
 
@@ -41,7 +42,7 @@ export function makeIds(id: string, formerId: string): BenchmarkIds {
   return formerId === id || formerId.length > MAX_FORMER_ID_LENGTH ? { id } : { id, formerId };
 }
 
-/** Splits the id of a gate's subject, such as 'orders/total mean', into the benchmark and the rest. */
+/** Splits the id of a gate's metric, such as 'orders/total mean', into the benchmark's id and the rest. */
 export function splitMetricId(metric: string): [id: string, suffix: string] {
   const [id = ''] = metric.split(' ', 1);
   return [id, metric.slice(id.length)];
@@ -94,8 +95,8 @@ function changedFamilies(result: Result): [string, BenchmarkIds[]][] {
 }
 
 /**
- * Gives the benchmarks in results of version 0.1 the ids that they have in the later results, so
- * that they can be compared. A family whose size has changed is ambiguous, and stays unpaired.
+ * Replaces the benchmark ids in results of version 0.1 by the ids of the later results, so that the results can be compared. If a
+ * family (benchmarks that had the same name, see `familyOf`) has changed its size, its ids are ambiguous and are not replaced.
  * @param onNote receives a sentence for each id that is replaced or ambiguous, once
  */
 export function withCurrentIds<T extends Result | { readonly schema: 'foreign' }>(

@@ -131,7 +131,8 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
   const kind = kindOf(join(project, file));
   const names = nameSuite(file);
   const empty = { suite: names.name, formerSuite: names.formerName, benchmarks: [], notes: [] };
-  // Other files are named after their path, so they can be filtered without loading. Only a suite chooses its own name.
+  // Files that export no suite are named after their path, so they can be filtered without loading them. Only a suite chooses its
+  // own name.
   if (kind.is !== 'suite' && kind.is !== 'unknown' && !canContain(names, filter)) return { ...empty, isReusable: true };
   const found: Offer[] = [];
   const suite = await runFile(
@@ -159,7 +160,8 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
 }
 
 /**
- * Returns the benchmarks' names in version 0.1, which numbered tinybench's tasks in the order in which they were added, not run.
+ * Returns the benchmarks' names in version 0.1. That version numbered tinybench's tasks in the order in which they were added,
+ * not in the order in which they ran.
  */
 function findFormerNames(found: readonly Offer[]): (string | undefined)[] {
   const file = found.find(({ tasks }) => tasks !== undefined)?.tasks?.[0];

@@ -1,6 +1,6 @@
 // Measures one benchmark with tinybench. A sample is a batch of about 2 ms, because the time of a single call would include
-// reading the clock. The number of samples is limited by time, because tinybench keeps them all. tinybench reports throughput as
-// the mean of reciprocals, so this file computes medians from the raw samples instead.
+// reading the clock. A time budget limits the number of samples, because tinybench keeps them all in memory. tinybench reports
+// throughput as the mean of reciprocals, so this file computes medians from the raw samples instead.
 
 import { Bench, type Task } from 'tinybench';
 import { getHeapStatistics } from 'node:v8';

@@ -1,4 +1,4 @@
-// Measures all benchmarks of a project: suites in this process, and each other file in its own.
+// Measures all benchmarks of a project: suites in this process, and every other benchmark file in a child process of its own.
 
 import { fileURLToPath } from 'node:url';
 import { type Cancel, systemClock } from '../../../runtime/clock.ts';
@@ -95,7 +95,7 @@ async function measureFile(project: string, file: string, listing: Listing, opti
   ];
 }
 
-/** Runs the job in a child process. Resolves when that has ended, with the reason if the job failed. */
+/** Runs the job in a child process. Resolves when the process has ended, with the reason if the job failed. */
 async function runJob(
   job: FileJob,
   { signal, timeBudgetMs }: ProjectOptions,

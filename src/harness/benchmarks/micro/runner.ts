@@ -46,8 +46,8 @@ export interface MicroOptions {
 }
 
 /**
- * Measures every benchmark that passes the filter. Failures are results with status 'failed',
- * including those of 'suite/prepare' and 'suite/close', whatever the filter says.
+ * Measures every benchmark that passes the filter. A failure gives a result with status 'failed'. Failures of 'suite/prepare' and
+ * 'suite/close' are reported too, even if these ids do not pass the filter.
  * @throws RangeError for a bad time budget
  */
 export async function runSuites(suites: readonly NamedSuite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
@@ -86,7 +86,10 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
   return results;
 }
 
-/** Event loop turns between benchmarks. The live page needs one each to accept a request, read it and respond. */
+/**
+ * Number of event loop turns between benchmarks. The live page needs three turns to serve a request: one to accept it, one to
+ * read it and one to respond.
+ */
 const TURNS = 5;
 
 /** Yields to the event loop, which synchronous benchmarks block, so that Ctrl-C and the live page are handled. */

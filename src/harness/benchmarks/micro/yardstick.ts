@@ -1,5 +1,5 @@
-// The yardstick: measures this machine's current speed with a few fixed pieces of work (kernels). Like benchmarks, they take
-// longer on a slower or busier machine, so results from different times and machines can be corrected and compared.
+// The yardstick: measures this machine's current speed with a few fixed pieces of work (kernels). Like benchmarks, the kernels
+// take longer on a slower or busier machine, so results from different times and machines can be corrected and compared.
 
 import { closeSync, fdatasyncSync, fstatSync, openSync, rmSync, writeSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';

@@ -42,7 +42,7 @@ export async function requireValgrind(): Promise<string> {
 /** Memory to allow for a process under callgrind. */
 const BYTES_OF_A_PROCESS = 2 ** 30;
 
-/** Returns the number of processes that may count at once. They do not affect each other's counts. */
+/** Returns how many processes may count instructions in parallel. They do not affect each other's counts. */
 export function countingLanes(): number {
   return Math.max(1, Math.min(availableParallelism(), Math.floor(process.availableMemory() / BYTES_OF_A_PROCESS)));
 }

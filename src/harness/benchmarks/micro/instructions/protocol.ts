@@ -6,9 +6,9 @@ export interface CountedBenchmark {
   readonly file: string;
   /** Name by which the file knows the benchmark. */
   readonly name: string;
-  /** Path of the user's checkout. Loading modules from there is refused, because they may not match the measured commit. */
+  /** Path of the user's checkout. Modules from there are refused, because they may not match the measured commit. */
   readonly checkout?: string | undefined;
-  /** Share of extra calls that inflate the count per operation, to test the gate. 0.01 is 1 % more work. */
+  /** Share of extra calls to make, which inflate the count per operation. Used to test the gate: 0.01 is 1 % more work. */
   readonly extraShare?: number | undefined;
 }
 

@@ -1,5 +1,5 @@
-// Offers (see offers.ts) the benchmarks in a tree of `describe` blocks, as vitest up to version 4 declares them. Those versions
-// run only the file's own beforeAll and afterAll; this module runs the other hooks too.
+// Hands Windtunnel the benchmarks in a tree of `describe` blocks (see offers.ts). vitest up to version 4 declares benchmarks in
+// such a tree. Those versions run only the file's own beforeAll and afterAll; this module runs the other hooks too.
 
 import { andThen, type Declared, offers, type Started } from './offers.ts';
 
@@ -19,7 +19,10 @@ export function pathOf(tasks: readonly Declared[]): string[] {
   return tasks.slice(1).map(({ name }) => name);
 }
 
-/** Offers each benchmark below `suite`. The caller runs the file's beforeAll and afterAll; other hooks run only as needed. */
+/**
+ * Hands each benchmark below `suite` over for measuring. The caller runs the file's beforeAll and afterAll; other hooks run only
+ * as needed.
+ */
 export async function offerTree(tree: Tree, suite: Declared, outer: readonly Declared[] = [], open = new Map<Declared, Hook>()) {
   const around = [...outer, suite];
   const enter = async (task: Declared) => {

@@ -64,7 +64,7 @@ export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'gro
   };
 }
 
-/** Returns one offer for each combination of arguments of the benchmarks that have not run yet. */
+/** Returns the benchmarks that have not run yet, as one `Offer` for each combination of a benchmark's arguments. */
 export function takeMitataOffers(filter?: RegExp): Offer[] {
   return trials.splice(0).flatMap(({ groups, work, trial: { _name: name, _args: lists, _gc: gc } }) => {
     if (filter?.test(name) === false) return [];

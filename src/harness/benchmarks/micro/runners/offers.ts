@@ -39,7 +39,7 @@ export type Visit = (offer: Offer) => Promise<void>;
 class Offers {
   /** Notes on features that the file uses but that are not applied. Its benchmarks are still measured. */
   readonly notes = new Set<string>();
-  /** Benchmarks that were declared but not yet offered. */
+  /** Benchmarks that were declared but not yet handed over for measuring. */
   readonly declared = new Set<Offer>();
   /** The runners that the file has imported. */
   readonly runners = new Set<'vitest' | 'tinybench' | 'mitata'>();

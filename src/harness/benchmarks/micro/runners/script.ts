@@ -6,12 +6,12 @@ import { importUserModule } from '../../../../runtime/user-modules.ts';
 import { takeMitataOffers } from './mitata.ts';
 import { offers } from './offers.ts';
 
-/** A file that keeps the event loop alive counts as finished after this long without offering a benchmark. */
+/** A file that keeps the event loop alive counts as finished if it hands over no benchmark for this long. */
 const SILENCE_MS = 10_000;
 
 class Exit extends Error {}
 
-/** Resolves with the module when the file has ended, and all its benchmarks were offered. */
+/** Resolves with the module when the file has ended, and all its benchmarks were handed over for measuring. */
 export async function runScript(file: string): Promise<{ readonly default?: unknown }> {
   const stopped = Promise.withResolvers<object>();
   const stop = (error: unknown) => stopped.reject(error);

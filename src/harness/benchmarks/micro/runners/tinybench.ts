@@ -1,5 +1,5 @@
-// Wraps the project's tinybench, of any version, with a `Bench` that offers its tasks (see offers.ts). The real `Bench` then runs
-// each task only once, so that code that prints results still works.
+// Wraps the project's tinybench, of any version, with a `Bench` that hands its tasks to Windtunnel for measuring (see offers.ts).
+// The real `Bench` then runs each task only once, so that code that prints results still works.
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
@@ -36,7 +36,7 @@ const ONCE = { time: 0, iterations: 1, warmup: false, warmupTime: 0, warmupItera
 let addedTasks = 0;
 
 /**
- * Returns a subclass of `Real` that offers its tasks.
+ * Returns a subclass of `Real` that hands its tasks to Windtunnel for measuring.
  * @param tasksNow under vitest, returns the file, blocks and test around the task that is being added
  */
 export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[]): BenchClass {

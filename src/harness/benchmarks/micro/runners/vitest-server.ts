@@ -131,11 +131,11 @@ async function start(): Promise<Instance> {
   };
   const overrides = { plugins: [{ name: 'windtunnel', enforce: 'pre', load: refuseForbidden }] };
   const instance = await createVitest(...(vitest.major >= 5 ? [] : ['benchmark']), options, overrides);
-  // Disable reporters: they could overwrite the project's saved results with meaningless ones from single calls.
+  // Disable reporters: they could overwrite the project's saved results with meaningless results from single calls.
   Object.assign(instance, { reporters: [] });
   for (const { config } of [instance, ...instance.projects]) {
     const flags = config.poolOptions?.[config.pool ?? ''];
-    // Set `minForks` to 0. Otherwise vitest up to version 3 forks the next worker before a client is there to act as it.
+    // Set `minForks` to 0. Otherwise vitest up to version 3 forks the next worker before a client is there to act as that worker.
     const forks = { execArgv: flags?.execArgv ?? [], minForks: 0, maxForks: 1, isolate: true };
     // Disable the test timeout, because a file is paused for as long as its benchmark is measured.
     Object.assign(config, {
@@ -158,7 +158,10 @@ function refuseForbidden(id: string): void {
     throw new Error(`${id} belongs to the working tree and not to the commit`);
 }
 
-/** Writes a module that exports the runner which the client has prepared. Vite does not transform files in node_modules. */
+/**
+ * Writes a module that exports the benchmark runner which the client has prepared. The module goes into node_modules, because
+ * Vite does not transform files there.
+ */
 function writeRunner(): string {
   mkdirSync(join(folder, 'node_modules'));
   const path = join(folder, 'node_modules', 'runner.mjs');

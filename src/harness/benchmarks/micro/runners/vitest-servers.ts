@@ -43,7 +43,8 @@ export function serveVitest(): AsyncDisposable {
   });
   const before = process.env[ADDRESS];
   process.env[ADDRESS] = join(folder, 's');
-  // A failure to listen is ignored here, because only projects with vitest need it. Their clients report it.
+  // A failure to listen is ignored here, because only projects with vitest need the listener. In those projects, the client
+  // reports the failure.
   listener
     .on('error', () => {})
     .listen(process.env[ADDRESS])
@@ -110,7 +111,7 @@ export async function askVitest(
   });
 }
 
-/** Connects, sends `first`, and passes replies to `onMessage` until it settles the result. */
+/** Connects, sends `first`, and passes replies to `onMessage` until that callback settles the result. */
 async function converse<Result>(
   path: string,
   first: Wanted | ToServer,

@@ -18,7 +18,7 @@ import { askVitest } from './vitest-servers.ts';
 const measuring = new Set<string | undefined>();
 
 /**
- * Runs a file, and resolves when all its benchmarks have been offered.
+ * Runs a file, and resolves when all its benchmarks have been handed over for measuring.
  * @throws Error with vitest's message
  */
 export async function runWithVitest(wanted: Wanted, file: string): Promise<void> {
@@ -114,7 +114,9 @@ interface SuiteModule {
   getCurrentSuite(): { on: (name: string, ...hooks: unknown[]) => void };
 }
 
-/** Subclasses the benchmark runner of vitest up to version 4, so that it offers benchmarks instead of measuring them. */
+/**
+ * Subclasses the benchmark runner of vitest up to version 4, so that it hands benchmarks to Windtunnel instead of measuring them.
+ */
 async function makeRunner(vitest: Vitest): Promise<unknown> {
   const { warn } = console;
   // Silence a warning: vitest 4.1 deprecates both entry points, but offers no other way to get `getBenchFn`.
@@ -126,7 +128,7 @@ async function makeRunner(vitest: Vitest): Promise<unknown> {
   Object.assign(console, { warn });
   if (!('getBenchFn' in declared && 'getHooks' in declared)) throw new Error('this vitest is too old: install 1.6 or newer');
   return class extends NodeBenchmarkRunner {
-    /** Drops the hooks that set-up files put around each test. vitest runs none for benchmarks. */
+    /** Drops the hooks that set-up files put around each test. vitest does not run these hooks for benchmarks. */
     override async importFile(file: string, source: string): Promise<unknown> {
       if (source !== 'setup') return super.importFile(file, source);
       const suite = declared.getCurrentSuite();

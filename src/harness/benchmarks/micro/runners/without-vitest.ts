@@ -150,7 +150,7 @@ export function standIn(how: string): void {
   Object.assign(globalThis, { describe, suite, bench, test, it, beforeAll, afterAll, beforeEach, afterEach, expect, assert, vi });
 }
 
-/** Offers the benchmarks that the file has declared. */
+/** Hands the benchmarks that the file has declared to Windtunnel for measuring. */
 export async function offerDeclared(): Promise<void> {
   await collect(file);
   const end = await runHooks(file.hooks, 'All');
