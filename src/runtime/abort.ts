@@ -40,7 +40,7 @@ function newList(): Reaction {
 const bySignal = new WeakMap<AbortSignal, Reaction>();
 
 /**
- * Calls `react` when the signal aborts, unless that has happened already.
+ * Calls `react` when the signal aborts, but never for a signal that is already aborted.
  * @param react must not throw
  */
 export function onAbort(signal: AbortSignal, react: () => void): Cancel {
@@ -58,8 +58,8 @@ export function onAbort(signal: AbortSignal, react: () => void): Cancel {
 }
 
 /**
- * Returns an AbortController that many operations can use in turn. Its signal keeps our one listener between operations, which
- * saves adding it each time.
+ * Returns an AbortController that many operations can use in turn. The listener that `onAbort` adds to the signal stays attached
+ * between operations, which saves adding it each time.
  */
 export function reusableController(): AbortController {
   const controller = new AbortController();

@@ -1,4 +1,4 @@
-// The thread that sleeps for `Alarms` and wakes the thread that set them.
+// The helper thread of `Alarms`. It sleeps until an alarm is due, and then wakes the thread that set the alarm.
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { type AlarmMemory, ASKED, FIRED } from './alarm-memory.ts';
@@ -14,7 +14,7 @@ for (;;) {
   // `wait` returns at once if another alarm was set since `asked` was read.
   if (leftMs > 0) Atomics.wait(counts, ASKED, asked, leftMs);
   else {
-    // This may erase the time of an alarm that was set just now. The woken thread then sets it again.
+    // This may erase the time of an alarm that was set just now. The woken thread then stores that time again.
     due[0] = Infinity;
     Atomics.add(counts, FIRED, 1);
     Atomics.notify(counts, FIRED);

@@ -1,6 +1,6 @@
 // Wakes a thread on time. Node's timers are about 0.5 ms late, several times what a fast server takes to respond, and spinning on
-// the event loop costs a core. So a second thread sleeps instead. At 5,000 alarms a second it is 0.06 ms late at p50 and 0.17 ms
-// at p99, for a tenth of a core in both threads.
+// the event loop costs a core. So a second thread sleeps instead. At 5,000 alarms a second, alarms are 0.06 ms late at p50 and
+// 0.17 ms at p99, and both threads together use a tenth of a core.
 
 import { Worker } from 'node:worker_threads';
 import { type AlarmMemory, alarmMemory, ASKED, FIRED } from './alarm-memory.ts';
@@ -41,7 +41,10 @@ export class Alarms {
     this.#memory = memory;
   }
 
-  /** Starts the thread that sleeps until alarms are due, which takes about 30 ms. It keeps the process alive until `close`. */
+  /**
+   * Starts the thread that sleeps until alarms are due, which takes about 30 ms. The thread keeps the process alive until
+   * `close`.
+   */
   static async start(): Promise<Alarms> {
     const memory = alarmMemory();
     const worker = new Worker(entryPoint(new URL('./alarm-thread.ts', import.meta.url), import.meta.url), {

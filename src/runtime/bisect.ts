@@ -1,5 +1,6 @@
 /**
- * Binary search. Returns the index of the first item for which `isLate` holds, or `high`. It must also hold for all later items.
+ * Binary search. Returns the index of the first item for which `isLate` holds, or `high`. If `isLate` holds for an item, it must
+ * hold for all later items.
  */
 export function firstWhere<T>(items: ArrayLike<T>, isLate: (item: T) => boolean, low = 0, high = items.length): number {
   while (low < high) {

@@ -1,5 +1,5 @@
-// Deadlines of many operations with a single timer. All have the same timeout, so they expire in
-// the order in which they were set, and a linked list needs no timer, closure or search for each.
+// Deadlines of many operations with a single timer. All operations have the same timeout, so their deadlines expire in the order
+// in which they were set. A linked list therefore suffices, and an operation needs no timer, closure or search of its own.
 
 import type { Cancel, Clock } from './clock.ts';
 
@@ -64,7 +64,10 @@ export class Deadlines {
     this.#cancelTimer = undefined;
   }
 
-  /** Starts the one timer. Removing an item does not cancel it; when it fires, it checks whichever item is the oldest then. */
+  /**
+   * Starts the list's only timer. Removing an item does not cancel the timer. When the timer fires, it checks the item that is
+   * the oldest at that time.
+   */
   #wait(delayMs: number): void {
     this.#cancelTimer = this.#clock.scheduleBackground(delayMs, () => {
       const nowMs = this.#clock.now();

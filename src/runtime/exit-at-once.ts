@@ -1,4 +1,4 @@
-// Ends this process although one of its threads is blocked in a system call. Node would wait for it.
+// Ends this process although one of its threads is blocked in a system call. Node would wait for that thread.
 
 /** Makes the process exit without waiting for its threads, whenever it exits. The exit code is preserved. */
 export function exitWithoutThreads(): void {

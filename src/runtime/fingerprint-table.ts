@@ -1,7 +1,10 @@
 // Finds any of very many secrets in a text. The table holds hashes in memory that threads share, so
 // its size is fixed, and the time for a text does not depend on the number of secrets.
 
-/** Slots of a bucket, which fills one cache line. Its first half is never overwritten, and its second is a FIFO queue. */
+/**
+ * Slots of a bucket, which fills one cache line. The first half of a bucket is never overwritten, and the second half is a FIFO
+ * queue.
+ */
 const SLOTS = 16;
 const BUCKETS = 2 ** 18;
 
@@ -78,7 +81,9 @@ export class FingerprintTable {
     slots[first + SLOTS - 1] = entry;
   };
 
-  /** Replaces each secret that is not part of a longer word, also one that an ellipsis has cut off. */
+  /**
+   * Replaces each secret that is not part of a longer word. Also replaces the beginning of a secret that an ellipsis has cut off.
+   */
   replace(text: string, replacement: string): string {
     let done = '';
     let from = 0;
@@ -149,8 +154,8 @@ function isInWord(code: number): boolean {
 }
 
 /**
- * Returns the length of the escape sequence at `at` ('%20', '\n', a colour code). It ends in a letter or digit, but still counts
- * as a word boundary.
+ * Returns the length of the escape sequence at `at` ('%20', '\n', a colour code). Such a sequence ends in a letter or digit, but
+ * still counts as a word boundary.
  */
 function escapeLength(text: string, at: number): number {
   if (text[at] === '%') return 3;

@@ -21,7 +21,10 @@ const HARMLESS_NAME = /^(sort|order|sort_?by|order_?by|format|fields|include|lan
 const HARMLESS_VALUE = /^(true|false|null|-?\d{0,5}(\.\d{1,6})?)$/i;
 /** Matches example passwords. They protect nothing, and hiding them would garble logs and messages. */
 const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|postgres|redis|root|secret|test|token|user)$/i;
-/** A hidden value longer than this shows its size, so that runs with different payloads are not treated as the same. */
+/**
+ * If a hidden value is longer than this, its placeholder shows its size, so that runs with different payloads are not treated as
+ * the same.
+ */
 const LARGE = 4_096;
 const MIN_COOKIE_PART = 16;
 /**
@@ -78,7 +81,7 @@ export function shownUrl(url: string, onSecret: OnSecret = ignore): string {
 /** Hides the values of 'a=1&b=2'. */
 export function shownQuery(query: string, onSecret: OnSecret = ignore): string {
   return query.replaceAll(/[^&]+/g, (pair) => {
-    // A part without a name may be a token, also one that ends in the '=' of base64.
+    // A part without a name may be a token. A part that ends in the '=' padding of base64 has no name either.
     const [, name, value = ''] = /^([\w.%[\]$-]{1,60})=(?!=*$)(.*)$/s.exec(pair) ?? [];
     if (name === undefined) return /^[a-z_-]{1,12}=?$/i.test(pair) ? pair : hide('', pair, onSecret);
     const kept = shown(decoded(name), decoded(value), onSecret);

@@ -6,7 +6,7 @@ import type { AddressInfo, Server } from 'node:net';
 /** Resolves with the server's port. @param port 0 picks a free one */
 export function listen(server: Server, port = 0, host = '127.0.0.1'): Promise<number> {
   return new Promise((resolve, reject) => {
-    // The listener stays attached: a failed accept affects one connection, not the server.
+    // The error listener stays attached, so that a failed accept affects only one connection and does not end the process.
     server.on('error', reject).listen(port, host, () => resolve((server.address() as AddressInfo).port));
   });
 }

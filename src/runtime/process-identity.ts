@@ -28,7 +28,7 @@ export function startTimeOf(pid: number): number | undefined {
 
 /**
  * Number of this process's PID namespace, or '' if there is none. A container may share its host's name but have its own process
- * ids. Without this number, each side would take the other's processes for dead.
+ * ids. Without this number, the host and the container would take each other's processes for dead.
  */
 export function processNamespace(): string {
   return String(attempt(() => statSync('/proc/self/ns/pid').ino) ?? '');

@@ -101,7 +101,7 @@ async function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
     child.connected && new Promise((resolve) => child.once('disconnect', resolve)),
   ]);
   const end = await new Promise<ProgramEnd>((resolve) => {
-    // Errors after the start come from signals and messages to a program that has exited.
+    // Ignore errors after the start. They come from sending a signal or a message to a program that has exited.
     child.on('error', (startError) => child.pid === undefined && resolve({ code: null, signal: null, startError }));
     child.once('exit', (code, signal) => resolve({ code, signal }));
   });

@@ -9,7 +9,7 @@ export const HIDDEN = '***';
 /** Keys of the environment data through which threads inherit the secrets that were remembered before they started. */
 const INHERITED = 'windtunnel.secrets';
 const INHERITED_TABLE = 'windtunnel.fingerprints';
-/** Limit on remembered secrets, which bounds the time to search a text. A large body can have any number of values. */
+/** Limit on remembered secrets, which bounds the time to search a text. A large body can have any number of secret values. */
 const MAX_SECRETS = 1_000;
 /** Secrets shorter than this are hidden only as whole words. */
 const LONG = 8;
@@ -46,7 +46,10 @@ export function rememberSecrets(values: Iterable<string>): void {
   setEnvironmentData(INHERITED, [...secrets]);
 }
 
-/** Returns the table that threads share. Call it before a thread starts, so that both hide the secrets that either finds. */
+/**
+ * Returns the table that threads share. Call it before a thread starts, so that each thread also hides the secrets that the other
+ * thread finds.
+ */
 export function shareLoadSecrets(): FingerprintTable {
   if (table === undefined) setEnvironmentData(INHERITED_TABLE, (table = new FingerprintTable()).memory);
   return table;
@@ -73,7 +76,10 @@ export function rememberLoadSecret(value: string): void {
   if (value.includes('/')) fingerprint(value.replaceAll('/', '\\/'), addEntry);
 }
 
-/** Returns a function that takes the fingerprints that this thread has made since its last call. */
+/**
+ * Starts collecting this thread's fingerprints (hashes of secrets) for another process. Returns a function that removes and
+ * returns those collected so far.
+ */
 export function collectFingerprints(): () => Int32Array {
   const entries = (unreported ??= []);
   return () => Int32Array.from(entries.splice(0));

@@ -1,4 +1,5 @@
-// Temporary folders. A killed process cannot remove its own, so each name records its owner.
+// Temporary folders. A killed process cannot remove its folders. So each folder's name records the process that owns it, and a
+// later process can find abandoned folders.
 
 import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';

@@ -1,5 +1,5 @@
-// Compiles TypeScript with amaro, Node's own compiler, which as a package does more than strip
-// types. It loads slowly, so results are cached beside Node's compile cache.
+// Compiles TypeScript with the package amaro. Node has the same compiler built in, but the package can do more than strip types.
+// The package loads slowly, so results are cached beside Node's compile cache.
 
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ const CACHE = 'windtunnel.typescript';
 
 /**
  * Compiles one file. Throws a SyntaxError whose stack begins with file and line. `isModule` is what the file's name or
- * package.json says. Without it the syntax decides, as with tsc.
+ * package.json says. If `isModule` is false, the file's syntax decides whether it is an ES module, as with tsc.
  */
 export function compileTypeScript(source: string, path: string, isModule: boolean): Compiled {
   const code = cached(
@@ -50,7 +50,8 @@ function withoutTypes(source: string, path: string): string {
       transform: { verbatimModuleSyntax, nativeClassProperties: true, noEmptyExport: true },
     });
   try {
-    // The outputs differ if a type import lacks the `type` keyword. Stripping would keep it.
+    // The outputs differ if a type import lacks the `type` keyword. Merely stripping the types would keep that import, so it is
+    // safe only if the outputs are equal.
     if (transform(true).code === transform(false).code) return transformSync(source, { mode: 'strip-only' }).code;
   } catch (error) {
     if ((error as { code?: unknown }).code !== 'UnsupportedSyntax') throw syntaxError(error, path);

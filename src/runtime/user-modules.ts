@@ -70,7 +70,7 @@ export function usedAliases(): ReadonlyMap<string, Readonly<Record<string, strin
   return aliases;
 }
 
-/** Imports a module in any format, without JSX and decorators. Rejects with what it throws. */
+/** Imports a module in any format, without JSX and decorators. Rejects with what the module throws. */
 export function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
   hook();
   return import(pathToFileURL(path).href) as Promise<{ readonly default?: unknown }>;
@@ -128,7 +128,7 @@ const load: LoadHookSync = (url, context, next) => {
   return { format, source: code, shortCircuit: true };
 };
 
-/** Decodes a module in UTF-16. Undefined for all others, which Node reads itself. */
+/** Decodes a module in UTF-16. Returns undefined for modules in other encodings, which Node reads itself. */
 function loadJavaScript(path: string, format: string | null | undefined): LoadFnOutput | undefined {
   if (!/\.([cm]?js|json)$/.test(path) || !isFile(path)) return undefined;
   const bytes = readFileSync(path);
@@ -178,7 +178,10 @@ function aliased(specifier: string, importer: string): readonly string[] {
   return (config && createPathsMatcher(config)?.(specifier)) ?? [];
 }
 
-/** A cache for get-tsconfig that serves its file reads, because it decodes only UTF-8, whereas tsc also accepts UTF-16. */
+/**
+ * A cache for get-tsconfig that also reads the files for it. get-tsconfig itself decodes only UTF-8, whereas tsc also accepts
+ * UTF-16.
+ */
 class SavedTexts extends Map<string, unknown> {
   override get(key: string): unknown {
     const [, path] = /^readFileSync:(.+):utf8$/s.exec(key) ?? [];
