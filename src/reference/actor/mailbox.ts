@@ -4,7 +4,7 @@ import { RingQueue } from '../../runtime/ring-queue.ts';
  * What happens to a message that finds the mailbox full.
  * - `wait`: the sender waits for a place, first come, first served.
  * - `reject`: the sender gets a MailboxFullError.
- * - `drop-newest`: the message becomes a dead letter.
+ * - `drop-newest`: the message is dropped, and reported as undelivered (a dead letter).
  * - `drop-oldest`: the oldest message in the mailbox becomes a dead letter and makes room.
  */
 export type FullPolicy = 'wait' | 'reject' | 'drop-newest' | 'drop-oldest';

@@ -20,9 +20,9 @@ export interface Failure {
 }
 
 export interface SupervisionOptions {
-  /** A directive, or a function that returns one; if that throws, `stop`. Default `restart`. */
+  /** A directive, or a function that returns a directive. If the function throws, the actor stops. Default `restart`. */
   readonly onFailure?: Directive | ((error: unknown, failure: Failure) => Directive);
-  /** Backoff before a first restart; each further one doubles it. >= 0, default 100. */
+  /** Backoff before a first restart; it doubles with each further restart. >= 0, default 100. */
   readonly backoffBaseMs?: number;
   /** The longest backoff. From backoffBaseMs to 2^31 - 1, default 10,000. */
   readonly backoffCapMs?: number;
@@ -95,8 +95,8 @@ export class Supervisor {
     const directive = this.#choose(failure);
     if (directive === 'resume' && !hasInstance) return { directive: 'stop' };
     if (directive !== 'restart') return { directive };
-    // An actor that is stopping after its remaining messages (draining) restarts without backoff. If it cannot start, it would
-    // restart in a busy loop.
+    // An actor that is stopping after its remaining messages (draining) restarts without backoff. So if it cannot start, stop it,
+    // or it would restart in a busy loop.
     const startFailed = failure.phase === 'create' || failure.phase === 'started' || failure.phase === 'restarted';
     return draining && startFailed ? { directive: 'stop' } : this.#restart(nowMs);
   }

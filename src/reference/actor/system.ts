@@ -35,7 +35,10 @@ export interface ActorSystemOptions {
   /** Messages handled across all actors before yielding to I/O. An integer >= 1, default 256. */
   readonly messagesPerTurn?: number;
   readonly defaults?: {
-    /** Default mailbox. Default: 10,000 messages, `reject`. The policy `wait` changes `tell`, so only `spawn` accepts it. */
+    /**
+     * Default mailbox. Default: 10,000 messages, `reject`. The policy `wait` changes the return type of `tell`, so only `spawn`
+     * accepts that policy.
+     */
     readonly mailbox?: MailboxOptions<Exclude<FullPolicy, 'wait'>>;
     readonly supervision?: SupervisionOptions;
   };
@@ -121,7 +124,7 @@ export class ActorSystem {
     return this.#cells.get(id)?.ref as ActorRef<M> | undefined;
   }
 
-  /** Calls `listener` synchronously for every event. Exceptions from it are only counted. */
+  /** Calls `listener` synchronously for every event. If the listener throws, the exception is counted and otherwise ignored. */
   subscribe(listener: ActorEventListener): () => void {
     return this.#events.subscribe(listener);
   }
@@ -140,12 +143,12 @@ export class ActorSystem {
   }
 
   /**
-   * Stops all top-level actors at once. Each first handles its earlier messages, then its children
-   * do the same. A message to a stopping actor becomes a dead letter, even from a sibling, so
-   * actors that depend on one another belong under one parent.
+   * Stops all top-level actors at once. Each actor first handles its earlier messages, then its children do the same. A message
+   * to a stopping actor is not delivered (it becomes a dead letter). That includes messages from siblings, so actors that depend
+   * on one another belong under one parent.
    *
-   * After `timeoutMs` (0 to 2^31 - 1) stops and returns the remaining actors without waiting for
-   * busy handlers. A second call returns the result of the first. Rejects only with RangeError.
+   * After `timeoutMs` (0 to 2^31 - 1) the remaining actors are stopped without waiting for busy handlers, and the result lists
+   * them. A second call returns the result of the first. Rejects only with RangeError.
    */
   shutdown({ timeoutMs }: { readonly timeoutMs: number }): Promise<ShutdownResult> {
     if (!(timeoutMs >= 0 && timeoutMs <= LONGEST_TIMER_MS))

@@ -15,7 +15,7 @@ export type { BreakerListener, BreakerState, BreakerStatistics } from './state.t
 export type GuardedCall<T> = (signal: AbortSignal) => Promise<T>;
 
 export interface ExecuteOptions {
-  /** Passed on to the call. Errors after it was aborted are ignored. */
+  /** Passed on to the call. Once the signal is aborted, the breaker does not count the call's error as a failure. */
   readonly signal?: AbortSignal;
 }
 
@@ -50,9 +50,9 @@ export class CircuitBreaker {
   }
 
   /**
-   * Makes the call if the breaker admits it. Rejects with what the call throws, with
-   * BreakerOpenError or the signal's reason if it was not made, or with CallTimeoutError if it
-   * takes longer than `callTimeoutMs`. A call that timed out may still take effect.
+   * Makes the call if the breaker admits it. Rejects with what the call throws, with BreakerOpenError or the signal's reason if
+   * the call was not made, or with CallTimeoutError if the call takes longer than `callTimeoutMs`. A call that timed out may
+   * still take effect.
    */
   async execute<T>(call: GuardedCall<T>, options?: ExecuteOptions): Promise<T> {
     const signal = options?.signal;
@@ -125,7 +125,10 @@ export class CircuitBreaker {
     });
   }
 
-  /** Counts an error and returns it, or returns the error that `isFailure` threw. */
+  /**
+   * Reports a call's error to the breaker's state machine, and returns the error for the caller. If `isFailure` throws, returns
+   * that exception instead.
+   */
   #outcomeOf(generation: number, error: unknown, signal: AbortSignal | undefined): unknown {
     if (signal?.aborted === true) {
       this.#machine.ignore(generation);

@@ -1,4 +1,4 @@
-/** The breaker is open, or all its probes are in use. The operation was not executed. */
+/** The breaker is open, or it is half-open and already runs as many trial calls as it allows. The operation was not executed. */
 export class BreakerOpenError extends Error {
   override readonly name = 'BreakerOpenError';
   readonly code = 'BREAKER_OPEN';

@@ -12,7 +12,7 @@ import { isRunning } from '../../runtime/process-identity.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
 import { syncNames } from './log-files.ts';
 
-/** The folder cannot be used. Nothing in it was changed, but it may have been made. */
+/** The folder cannot be used. Nothing in it was changed, but the folder itself may have been created. */
 export class DataFolderError extends ExpectedError {
   override readonly name = 'DataFolderError';
   readonly code:
@@ -50,8 +50,8 @@ const IDENTITY = 'identity.json';
 const IDENTITY_DRAFT = 'identity.json.tmp';
 const FORMAT = 1;
 /**
- * Format number of a folder whose log began under the store's first rules (see store/rules.ts). Earlier releases refuse this
- * format, because they would misread that log.
+ * Format number of a folder whose log began under the SQL rules of the first release (see store/rules.ts). Earlier releases
+ * refuse this format, because they would misread that log.
  */
 const FORMAT_WITH_FIRST_RULES = 2;
 /** Name of the lock file, an SQLite database. SQLite may put a journal file beside it. */
@@ -150,7 +150,7 @@ export async function hasRecordOfFirstRules(folder: string): Promise<boolean> {
   return (await identityOf(folder)).format === FORMAT_WITH_FIRST_RULES;
 }
 
-/** Records durably that the log in this open folder began under the store's first rules (see store/rules.ts). */
+/** Records durably that the log in this open folder began under the SQL rules of the first release (see store/rules.ts). */
 export async function recordFirstRules(folder: string): Promise<void> {
   await writeIdentity(folder, { ...(await identityOf(folder)), format: FORMAT_WITH_FIRST_RULES });
 }
@@ -170,8 +170,8 @@ export async function writeDurably(folder: string, name: string, text: string): 
 }
 
 /**
- * Returns the lock files of the first release, which are named after their processes. Throws
- * DataFolderError if one of these still runs.
+ * Returns the lock files of the first release, which are named after their processes. Throws DataFolderError if one of these
+ * processes still runs.
  */
 function firstReleaseLocks(folder: string, names: readonly string[]): string[] {
   const locks = names.map((name) => /^lock-(\d+)-(\d+)$/.exec(name)).filter((match) => match !== null);
@@ -185,8 +185,8 @@ function firstReleaseLocks(folder: string, names: readonly string[]): string[] {
 const held = new Set<DatabaseSync>();
 
 /**
- * Takes a kernel lock on a file in the folder, through SQLite. It ends with the process, and it
- * works between containers, whose processes do not see one another.
+ * Takes a kernel lock on a file in the folder, through SQLite. The lock ends with the process, and it works between containers,
+ * whose processes do not see one another.
  */
 async function lock(folder: string): Promise<() => Promise<void>> {
   const database = new DatabaseSync(join(folder, LOCK), { timeout: 0 });

@@ -12,7 +12,7 @@ export class BodyReader {
   #heldBytes = 0;
 
   /**
-   * Returns the whole body. Its bytes count until the response has ended.
+   * Returns the whole body. Its bytes count towards the shared memory limit until the response has ended.
    * @throws RpcError `invalid-request` for a body that is too large, `overloaded` when there is no
    * room
    */

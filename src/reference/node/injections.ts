@@ -1,4 +1,4 @@
-// Injects faults into a running node's clock and into the disk under its log. They end with the process.
+// Injects faults into a running node's clock and into the disk under its log. The faults end with the process.
 
 import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { unreachable } from '../../runtime/assert.ts';

@@ -45,7 +45,10 @@ export interface SegmentHeader {
 
 export interface SegmentStart {
   readonly hardState: HardState;
-  /** The log's last entry before this segment. It becomes the log's base when the older segments are deleted. */
+  /**
+   * The log's last entry before this segment. When the older segments are deleted, this entry becomes the log's base: the entry
+   * just before the first one that is kept.
+   */
   readonly base: Base;
   /** The last two configurations in the log, because the latest may be rolled back. */
   readonly configurations: readonly DatedConfiguration[];
@@ -91,8 +94,9 @@ export function headerBytesOf(bytes: Buffer): number {
 }
 
 /**
- * Returns the version of a segment that begins with these bytes, if a newer program wrote it. Its
- * header may have any layout, so damage is assumed only if one of our versions fits the checksum.
+ * Returns the version of a segment that begins with these bytes, if a newer program wrote it. A newer header may have any layout,
+ * so it cannot be verified. But if the checksum fits once the version number is replaced by a known one, the number is merely
+ * corrupt, and the result is undefined.
  */
 export function newerVersionOf(bytes: Buffer): number | undefined {
   if (bytes.byteLength < 8 || bytes.readUInt32LE(0) !== MAGIC) return undefined;

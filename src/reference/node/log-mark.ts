@@ -1,11 +1,10 @@
-// Remembers how far the log is durable. A broken end of the log is damage where the mark covers it,
-// and a write that a crash cut short where it does not.
+// Remembers how far the log is durable. This record is called the mark. A broken frame that the mark covers was durable once, so
+// the log is corrupt. A broken frame after the mark is only a write that a crash cut short.
 //
-// The mark has two slots, written in turn, so one of them is always intact. A slot holds a
-// checksum, the number of the last durable frame, and the number of the oldest segment that the log
-// needs. Older segments may or may not exist. The mark is synced with every vote, with every new
-// segment and when the log is closed. Otherwise it is only written. That survives the end of the
-// process, and costs an append nothing.
+// The mark has two slots, written in turn, so one of them is always intact. A slot holds a checksum, the number of the last
+// durable frame, and the number of the oldest segment that the log needs. Older segments may or may not exist. The mark is synced
+// with every vote, with every new segment and when the log is closed. At other times the mark is written without a sync. Such a
+// write survives the end of the process, and does not delay an append.
 
 import { crc32 } from 'node:zlib';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
@@ -49,8 +48,8 @@ export class LogMark implements Marked {
       const bytes = await file.read(0, SLOT_DISTANCE + SLOT_BYTES);
       const slots = [0, SLOT_DISTANCE].map((offset) => bytes.subarray(offset, offset + SLOT_BYTES));
       const [first, second] = slots.map(decode);
-      // A log of an earlier version has no mark, and a crash may have torn the first that was
-      // written.
+      // The mark is corrupt only if both slots were written and neither is intact. A slot may be empty, because a log of an
+      // earlier version has no mark, and a crash may have torn the very first write of the mark.
       if (first === undefined && second === undefined && slots.every((slot) => slot.some((byte) => byte !== 0)))
         throw new LogDamagedError(MARK_FILE, 0, 'the file that marks the durable end of the log has no intact slot');
       const isSecond = isNewer(second, first);

@@ -1,5 +1,5 @@
-// Reads the log when a node starts: all segments in order, from the oldest that is needed. Finds
-// a write that a crash left unfinished, and refuses any other damage.
+// Reads the log when a node starts: all segments in order, from the oldest that is needed. Finds a write that a crash left
+// unfinished, and refuses a log that is corrupt in any other way.
 
 import { join } from 'node:path';
 import { BytesError, ByteReader } from '../store/bytes.ts';
@@ -28,7 +28,7 @@ export class LogDamagedError extends Error {
   override readonly name = 'LogDamagedError';
   readonly code = 'log-damaged';
   readonly file: string;
-  /** Where the damage begins, in bytes. */
+  /** Byte offset in the file at which the corrupt data begins. */
   readonly offset: number;
 
   readonly problem: string;
@@ -171,7 +171,7 @@ class Replay {
     };
   }
 
-  /** Finds the segments that are needed, and older ones whose deletion a crash has undone. */
+  /** Finds the segments that are needed, and older segments that were deleted but came back in a crash. */
   async #segments(): Promise<{ segments: SegmentFile[]; leftovers: SegmentFile[] }> {
     const files = (await this.#folder.list()).flatMap(({ name, size }) => {
       const segment = segmentOf(name);
@@ -221,7 +221,7 @@ class Replay {
         `the segment does not continue the previous one: frame ${this.#nextFrame} is missing or was replaced`,
       );
     if (header.start !== undefined) this.#beginSegment(header.start);
-    // A segment of version 1 does not know its base, so the log cannot begin with it.
+    // A segment of version 1 does not record the entry that precedes it (its base), so the log cannot begin with that segment.
     this.#replayed.push({ segment, baseIndex: header.start === undefined ? Infinity : this.#lastIndex });
     const seed = seedOf(header.salt);
     let doubtfulFrom = this.#nextFrame > this.#durableFrame ? 0 : size;
@@ -233,8 +233,8 @@ class Replay {
         this.#applyFrame(frame, name, offset, this.#hasFirstRules && header.start === undefined);
         continue;
       }
-      // Trailing zeros are preallocated space. If they overwrote frames, the durability mark or the next segment's header reveals
-      // it.
+      // Trailing zeros are preallocated space. If zeros have overwritten frames, the durability mark (log-mark.ts) or the next
+      // segment's header shows that frames are missing.
       const rest = await file.read(offset, size - offset);
       if (rest.some((byte) => byte !== 0)) {
         // Only the last segment can have a torn end, because a segment is fully synced before the next one begins.
@@ -248,7 +248,7 @@ class Replay {
     this.#tail = { header, file: name, size, doubtfulFrom };
   }
 
-  /** Takes the state of the deleted segments from the header of the first one. */
+  /** Restores the state that the deleted segments held, from the header of the first remaining segment. */
   #beginAt({ start, firstFrame, previousChecksum }: SegmentHeader, name: string): void {
     if (start === undefined && firstFrame > 1) throw new LogDamagedError(name, 0, 'the segments before this one are missing');
     this.#base = start?.base;
@@ -258,8 +258,8 @@ class Replay {
   }
 
   /**
-   * Applies a segment's header. If it disagrees with the earlier segments on where the log ends, a snapshot replaced the log, and
-   * the earlier entries are dropped.
+   * Applies a segment's header. If the header disagrees with the earlier segments on where the log ends, a snapshot replaced the
+   * log, and the earlier entries are dropped.
    */
   #beginSegment({ hardState, base, configurations }: SegmentStart): void {
     this.#hardState = hardState;
@@ -292,7 +292,7 @@ class Replay {
     return whole;
   }
 
-  /** Throws LogDamagedError unless a crash can have left these bytes. */
+  /** Throws LogDamagedError unless these broken bytes at the end of the log can be a write that a crash cut short. */
   #checkTornTail(tail: Buffer, name: string, offset: number, seed: number, problem: string): void {
     if (this.#nextFrame <= this.#durableFrame) throw new LogDamagedError(name, offset, `${problem}, and it was durable`);
     if (hasIntactFrame(tail, seed, this.#nextFrame))
@@ -302,8 +302,8 @@ class Replay {
   #applyFrame(frame: Buffer, name: string, offset: number, isOfFirstRules: boolean): void {
     try {
       for (const record of readRecords(new ByteReader(frame.subarray(FRAME_HEADER_BYTES)))) {
-        // Mark old commands with the version of their rules. This changes only the copy in memory, which is the one that the
-        // store and other nodes receive.
+        // Mark old commands with the version of their rules. This changes only the copy in memory, not the file. The store and
+        // other nodes receive that copy.
         if (isOfFirstRules) for (const { kind, data } of record.entries) if (kind === 'command') data[0] = FIRST_RULES.version;
         this.#applyRecord(record);
       }
@@ -342,8 +342,9 @@ class Replay {
   }
 
   /**
-   * Handles entries that overwrite part of a deleted segment, including the base. The base was not
-   * yet committed when they were written. Later entries of the log lead up to the committed one.
+   * Handles entries that overwrite part of a deleted segment, including the base (the last entry of the deleted segments). That
+   * can happen because the base was not yet committed when these entries were written. Later records of the log lead to the
+   * committed entry at that index.
    */
   #moveBase(base: Base, entries: readonly Entry[], index: number): void {
     const replacement = entries.find((entry) => entry.index === index) as Entry;

@@ -71,9 +71,8 @@ export interface RaftLog {
    */
   append(batch: readonly LogRecord[]): Promise<Sync>;
   /**
-   * Lets the log forget the entries up to `index`, which must be committed. They are deleted with
-   * their segment when the next segment begins. So a log that is opened again may still have some
-   * of them.
+   * Lets the log forget the entries up to `index`, which must be committed. They are deleted with their segment when the next
+   * segment begins. So a log that is opened again may still have some of these entries.
    */
   compact(index: number): void;
   /** Waits for running appends. */
@@ -83,11 +82,11 @@ export interface RaftLog {
 export interface LogOptions {
   /** Bytes at which a new segment begins, at least 2 KiB. Default 8 MiB. */
   readonly segmentBytes?: number;
-  /** Cluster configuration to use if the log does not name its voters, because it is new or from an earlier version. */
+  /** Cluster configuration to use if the log does not name its voters, because the log is new or from an earlier version. */
   readonly configuration?: Configuration;
   /**
-   * Whether the commands in segments of version 1 were committed under the first rules; see
-   * upgrade.ts. They are read with that version, and nothing is added to these segments.
+   * Whether the commands in segments of version 1 were committed under the SQL rules of the first release; see upgrade.ts. If so,
+   * these commands are marked with the version of those rules when they are read, and nothing is appended to these segments.
    */
   readonly hasFirstRules?: boolean;
   /** The log opens as if it had been compacted up to this index, which must be committed. Default 0. */
@@ -148,7 +147,7 @@ interface Waiting {
 
 const NOTHING_TO_WRITE: Sync = { seconds: 0, bytes: 0 };
 
-/** A frame is one write and one fsync. Beyond this size, appends go into the next one. */
+/** A frame is one write and one fsync. Beyond this size, appends go into the next frame. */
 const FRAME_TARGET_BYTES = 8 << 20;
 
 class SegmentedLog implements RaftLog {
@@ -231,9 +230,8 @@ class SegmentedLog implements RaftLog {
     this.#size = tail.size;
     // Removes a torn write, or reserved space.
     await this.#file.truncate(tail.size);
-    // The last process may have ended before its sync, or because of a failed one, so these bytes
-    // may be in the page cache only. After a failure the kernel may treat the pages as clean, and
-    // another sync alone would not write them.
+    // The last process may have ended before its sync, or because of a failed sync, so these bytes may be in the page cache only.
+    // After a failure the kernel may treat the pages as clean, and another sync alone would not write them.
     await this.#file.write(tail.doubtfulFrom, await this.#file.read(tail.doubtfulFrom, tail.size - tail.doubtfulFrom));
     await this.#file.sync();
     await this.#folder.sync();
@@ -371,8 +369,8 @@ class SegmentedLog implements RaftLog {
       const { index, term } = entries.at(-1) ?? this.#end.base;
       this.#end = { hardState, base: { ...this.#end.base, index, term } };
     }
-    // Sync the durability mark after a term or vote. Otherwise damage to this frame would look like a torn write, and the vote
-    // would be silently lost.
+    // Sync the durability mark after a term or vote. Otherwise, if this frame became corrupt, it would look like a torn write,
+    // and the vote would be silently lost.
     if (records.some(({ hardState }) => hardState !== undefined)) await this.#mark.sync(number);
     else this.#mark.advance(number);
     return sync;
@@ -416,7 +414,7 @@ class SegmentedLog implements RaftLog {
   async #deleteSegments(count: number): Promise<void> {
     if (count <= 0) return;
     const deleted = this.#segments.splice(0, count);
-    // First record the oldest needed segment in the mark, so that replay does not take the deleted ones for damage.
+    // First record the oldest needed segment in the mark, so that replay does not report the deleted segments as lost.
     await this.#mark.sync(this.#nextFrame - 1, this.#segments[0]?.segment);
     for (const { segment } of deleted) await this.#folder.remove(segmentName(segment));
   }

@@ -1,4 +1,4 @@
-// Membership changes by an operator, one node at a time. Repeating one changes nothing.
+// Membership changes by an operator, one node at a time. Repeating a change has no further effect.
 
 import type { Configuration, NodeId } from '../raft/protocol.ts';
 import type { MemberChange } from '../rpc/backend.ts';

@@ -19,7 +19,7 @@ export interface MembershipRecord {
   /** Records durably that the node is ready to found the cluster. */
   recordReady(): Promise<void>;
   /**
-   * Records durably that the disk before this one was lost.
+   * Records durably that the node's previous disk was lost.
    * @param incarnation higher than at any earlier loss
    */
   beginRecovery(incarnation: number): Promise<void>;
@@ -45,7 +45,7 @@ export const recordFilesOf = (folder: string): RecordFiles => ({
 
 /**
  * Rejects with DataFolderError if the record cannot be understood.
- * @param hasTerm whether the log knows a term, as it does once the node has taken part in consensus
+ * @param hasTerm whether the log has stored a term, which is the case once the node has taken part in consensus
  */
 export async function openMembershipRecord(files: RecordFiles, hasTerm: boolean): Promise<MembershipRecord> {
   let recovery = parseRecovery(join(files.path, RECOVERY_FILE), await files.read(RECOVERY_FILE));

@@ -61,7 +61,7 @@ export interface DataOptions {
 
 export interface NodeData extends Pick<ReplicaOptions, 'log' | 'snapshots' | 'record' | 'recordFiles'> {
   readonly store: Store;
-  /** The node sets this when it fails. It decides whether the next start trusts the database. */
+  /** The node sets this field when it fails. The error decides whether the next start trusts the database. */
   failure?: Error;
   /** Hash of the database, set during the cleanup if the database is small enough. */
   digest?: string | undefined;
@@ -95,8 +95,8 @@ async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise
     folder: join(folder, 'log'),
     configuration: { voters: founders },
     hasFirstRules,
-    // If the database differed from the majority's, replaying this node's log may reproduce the error. Hide those entries, so
-    // that the node fetches a snapshot instead.
+    // If the database differed from the majority's, replaying this node's log may reproduce the difference. So hide the entries
+    // up to the index at which it was found, so that the node fetches a snapshot instead.
     hiddenThrough: await contradictionOf(join(folder, STORE)),
     onFsync: metrics.onFsync,
     around(files) {

@@ -81,7 +81,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
     if (caller === undefined) return this.#measured(query, call, undefined);
     const { tracing } = this.#options;
     const trace = tracing && new RequestTrace(tracing, caller, call.scheme);
-    // Set the context only for sampled traces, because its only use is to attach them to metrics as exemplars.
+    // Set the context only for sampled traces, because the context serves only to attach such traces to metrics as exemplars.
     return isSampled(caller) ? withContext(caller, () => this.#measured(query, call, trace)) : this.#measured(query, call, trace);
   }
 
@@ -133,7 +133,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
     }
   }
 
-  /** Names the leader by the address at which the caller can reach it. */
+  /** Replaces the leader's address in an error by the address at which this caller can reach the leader. */
   #inNetworkOf(called: string | undefined, error: RpcError): RpcError {
     if (error.leader === undefined) return error;
     const { code, message, maybeApplied, leader, cause } = error;

@@ -87,7 +87,7 @@ export interface NodeOptions {
 export interface RunningNode {
   readonly grpcPort: number;
   readonly httpPort: number;
-  /** Transfers leadership before this node stops. Resolves when another node leads, or none can. */
+  /** Transfers leadership before this node stops. Resolves when another node leads, or when no other node can take over. */
   handOver(): Promise<void>;
   stop(): Promise<void>;
 }

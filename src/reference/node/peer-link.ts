@@ -24,7 +24,7 @@ const FIRST_BACKOFF_MS = 20;
 const LONGEST_BACKOFF_MS = 500;
 const CONNECT_TIMEOUT_MS = 1_000;
 
-/** Limits on frames and entry bytes queued for the socket, in case a peer stops reading. */
+/** Limits on the frames and entry bytes that are queued for the socket. They bound memory if a peer stops reading. */
 const MAX_UNSENT_FRAMES = 256;
 const MAX_UNSENT_BYTES = 16 << 20;
 /**
@@ -103,8 +103,8 @@ export class PeerLink {
   }
 
   /**
-   * Sends span requests. They are never retransmitted, so the latest ones are queued while the link is down. They are still lost
-   * if the stream has broken and this side does not know it yet.
+   * Asks the peer for its spans of some traces. Such requests are never retransmitted, so the latest requests are queued while
+   * the link is down. Requests are still lost if the stream has broken and this side does not know it yet.
    */
   requestSpans(requests: readonly SpanRequest[]): void {
     this.#spanRequests = [...this.#spanRequests, ...requests].slice(-MAX_SPAN_REQUESTS);

@@ -63,11 +63,14 @@ export interface HostPorts {
     compact(index: number): void;
   };
   /**
-   * Applies the first entries, at least one, and returns their outcomes. An entry is
-   * `awaited` if a client waits for its outcome.
+   * `apply` applies a prefix of the entries, at least one entry, and returns their outcomes. An entry is `awaited` if a client
+   * waits for its outcome.
    */
   readonly store: { apply(entries: readonly (Entry & { readonly awaited: boolean })[]): Promise<StatementOutcome[]> };
-  /** Fetches and installs snapshots from other nodes. `need` may ignore a call, because calls are repeated. */
+  /**
+   * Fetches and installs snapshots from other nodes. `need` may ignore a call, because the host repeats the call for as long as
+   * it needs a snapshot.
+   */
   readonly snapshots: {
     need(from: NodeId, index: number): void;
     install(): Promise<void>;
@@ -83,7 +86,7 @@ export interface HostPorts {
   readonly recordRecovery: (index: number) => Promise<void>;
   readonly endpointOf: (node: NodeId) => string;
   readonly onEvent: (event: RaftEvent) => void;
-  /** Receives a change of role when its term is on disk, so that a restart can't undo it. */
+  /** Receives each change of role once the term of that change is on disk, so that a restart cannot undo a reported change. */
   readonly onDurableRole: (event: RoleEvent) => void;
   readonly meter: HostMeter;
   readonly tracing?: RaftTracing | undefined;
@@ -189,7 +192,7 @@ export class RaftHost {
     }
     if (proposals.length > 0) this.#step({ type: 'propose', proposals });
     if (reads.length > 0) {
-      // One read index serves all reads that have arrived.
+      // One read index (the log index that a read must wait for) serves all reads that have arrived.
       const id = this.#nextId++;
       this.#reads.set(id, reads);
       this.#step({ type: 'read-index', id });
@@ -197,7 +200,7 @@ export class RaftHost {
     this.#flush();
   }
 
-  /** Resolves when this node has applied its whole log, or does not lead. */
+  /** Resolves when this node has applied its whole log, or when it is not the leader. */
   settled(): Promise<void> {
     return new Promise((resolve) => {
       this.#settling.push(resolve);
@@ -376,7 +379,7 @@ export class RaftHost {
       tracing?.sending(to, messages);
       this.#ports.send(to, messages);
     }
-    // Replace the map instead of calling `clear`, after which its old table would keep the messages alive; see InFlight.
+    // Replace the map instead of calling `clear`. After `clear`, the map's old table would keep the messages alive; see InFlight.
     if (this.#outbox.size > 0) this.#outbox = new Map();
     if (tracing?.hasRequests) for (const [to, requests] of tracing.takeRequests()) this.#ports.requestSpans?.(to, requests);
     if (this.#persists.length > 0 && !this.#persisting) void this.#persist();
@@ -385,13 +388,16 @@ export class RaftHost {
     if (this.#operators.areWaiting) this.#operators.settle(this.#core.ownStatus);
   }
 
-  /** Whether to apply entries now. A transaction costs far more than an entry, so followers batch them unless a read waits. */
+  /**
+   * Whether to apply entries now. A transaction costs far more than an entry, so a follower gathers entries into one transaction,
+   * unless a read waits for them.
+   */
   get #isApplyDue(): boolean {
     if (this.#ticksUntilApply <= 0 || this.#toApply.length >= MAX_ENTRIES_PER_APPLY) return true;
     return this.#reads.size > 0 || this.#core.ownStatus.role === 'leader';
   }
 
-  /** Writes all queued records in one append. Later arrivals go into the next one. */
+  /** Writes all queued records in one append. Records that arrive meanwhile go into the next append. */
   async #persist(): Promise<void> {
     this.#persisting = true;
     try {

@@ -132,8 +132,8 @@ export class RaftTracing {
   }
 
   /**
-   * Creates spans below `raft.quorum` for the disks on which a write's entry was durable at its commit. Returns the nodes of
-   * those disks, and requests the spans of the peers among them.
+   * Creates a span below `raft.quorum` for each node that had a write's entry on disk when the write was committed. Returns these
+   * nodes, and asks the peers among them for their own spans.
    */
   drawQuorum(drawing: Drawing, context: TraceParent, parentSpanId: string, write: CommittedWrite): NodeId[] {
     const nodes: NodeId[] = [];

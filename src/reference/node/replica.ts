@@ -1,5 +1,5 @@
-// Log, consensus, state machine and founding of a node. Opens no socket, file or thread itself, so
-// the same code runs in a real node (node.ts) and in the simulation.
+// Combines a node's log, consensus, state machine and the founding of its cluster. Opens no socket, file or thread itself, so the
+// same code runs in a real node (node.ts) and in the simulation.
 
 import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
@@ -94,19 +94,26 @@ const TICK_MS = 10;
 const STOP_GRACE_MS = 1_000;
 
 /**
- * Default log to keep: tens of thousands of small writes. A starting node reads two or three times as much, in under a second.
+ * Default amount of log to keep, which holds tens of thousands of small writes. A starting node reads two or three times as much,
+ * in under a second.
  */
 const KEPT_LOG_BYTES = 8 << 20;
 const SNAPSHOT_CHUNK_BYTES = 128 << 10;
-/** Default log limit: half a minute or more of writes at full speed, in which a follower can fetch some gigabytes. */
+/**
+ * Default limit on the log's size. It holds half a minute or more of writes at full speed. In that time, a follower can fetch a
+ * snapshot of some gigabytes.
+ */
 const MAX_LOG_BYTES = 256 << 20;
 
 /** Every node emits an 'applied' event whenever its applied index is a multiple of this, so that the nodes can be compared. */
 const SAID_EVERY = 1_000;
 
-/** Interval between comparisons of the replicas' databases. See replica-comparison.ts for what one costs. */
+/** Interval between comparisons of the replicas' databases. See replica-comparison.ts for the cost of a comparison. */
 const COMPARE_EVERY_MS = 300_000;
-/** Delay before a comparison once a peer reconnects. Its database may have been changed. */
+/**
+ * Delay between the reconnection of a peer and a comparison of the databases. The peer's database may have been changed while the
+ * peer was away.
+ */
 const COMPARE_AFTER_START_MS = 10_000;
 
 export class Replica {
@@ -203,7 +210,10 @@ export class Replica {
     return this.#fetch.isBusy || this.host.status.lacksState;
   }
 
-  /** Call this when a peer reconnects. Its database may have been changed meanwhile. */
+  /**
+   * Call this when a peer reconnects. Schedules a comparison of the databases, because the peer's database may have been changed
+   * meanwhile.
+   */
   compareSoon(): void {
     this.#compareAtMs = Math.min(this.#compareAtMs, this.#options.clock.now() + COMPARE_AFTER_START_MS);
   }
@@ -318,8 +328,8 @@ export class Replica {
   async #takePart(lostDisk: boolean): Promise<void> {
     const { clock, log, record, say, settings, store } = this.#options;
     if (lostDisk) {
-      // The incarnation number must exceed the one that was lost with the disk. That was an earlier timestamp, so the current
-      // time works.
+      // The new incarnation number must exceed the number that was lost with the disk. The lost number was an earlier timestamp,
+      // so the current time is larger.
       const incarnation = Math.floor(clock.wallTime());
       await record.beginRecovery(incarnation);
       this.mailbox.tell({ type: 'input', input: { type: 'disk-lost', incarnation } });

@@ -53,7 +53,7 @@ interface Kept extends Snapshot {
   readonly name: string;
 }
 
-/** Maximum number of chunks in flight. They delay the heartbeats on the same connection. */
+/** Maximum number of chunks in flight. The limit is low, because chunks delay the heartbeats on the same connection. */
 const WINDOW = 8;
 const REPEAT_MS = 500;
 const GIVE_UP_MS = 10_000;
@@ -64,7 +64,7 @@ export class SnapshotFetch {
   #transfer: Transfer | undefined;
   #kept: Kept | undefined;
   #number = 0;
-  /** No new transfer starts before this time, because one has just broken. */
+  /** End of the pause after a broken transfer. No new transfer starts before this time. */
   #pausedUntilMs = 0;
   #stopRepeating: Cancel = () => {};
 
@@ -139,7 +139,10 @@ export class SnapshotFetch {
       });
   }
 
-  /** Replaces the database by the snapshot. If this rejects, only a restart can tell which of the two is on disk. */
+  /**
+   * Replaces the database by the snapshot. If this rejects, only a restart can tell whether the old database or the snapshot is
+   * on disk.
+   */
   async install(): Promise<void> {
     await this.#options.files.replaceBy(known(this.#kept, 'consensus installs what was received').name);
     await this.#forget();

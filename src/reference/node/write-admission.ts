@@ -1,7 +1,6 @@
-// Decides when a write may enter the log. Every replica applies a committed entry, again after each
-// restart, and nothing can stop SQLite in the middle. One endless join would hang the cluster. So
-// the leader tries out each write whose cost is not bounded by its form, and refuses it if it takes
-// too long.
+// Decides when a write may enter the log. Every replica applies a committed entry, again after each restart, and nothing can stop
+// SQLite in the middle. One endless join would hang the cluster. So the leader tries out each write whose SQL does not show a
+// bound on its cost, and refuses the write if this trial takes too long.
 //
 // This is safe for two reasons:
 // - The trial runs on the very state to which the write will be applied. The leader holds back all
@@ -18,7 +17,10 @@ import { ReadTimeoutError } from '../store/reader.ts';
 import type { Store } from '../store/store.ts';
 import { type LogPlace, PlaceTakenError, type RaftHost } from './raft-host.ts';
 
-/** Time limit for the trial run of a write. Other writes wait meanwhile, and each replica then needs as long to apply it. */
+/**
+ * Time limit for the trial run of a write. Other writes wait meanwhile, and each replica then needs the same time again to apply
+ * the write.
+ */
 const LONGEST_WRITE_MS = 10_000;
 
 /** A log position that never matches, so that a write proposed with it cannot enter the log. */
@@ -43,7 +45,7 @@ export class WriteAdmission {
   readonly #options: WriteAdmissionOptions;
   /** Set while other writes must wait: one write has exclusive use of the log, or a new leader applies its backlog. */
   #alone: Promise<void> | undefined;
-  /** Latest term in which everything from earlier leaders was applied. */
+  /** Latest term in which this node, as the leader, has applied all entries of earlier leaders. */
   #term = 0;
 
   constructor(options: WriteAdmissionOptions) {
@@ -73,8 +75,8 @@ export class WriteAdmission {
       // Only a leader makes other writes wait.
       if (role === 'leader') this.#alone = promise;
       try {
-        // The Raft host refuses the write and names the leader. If this node has become the leader by then, NOWHERE forces a
-        // retry, so that the write still gets its trial run.
+        // Propose the write although this node is not the leader: the Raft host then refuses it and names the leader. If this
+        // node has become the leader by then, NOWHERE forces a retry, so that the write still gets its trial run.
         if (role !== 'leader') return await propose({ term, after: NOWHERE });
         if (term !== this.#term) await this.#settle(write);
         else return await this.#enterAlone(write, propose);

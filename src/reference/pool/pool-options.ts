@@ -11,8 +11,8 @@ export interface PoolOptions {
   /** The most resources at any time, including those being made or destroyed. >= 1, default 10. */
   readonly max?: number;
   /**
-   * Maximum number of callers waiting for a release, excluding those for whom a resource is being
-   * made or checked. The next one fails at once. An integer >= 0 or Infinity, default 1,000.
+   * Maximum number of callers that wait for a resource to be released. A further caller fails at once. Callers for whom a
+   * resource is being made or checked do not count. An integer >= 0 or Infinity, default 1,000.
    */
   readonly maxWaiters?: number;
   /** Time limit of `acquire`, including `create`. Default 30,000. */
@@ -27,16 +27,19 @@ export interface PoolOptions {
   readonly recycleTimeoutMs?: number;
   /** Resources that were used more recently than this are lent without `recycle`. Default 0. */
   readonly recycleAfterIdleMs?: number;
-  /** Lends the resource used last ('lifo', the default, lets others expire) or first ('fifo'). */
+  /**
+   * Which idle resource is lent next. 'lifo' (the default) lends the most recently used resource, so that the others can expire.
+   * 'fifo' lends the least recently used resource.
+   */
   readonly order?: 'lifo' | 'fifo';
-  /** First pause after a failed background create. Each further one doubles it. Default 100. */
+  /** First pause after a failed background create. The pause doubles with each further failure. Default 100. */
   readonly warmRetryBaseMs?: number;
   /** Longest pause between background creates. Default 10,000. */
   readonly warmRetryCapMs?: number;
   readonly clock?: Clock;
   /** Source of jitter for lifetimes and pauses. Default: a new seed. */
   readonly random?: Random;
-  /** Called synchronously after each event. Exceptions are only counted. */
+  /** Called synchronously after each event. If the callback throws, the exception is counted and otherwise ignored. */
   readonly onEvent?: (event: PoolEvent) => void;
 }
 

@@ -18,7 +18,7 @@ export type { CloseReport, DestroyReason, PoolEvent, PoolStatistics } from './po
 export interface AcquireOptions {
   /** Aborting it makes `acquire` reject with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Overrides `acquireTimeoutMs`. With 0, only this turn of the event loop counts. */
+  /** Overrides `acquireTimeoutMs`. With 0, `acquire` succeeds only if it gets a resource in this turn of the event loop. */
   readonly timeoutMs?: number;
 }
 
@@ -62,8 +62,8 @@ export class Pool<T> {
   }
 
   /**
-   * Returns a resource that is ready now. Undefined if there is none, if others wait, or if its
-   * check is asynchronous. Throws PoolClosedError.
+   * Returns a resource that is ready now. Undefined if there is none, if other callers wait, or if the resource needs an
+   * asynchronous check. Throws PoolClosedError.
    */
   tryAcquire(): Lease<T> | undefined {
     if (this.#closing) throw this.#closedError();
@@ -98,8 +98,8 @@ export class Pool<T> {
   }
 
   /**
-   * Calls `use` with a resource and takes it back. If `use` throws, the resource is checked before
-   * its next use. Rejects as `acquire` does, before `use`, or with what `use` throws.
+   * Calls `use` with a resource and takes it back. If `use` throws, the resource is checked before its next use. Rejects like
+   * `acquire` if there is no resource; `use` is then not called. Otherwise rejects with what `use` throws.
    */
   async with<R>(use: (resource: T) => Promise<R> | R, options?: AcquireOptions): Promise<R> {
     const lease = await this.acquire(options);
@@ -114,10 +114,9 @@ export class Pool<T> {
   }
 
   /**
-   * Rejects all callers with PoolClosedError, aborts creates and destroys idle resources. Waits up
-   * to `timeoutMs` (default 10,000) for leases and running destroys, and returns what is left,
-   * which is destroyed when it comes back. May be called again to wait longer. Throws
-   * PoolOptionError.
+   * Rejects all callers with PoolClosedError, aborts creates and destroys idle resources. Waits up to `timeoutMs` (default
+   * 10,000) for leases and running destroys, and returns what is still outstanding. A resource that is released later is
+   * destroyed then. May be called again to wait longer. Throws PoolOptionError.
    */
   close({ timeoutMs = 10_000 }: { readonly timeoutMs?: number } = {}): Promise<CloseReport> {
     checkDurationMs('timeoutMs', timeoutMs);

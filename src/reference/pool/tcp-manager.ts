@@ -8,7 +8,7 @@ export { PoolOptionError } from './pool-options.ts';
 export interface TcpManagerOptions {
   /** One or more of 'host:port', or '[address]:port' for IPv6. Ports are 1 to 65535. */
   readonly endpoints: readonly string[];
-  /** Time limit in milliseconds for each endpoint, default 3,000. A create tries each once. */
+  /** Time limit in milliseconds for each endpoint, default 3,000. Creating a connection tries each endpoint once. */
   readonly connectTimeoutMs?: number;
   readonly clock?: Clock;
 }
@@ -115,7 +115,7 @@ function open(endpoint: Endpoint, timeoutMs: number, clock: Clock, signal: Abort
   });
 }
 
-/** Remembers the peers for error messages, because a closed socket no longer knows its own. */
+/** Remembers each socket's remote address for error messages, because a closed socket no longer knows that address. */
 const peers = new WeakMap<Socket, string>();
 
 function peerOf(socket: Socket): string {

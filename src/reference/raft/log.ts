@@ -42,7 +42,7 @@ export class Log {
     return this.#configurations.latest.configuration;
   }
 
-  /** Index of the entry that introduced `configuration`, or of a later committed one. */
+  /** Index of the entry that introduced `configuration`, or of a later committed entry. */
   get configurationIndex(): number {
     return this.#configurations.latest.index;
   }
@@ -134,8 +134,8 @@ export class Log {
   }
 
   /**
-   * Returns the position in `entries` of the first one that the log lacks, or their length if it has all. The entry before them
-   * must match the log, or lie before its base.
+   * Returns the position in `entries` of the first entry that the log lacks, or `entries.length` if the log has them all. The
+   * entry that precedes `entries` must match the log, or lie before its base.
    */
   firstMissing(entries: readonly Entry[]): number {
     let at = 0;
@@ -152,8 +152,8 @@ export class Log {
   }
 
   /**
-   * Entries from `from` on, within the limits, but at least one if there is one. The result is
-   * shared, so don't change it.
+   * Returns entries from `from` on, within the limits. The first entry is included even if it exceeds them. The result is shared,
+   * so don't change it.
    */
   slice(from: number, maxEntries: number, maxBytes: number): readonly Entry[] {
     const memo = this.#memo;

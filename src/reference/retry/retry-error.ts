@@ -11,7 +11,7 @@ import { plural } from '../../runtime/numbers.ts';
  */
 export type GiveUpReason = 'attempts' | 'deadline' | 'budget' | 'fatal' | 'not-idempotent' | 'aborted';
 
-/** The operation failed. `cause` is the last attempt's error, or the abort reason without one. */
+/** The operation failed. `cause` is the last attempt's error, or the abort reason if no attempt has failed. */
 export class RetryError extends Error {
   override readonly name = 'RetryError';
   readonly code = 'RETRY_GAVE_UP';

@@ -31,7 +31,10 @@ export type { QueryAnswer } from './wire.ts';
 export interface ClientOptions extends ClientAccess {
   /** host:port of one or more nodes. */
   readonly endpoints: readonly string[];
-  /** 'any' reads from every node in turn, each of which must ask the leader. Default 'leader'. */
+  /**
+   * Where reads go. 'any' sends them to all nodes in turn; a follower must then ask the leader before it responds. Default
+   * 'leader'.
+   */
   readonly reads?: 'leader' | 'any';
   /** Deadline of one operation with all its attempts, milliseconds > 0. Default 5,000. */
   readonly timeoutMs?: number;
@@ -44,7 +47,10 @@ export interface ClientOptions extends ClientAccess {
   readonly clock?: Clock;
   readonly random?: Random;
   readonly onRetry?: (error: RpcError) => void;
-  /** Traces calls made in a context (see `withContext`). By default only nodes get the context. */
+  /**
+   * Traces calls made in a context (see `withContext`). Without a tracer, the client creates no spans, and only passes the
+   * context on to the nodes.
+   */
   readonly tracer?: Tracer | undefined;
   /** Counts retries, breakers and pools (CLIENT_METRICS, SHARED_METRICS). Default: off. */
   readonly metrics?: ClientMetricsOptions | undefined;
@@ -116,7 +122,7 @@ async function connect(options: ClientOptions): Promise<ConnectedClient> {
   return client;
 }
 
-/** Error codes that come from the state machine. With these, the outcome of a write is known. */
+/** Error codes that come from the state machine. After such an error, it is known whether the write was applied. */
 const ANSWERS: ReadonlySet<string> = new Set([
   'sql-error',
   'constraint',
@@ -200,7 +206,8 @@ class SessionClient implements ConnectedClient {
     let code: ErrorCode | undefined;
     try {
       return await this.#retry.execute((attempt) => this.#attempt(ticket, sql, params, attempt, signal, caller, trace), {
-        // The cluster recognises a repeated write by its sequence. A repeated read changes nothing.
+        // Every operation is safe to repeat: the cluster recognises a repeated write by its sequence number, and a read changes
+        // nothing.
         idempotent: true,
         deadlineMs: timeoutMs,
         signal,
@@ -238,8 +245,8 @@ class SessionClient implements ConnectedClient {
     const endpoint = this.#choose(kind);
     const { remainingMs } = attempt;
     const timeoutMs = Math.max(1, Math.min(this.#options.attemptTimeoutMs, remainingMs));
-    // Use the attempt's own signal only near the deadline: it is costly, and adds nothing else. Connecting and waiting for the
-    // response take at most `timeoutMs` each.
+    // Use the attempt's own signal only near the deadline, because that signal is costly. Earlier it is not needed: connecting
+    // and waiting for the response take at most `timeoutMs` each, so they end before the deadline.
     const ends = remainingMs > 2 * timeoutMs ? signal : attempt.signal;
     const session = ticket ?? { clientId: '', sequence: 0, oldestPending: 0 };
     const { clientId, sequence, oldestPending } = session;
@@ -323,7 +330,10 @@ class SessionClient implements ConnectedClient {
 
 const binaryOf = (context: AnyContext) => (context instanceof DistributedContext ? toBinary(context) : context);
 
-/** Adds trace context to a request: the attempt's span, or else the caller's. Only tracestate and baggage need headers. */
+/**
+ * Adds trace context to a request: the attempt's span, or else the caller's. Uses text headers only if there is a tracestate or
+ * baggage. Otherwise the binary `traceparent` field suffices.
+ */
 function inject(caller: AnyContext, attempt: AttemptTrace | undefined, request: WireQueryRequest): void {
   const parent = attempt?.context ?? binaryOf(caller);
   if (caller instanceof DistributedContext && (caller.traceState !== '' || caller.baggage.size > 0)) {

@@ -7,7 +7,7 @@ import { attempt } from '../../runtime/attempt.ts';
 
 const MAX_CONNECTIONS = 4_096;
 
-/** Descriptors for everything but incoming connections. A node of three needs about 50. */
+/** File descriptors that are reserved for everything but incoming connections. A node in a cluster of three needs about 50. */
 const RESERVED_FILES = 128;
 
 /** gRPC and HTTP get equal shares of the descriptors, so that HTTP clients cannot lock out the peers. */

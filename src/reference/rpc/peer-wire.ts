@@ -17,7 +17,7 @@ export type Stage = 'new' | 'ready' | 'member';
 
 /** A request for the receiver's stage (`stage` is undefined), or the response to one. */
 export interface Introduction {
-  /** Chosen by the requesting node at each start. The response repeats it. */
+  /** Matches a response to its request. The requesting node chooses the token at each start, and the response repeats it. */
   readonly token: number;
   readonly stage: Stage | undefined;
 }
@@ -46,7 +46,9 @@ export function readIntroduction({ token, stage = 0 }: WireIntroduction): Introd
   return { token: natural(token, 'token'), stage: STAGES[stage] };
 }
 
-/** A leader's request for the spans of making an entry durable, as children of `context`. */
+/**
+ * A leader's request to a follower: create the spans that show how the entry at `index` became durable, as children of `context`.
+ */
 export interface SpanRequest {
   readonly context: TraceParent;
   readonly index: number;
@@ -59,7 +61,7 @@ export function writeSpanRequest({ context, index }: SpanRequest): WireSpanReque
   return { traceparent: formatTraceparent(context), index };
 }
 
-/** Skips malformed requests, because mistakes in tracing must not stop a peer's frame. */
+/** Skips malformed requests, because mistakes in tracing must not make the node reject a peer's whole frame. */
 export function readSpanRequests(requests: readonly WireSpanRequest[] = []): SpanRequest[] {
   return requests.slice(0, MAX_SPAN_REQUESTS).flatMap(({ traceparent = '', index = 0 }) => {
     const parent = parseTraceparent(traceparent);
@@ -239,7 +241,7 @@ function readRecovery({ recovery }: { readonly recovery?: WireRecovery }): { rea
   return recovery ? { recovery: { incarnation: incarnationOf(recovery), over: recovery.over ?? false } } : {};
 }
 
-/** Incarnation 0 is the first disk, which needs no recovery. */
+/** An incarnation numbers a node's disks. 0 is the first disk, which needs no recovery. */
 function incarnationOf({ incarnation }: { readonly incarnation?: number }): number {
   const number = natural(incarnation, 'incarnation');
   if (number === 0)

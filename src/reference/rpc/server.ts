@@ -93,7 +93,8 @@ const LARGEST_MESSAGE_BYTES = 16 << 20;
 export const SERVER_OPTIONS = {
   'grpc.max_receive_message_length': LARGEST_MESSAGE_BYTES,
   'grpc.max_send_message_length': LARGEST_MESSAGE_BYTES,
-  // Detects a silently lost client (a cut link) within seconds, not TCP's quarter of an hour.
+  // Detects within seconds that a client is gone without closing its connection, as after a network failure. TCP alone would take
+  // a quarter of an hour.
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 2_000,
   'grpc.so_reuseport': 0,
@@ -103,7 +104,10 @@ export const SERVER_OPTIONS = {
   'grpc.max_connection_idle_ms': 60_000,
 };
 
-/** The query service, with messages checked before decoding, and encoded frames from sessions. */
+/**
+ * The query service, with two changes: requests are checked against the limit on fields (frame-limits.ts) before they are
+ * decoded, and sessions send response frames that are already encoded.
+ */
 const boundedService = {
   ...queryService,
   ExecuteQuery: {
@@ -231,7 +235,7 @@ function serveQueries(server: Server, options: RpcServerOptions, refusalOf: (met
   });
 }
 
-/** Returns the Node servers inside a grpc-js server. They can limit connections, which grpc-js itself cannot. */
+/** Returns the Node servers inside a grpc-js server. These servers can limit connections, which grpc-js itself cannot do. */
 function listenersOf(server: Server): Iterable<NetServer> {
   const { http2Servers } = server as unknown as { readonly http2Servers: ReadonlyMap<NetServer, unknown> };
   return http2Servers.keys();

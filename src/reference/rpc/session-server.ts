@@ -12,9 +12,12 @@ import { readQuery, writeAnswer, writeError } from './wire.ts';
 const MAX_IN_FLIGHT = 8_192;
 const MAX_SPARE = 256;
 
-/** A client's reads wait while this many bytes of responses have not reached it. */
+/** Backpressure: a client's further reads are delayed while this many bytes of responses have not reached the client. */
 const UNREAD_BYTES = 4 << 20;
-/** A client with this many bytes of unread responses is disconnected, because writes that are in the log cannot wait. */
+/**
+ * A client with this many bytes of unread responses is disconnected. Delaying its reads is not enough, because the writes that
+ * are already in the log still produce responses.
+ */
 const MAX_UNREAD_BYTES = 64 << 20;
 
 /** Larger frames are divided, because clients limit the size of a message. */

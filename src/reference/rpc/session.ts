@@ -1,6 +1,5 @@
-// The client's side of a session: one stream to one node, for all requests. Requests made in the
-// same turn of the event loop share a frame, because a message costs ten times as much as a framed
-// request.
+// The client's side of a session: one stream to one node, for all requests. Requests made in the same turn of the event loop
+// share a frame, because a gRPC message of its own costs ten times as much as one more request in a frame.
 
 import { Client, type ClientDuplexStream, connectivityState, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { onAbort } from '../../runtime/abort.ts';
@@ -19,12 +18,12 @@ const CHANNEL_OPTIONS = {
   'grpc.max_send_message_length': 16 << 20,
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 2_000,
-  // One connection per session, so that a broken one is really replaced.
+  // One connection per session, so that a new session never reuses a broken connection.
   'grpc.use_local_subchannel_pool': 1,
-  // A restarted node is back within a second. The default backoff could ignore it for two minutes.
+  // A restarted node is back within a second. The default backoff could wait two minutes before it reconnects.
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1_000,
-  // Both features cost time for each message. Callers do their own retries, and channelz is unused.
+  // Turn off gRPC's retries and channelz, which cost time for each message. Callers do their own retries, and channelz is unused.
   'grpc.enable_retries': 0,
   'grpc.enable_channelz': 0,
 };
@@ -233,7 +232,7 @@ export function connectChannel(
       client.close();
       reject(new RpcError('connect-failed', `${endpoint}: ${failure}`));
     };
-    // A deadline of grpc-js is a date, so it would depend on the wall clock.
+    // Use the injected clock for the timeout. A deadline of grpc-js is a date, so it would depend on the wall clock.
     const cancelTimer = clock.schedule(options.timeoutMs, () => settle(`no connection within ${options.timeoutMs} ms`));
     const unlisten = signal && onAbort(signal, () => settle('connecting was cancelled'));
     const watch = () => {

@@ -102,7 +102,7 @@ export function writeError(error: RpcError): WireError {
 export function readError(wire: WireError): RpcError {
   const code = wire.code ?? '';
   const message = wire.message ?? '';
-  // A newer server may send unknown codes. Its `maybeApplied` still counts.
+  // A newer server may send unknown codes. Keep the `maybeApplied` of such an error.
   if (!isErrorCode(code)) return new RpcError('internal', `${code}: ${message}`, { maybeApplied: wire.maybeApplied ?? false });
   const leader = wire.leaderId ? { id: wire.leaderId, endpoint: wire.leaderEndpoint ?? '' } : undefined;
   return new RpcError(code, message, { leader, maybeApplied: wire.maybeApplied ?? false });

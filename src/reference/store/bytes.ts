@@ -217,8 +217,8 @@ export class ByteReader {
   }
 
   /**
-   * Reads the length of a list. It is checked against the remaining bytes (each item has at least one), so it is safe to allocate
-   * for.
+   * Reads the length of a list. Each item takes at least one byte, so a length above the remaining bytes is refused. Callers can
+   * therefore safely allocate a list of that length.
    */
   count(): number {
     const count = this.varint();

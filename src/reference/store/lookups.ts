@@ -124,7 +124,10 @@ export class Lookups {
     }
   }
 
-  /** Whether `name` is a rowid table without hidden columns. Also makes SQLite reload a changed schema, unlike compiling. */
+  /**
+   * Whether `name` is a rowid table without hidden columns. The check also makes SQLite reload a changed schema, which compiling
+   * a statement would not do.
+   */
   #isPlainTable(name: string): boolean {
     const finds = (sql: string) => this.#connection.internal(sql).get(name) !== undefined;
     return (

@@ -18,19 +18,19 @@ export interface ResultSet {
 export const OUTCOME_CODES = [
   /** Invalid SQL, or SQL that failed while running. */
   'sql-error',
-  /** Reaches outside of its database or command: ATTACH, PRAGMA, BEGIN, windtunnel's own tables. */
+  /** The statement reaches outside of its database or command: ATTACH, PRAGMA, BEGIN, windtunnel's own tables. */
   'forbidden-sql',
-  /** Could give different results on different replicas. */
+  /** The statement could give different results on different replicas. */
   'not-deterministic',
   /** Violates UNIQUE, NOT NULL, CHECK or FOREIGN KEY, or a trigger called RAISE. */
   'constraint',
   /** The rows exceed the limit of one answer. A write was undone. */
   'result-too-large',
-  /** The session was forgotten, so it is unknown whether an earlier attempt was applied. */
+  /** The cluster has evicted the client's session, so it is unknown whether an earlier attempt was applied. */
   'session-expired',
   /** The client has already acknowledged the response to this write. The write is not applied again. */
   'already-answered',
-  /** The write's sequence number is too far ahead of the session's oldest pending one. The write is not applied. */
+  /** The write's sequence number is too far ahead of the session's oldest pending write. The write is not applied. */
   'session-window',
 ] as const;
 

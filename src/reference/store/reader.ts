@@ -38,7 +38,7 @@ export interface Reader {
   query(sql: string, params: readonly SqlValue[], options: QueryOptions): Promise<StatementOutcome>;
   /**
    * Sends several reads in one message to the reader process, and reports each outcome when it arrives. If the reads are slow,
-   * only the first ones run, at least one. Rejects like `query`, but has no timeout.
+   * the process runs only the first few, but at least one. Rejects like `query`, but has no timeout.
    */
   queryAll(reads: readonly Read[], onOutcome: (outcome: StatementOutcome) => void, signal?: AbortSignal): Promise<void>;
 }

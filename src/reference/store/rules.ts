@@ -1,7 +1,7 @@
-// The rules under which commands are applied. A committed command means for ever what it meant when
-// it was committed, so its first byte names its rules, and released rules never change. To refuse,
-// allow or reword anything in a write, add rules here and make them CURRENT_RULES. rules.test.ts
-// holds all of them to the answers of the release that introduced them.
+// The rules under which commands are applied. A committed command must keep its meaning for ever. So its first byte names the
+// rules under which it was committed, and released rules never change. To refuse, allow or reword anything in a write, add rules
+// here and make them CURRENT_RULES. rules.test.ts checks that each set of rules still gives the results of the release that
+// introduced it.
 
 import { BytesError } from './bytes.ts';
 
@@ -11,7 +11,7 @@ export interface Rules {
   /** Whether ANALYZE works, and the planner uses what it found. */
   readonly keepsStatistics: boolean;
   /**
-   * Whether every row is checked for the largest row id as it arrives. If not, tables are checked
+   * Whether each row is checked as it is written, to see whether it has the largest possible row id. If false, tables are checked
    * after the statement, and row ids can be updated.
    */
   readonly guardsEveryRow: boolean;
@@ -28,8 +28,8 @@ export interface Rules {
 }
 
 /**
- * The rules of the first release, b721629. It wrote 1 as the first byte too, so its commands get
- * their version when its log is read; see node/upgrade.ts.
+ * The rules of the first release, b721629. That release also wrote 1 as the first byte, which now means `CURRENT_RULES`. So its
+ * commands are marked with their true version when its log is read; see node/upgrade.ts.
  */
 export const FIRST_RULES: Rules = {
   version: 0,

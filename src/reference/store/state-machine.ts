@@ -27,7 +27,7 @@ export interface StateMachineOptions {
   /** Initial content, as returned by `image`. Default: none. */
   readonly image?: Uint8Array | undefined;
   /**
-   * Applies retries again. Only for known-bad nodes, which the checkers must catch. Default false.
+   * Whether a retried write is applied again. Only for deliberately faulty nodes, which the checkers must catch. Default false.
    */
   readonly forgetsWrites?: boolean;
 }
@@ -44,8 +44,8 @@ const CAREFUL_ENTRIES = 100_000;
 class NoSavepointError extends Error {}
 
 /**
- * SQLite reported a full disk for the command at `index`, and may have undone the whole batch. It
- * also does so when AUTOINCREMENT has no ids left.
+ * SQLite reported a full disk for the command at `index`, and may have undone the whole batch. SQLite reports the same error when
+ * AUTOINCREMENT has no ids left.
  */
 class FullError extends Error {
   readonly index: number;
@@ -62,11 +62,11 @@ const NO_IDS_LEFT: StatementOutcome = {
 };
 
 /**
- * Durability: the consensus log is synced before anything is acknowledged. So the database runs in
- * WAL mode with synchronous=NORMAL, which syncs only at checkpoints. A crash of the process loses
- * nothing. A loss of power may take the database back to an earlier transaction, but never between
- * two (sqlite.org/pragma.html#pragma_synchronous). Each transaction contains its applied index and
- * its sessions, so applying continues from there and reaches the same state.
+ * Durability: the consensus log is synced before anything is acknowledged. So the database runs in WAL mode with
+ * synchronous=NORMAL, which syncs only at checkpoints. A crash of the process loses nothing. A loss of power may take the
+ * database back to an earlier transaction, but never to a state between two transactions
+ * (sqlite.org/pragma.html#pragma_synchronous). Each transaction contains its applied index and its sessions, so applying
+ * continues from there and reaches the same state.
  *
  * Two rules follow. The applied index is always read from the database, never remembered elsewhere.
  * Log compaction must sync the database first, and keep every entry above the index that
@@ -91,7 +91,8 @@ export class StateMachine {
   #outOfIds: Set<number> | undefined;
   /**
    * Whether the transaction must be committed now, because it changed the schema under rules that keep ANALYZE statistics. A
-   * later failure in it would make SQLite reload those statistics, so query plans would depend on how entries are batched.
+   * later failure in the same transaction would make SQLite reload those statistics, so query plans would depend on how entries
+   * are batched.
    */
   #mustCommit = false;
   #failure: Error | undefined;
@@ -124,10 +125,9 @@ export class StateMachine {
   }
 
   /**
-   * Applies consecutive entries, from `appliedIndex` + 1 on, in one transaction. Under the first
-   * rules, a change of the schema ends a transaction. Returns their outcomes. If the answers are
-   * large, only the first entries are applied, at least one: as many as there are outcomes. Invalid
-   * SQL is an outcome.
+   * Applies consecutive entries, from `appliedIndex` + 1 on, in one transaction. Under the rules of the first release, a change
+   * of the schema ends a transaction. Returns one outcome for each applied entry. If the results are large, only the first
+   * entries are applied, but at least one. Invalid SQL is an outcome.
    *
    * Throws StoreFailedError if the database failed, and BytesError for an entry that is not a known
    * command. Then the transaction is undone, and the machine refuses all further work, because only
@@ -163,7 +163,7 @@ export class StateMachine {
     return guard('cannot read all tables', () => digestOf(this.#connection));
   }
 
-  /** The whole database as bytes. This is how it outlives its process in the simulation. */
+  /** Returns the whole database as bytes. The simulation uses this to keep a database after its process has ended. */
   image(): Uint8Array {
     return this.#connection.database.serialize();
   }
@@ -215,8 +215,8 @@ export class StateMachine {
 
   /**
    * Tells a full disk from exhausted AUTOINCREMENT ids, which SQLite reports with the same error. The batch's next run keeps all
-   * changes in memory until the commit. A command that still fails has run out of ids, on every replica; a full disk fails the
-   * commit.
+   * changes in memory until the commit. If the command fails again in that run, it has run out of ids, and fails on every
+   * replica. If the disk is full, the commit fails instead.
    */
   #ruleOutDisk({ index }: FullError): void {
     this.#connection.database.exec('PRAGMA cache_spill = OFF');
@@ -226,7 +226,8 @@ export class StateMachine {
 
   /** Begins a transaction and leaves it open. */
   #run(entries: readonly AppliedEntry[]): StatementOutcome[] {
-    // Use a savepoint for a single entry. A leader applies a slow write alone, and its client has no time for a second run.
+    // Always use a savepoint for a batch of one entry. That entry may be a slow write, which a leader applies alone. Without a
+    // savepoint, a failure would run the write a second time, and its client has no time for that.
     const isCareful =
       entries.length === 1 ||
       this.#applied.index < this.#carefulUntil ||
@@ -247,8 +248,8 @@ export class StateMachine {
   }
 
   /**
-   * Prepares the database for a command's rules. Doing so again changes nothing, so every replica
-   * changes its database at the same entry, whenever it was upgraded or restarted.
+   * Prepares the database for a command's rules. Preparing it again for the same rules changes nothing. So every replica changes
+   * its database at the same entry, no matter when the replica was upgraded or restarted.
    */
   #follow(rules: Rules): void {
     if (rules === this.#rules) return;
@@ -302,7 +303,7 @@ export class StateMachine {
     try {
       const run = this.#connection.run(statement, params, 'write', budget, (prepared) => {
         if (!changesSchema && guardsEveryRow) this.#rowIds.protect(prepared);
-        // ALTER is exempt: SQLite reads the table definitions internally for it, and copies none into user data.
+        // ALTER is exempt: SQLite reads the table definitions internally for it, and does not copy them into user data.
         showsOtherFormat = visibleFormat !== FORMAT && prepared.facts.readsDefinitions && statement.keyword !== 'ALTER';
         if (showsOtherFormat) defineMeta(this.#connection, visibleFormat);
       });
@@ -317,7 +318,7 @@ export class StateMachine {
     } finally {
       // Restore the current definition. If the transaction has ended, its rollback has done that already.
       if (showsOtherFormat && this.#connection.database.isTransaction) defineMeta(this.#connection, FORMAT);
-      // Also after a failure, because compiled statements may refer to what is now undone.
+      // Drop the compiled statements after a failed schema change too, because they may refer to what was rolled back.
       if (changesSchema) this.#connection.forgetPrepared();
     }
   }
