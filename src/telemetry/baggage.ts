@@ -16,7 +16,7 @@ export const NO_BAGGAGE: Baggage = new Map();
 export const MAX_BAGGAGE_MEMBERS = 180;
 export const MAX_BAGGAGE_BYTES = 8_192;
 
-/** No header can carry this baggage key or property. */
+/** The error for a baggage key or property that no header can carry. */
 export class BaggageError extends Error {
   override readonly name = 'BaggageError';
   readonly code = 'BAGGAGE';
@@ -56,7 +56,7 @@ export class BaggageReader {
     }
   }
 
-  /** Reads an older header `baggage-<key>: value` with plain text. Known keys keep their values. */
+  /** Reads an older header `baggage-<key>: value` with plain text. If the key was already read, its earlier value is kept. */
   readSingle(key: string, value: string): void {
     if (this.#entries.has(key)) return;
     if (TOKEN.test(key))

@@ -1,5 +1,5 @@
-// A Prometheus histogram that is written tens of thousands of times a second. prom-client's own
-// turns the labels and the bucket's bound into text for every sample.
+// A Prometheus histogram that is written tens of thousands of times a second. It replaces prom-client's histogram, which is slow
+// because it turns the labels and the bucket's bound into text for every sample.
 
 import { systemClock } from '../runtime/clock.ts';
 import { sampledTraceId } from './current-context.ts';
@@ -75,7 +75,7 @@ export class Histogram {
 
   /**
    * Returns the series for these labels, which from now on is exposed even without samples. Callers that write often should keep
-   * it.
+   * the returned series, to save the lookup.
    */
   series(labels: GivenLabels): Series {
     const key = this.#guard.keyOf(labels);

@@ -28,7 +28,7 @@ export function jaegerOverHttp(endpoint: string, timeoutMs: number): SpanExporte
 
 /** Creates the UDP exporter. UDP has no acknowledgements: an export fails only if sending fails or the port has no listener. */
 export async function jaegerOverUdp(host: string, port: number, timeoutMs: number): Promise<SpanExporter> {
-  // The exporter prefers this variable to any host and port.
+  // The exporter would use this variable instead of the given host and port.
   if (process.env['OTEL_EXPORTER_JAEGER_ENDPOINT']) throw new Error('unset OTEL_EXPORTER_JAEGER_ENDPOINT to send over UDP');
   const agent = { host, port, socketType: isIPv6(host) ? 'udp6' : 'udp4' } as const;
   const senders = new Senders(agent, timeoutMs);
@@ -47,7 +47,8 @@ export async function jaegerOverUdp(host: string, port: number, timeoutMs: numbe
         await sleep(systemClock, 2);
       }
       probe.send(EMPTY_CALL);
-      // A local port's refusal reaches the event loop within two turns. A remote one arrives later, and fails the next export.
+      // If a local port has no listener, the error arrives within two turns of the event loop. The error from a remote port
+      // arrives later, and fails the next export.
       await nextTurn();
       await nextTurn();
       const [refusal] = refusals.splice(0);
@@ -74,7 +75,10 @@ async function checkCollector(endpoint: string, timeoutMs: number): Promise<void
   if (wrongServer !== undefined) throw wrongServer;
 }
 
-/** One exporter for each resource, because an exporter names all spans after its first service. */
+/**
+ * Keeps one Jaeger exporter for each resource, because an exporter labels all spans with the service name of the first span that
+ * it sees.
+ */
 class Senders {
   readonly #config: ExporterConfig;
   readonly #timeoutMs: number;
@@ -99,11 +103,12 @@ class Senders {
   async #sendOf(resource: Resource, spans: readonly ReadableSpan[]): Promise<void> {
     const { 'service.name': service = 'unknown_service', ...others } = resource.attributes;
     const tags = Object.entries(others).map(([key, value]) => ({ key, value: String(value) }));
-    // Every export flushes, and the exporter's flush timer would keep the process alive.
+    // Set `flushTimeout` to 0, or the exporter's flush timer would keep the process alive. Waiting for a flush is not needed,
+    // because every export flushes.
     const exporter = this.#exporters.get(resource) ?? new JaegerExporter({ ...this.#config, tags, flushTimeout: 0 });
     this.#exporters.set(resource, exporter);
-    // Give the spans a resource with only the service name, because the exporter repeats it in every span. The other attributes
-    // are sent once per batch, as `tags`.
+    // Give the spans a resource with only the service name, because the exporter repeats the resource's attributes in every span.
+    // The other attributes are sent once per batch, as `tags`.
     const short = resourceOf({ 'service.name': String(service) });
     await exportSpans(
       exporter,

@@ -44,7 +44,7 @@ interface Guarded<M> {
 interface GuardedCounter extends Guarded<Counter> {
   /**
    * The counter's increments since the last scrape, by series. They are collected here because prom-client would turn the labels
-   * into text for each one.
+   * into text for each increment.
    */
   readonly rises: Map<number, { readonly labels: Record<string, string>; by: number }>;
 }
@@ -52,8 +52,9 @@ interface GuardedCounter extends Guarded<Counter> {
 type Reader = () => void;
 
 /**
- * Only names and labels from the catalogue compile. Label values beyond their bound count as
- * 'other'. Throws for values that are not finite, and for negative increments of a counter.
+ * Records the metrics of one process. The types accept only names and labels from the metric catalogue. Label values that the
+ * catalogue does not allow, or that exceed its limit on distinct values, count as 'other'. Throws for values that are not finite,
+ * and for negative increments of a counter.
  * @example
  * ```ts
  * import { DistributedMetrics } from '@windtunnel/harness/telemetry';
@@ -61,8 +62,8 @@ type Reader = () => void;
  * ```
  */
 export class DistributedMetrics {
-  // Writing OpenMetrics makes prom-client rename counters for good. So the metrics live in the
-  // OpenMetrics registry, and the text registry has views with the original names.
+  // Writing OpenMetrics makes prom-client rename counters permanently. So the metrics live in the OpenMetrics registry, and the
+  // text registry has views with the original names.
   readonly #openMetrics = new Registry<typeof Registry.OPENMETRICS_CONTENT_TYPE>();
   readonly #text = new Registry();
   readonly #counters = new Map<MetricName, GuardedCounter>();
@@ -83,9 +84,9 @@ export class DistributedMetrics {
   }
 
   /**
-   * Exposes a counter or histogram with the value 0, for the given labels and all listed values of the other labels. Call it
-   * before the first event if the catalogue does not list a label's values, because Prometheus sees an increase only from an
-   * earlier value. Other metrics are exposed from the start.
+   * Exposes a counter or histogram with the value 0, for the given labels and all listed values of the other labels. Prometheus
+   * sees an increase only if it has scraped an earlier value. So if the catalogue does not list a label's values, call this
+   * before the first event. Metrics whose label values are all listed are exposed from the start.
    */
   show<Name extends CounterName | HistogramName>(name: Name, labels: OpenLabelsOf<Name>): void {
     const counter = this.#counters.get(name);
@@ -140,7 +141,7 @@ export class DistributedMetrics {
       `no such metric: ${name}`,
     );
     const folded = guard.fold(labels);
-    // Shown even at 0, because an alert on its rise needs an earlier value.
+    // Expose the error counter at 0 already, because an alert on its rise needs an earlier value.
     this.show('distributed_collect_errors_total', { metric: name });
     let last = 0;
     const reader: Reader = () => {

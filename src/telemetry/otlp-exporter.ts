@@ -26,7 +26,8 @@ type ExporterOptions = Parameters<typeof convertLegacyHttpOptions>[0];
 export function otlpOverHttp(url: string, settings: OtlpSettings & { readonly timeoutMs: number }): SpanExporter {
   const { type, encode, answers } = PROTOCOLS[settings.protocol];
   const options = { url, timeoutMillis: settings.timeoutMs, compression: settings.compression } as ExporterOptions;
-  // The exporter reads a response and calls back in one step, so concurrent exports cannot mix up their errors.
+  // One variable suffices for concurrent exports: the exporter reads a response and calls back in one step, so their errors
+  // cannot get mixed up.
   let error: Error | undefined;
   const deserializeResponse = (answer: Uint8Array) => {
     error = errorIn(answer, answers);

@@ -32,7 +32,7 @@ export class ProtobufWriter {
     this.#bytes = Buffer.allocUnsafe(expectedBytes);
   }
 
-  /** Opens a nested message, with one byte for its length. */
+  /** Opens a nested message, and reserves one byte for its length. `end` makes more room if the length needs it. */
   begin(field: number): this {
     this.#tag(field, WIRE.delimited, 0);
     this.#open.push(++this.#at);

@@ -11,7 +11,7 @@ const MAX_NAME = 64;
 /** The metrics that have a duration, summed by name. Ignores malformed ones, as browsers do. */
 export function parseServerTiming(header: string): Timing[] {
   const sums = new Map<string, number>();
-  // A quoted description may contain commas and semicolons.
+  // Remove quoted descriptions before splitting, because they may contain commas and semicolons.
   const bare = header.replaceAll(/"((?:[^"\\]|\\.)*)(?:"|$)/g, (_, text: string) => (/^[\d.]+$/.test(text) ? text : ''));
   for (const metric of bare.split(',')) {
     const [name = '', ...parameters] = metric.split(';').map((each) => each.trim());

@@ -23,7 +23,7 @@ export interface SpanExportOptions {
   readonly mostWaiting?: number;
   /** Maximum number of spans in one export. Encoding them blocks the event loop. Default 1,024. */
   readonly batch?: number;
-  /** Longest time that a span waits for others, milliseconds. Default 5,000, as in the SDK. */
+  /** Longest time in milliseconds that a span waits for its batch to fill. Default 5,000, as in the SDK. */
   readonly everyMs?: number;
   readonly clock?: Clock;
 }

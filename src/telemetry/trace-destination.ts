@@ -30,7 +30,7 @@ const JAEGER_PATH = '/api/traces';
 const JAEGER_AGENT_PORT = 6_832;
 const COMPACT_PORT = '6831';
 const EXPORT_TIMEOUT_MS = 5_000;
-/** Suffix for a URL whose path is '/' on purpose. It keeps the default path from being added. */
+/** Suffix for a URL whose path is '/' on purpose. The suffix keeps the default path from being added. */
 const AS_IT_IS = '#';
 
 /**
@@ -99,8 +99,8 @@ export function formatTraceDestination(destination: TraceDestination): string {
 }
 
 /**
- * Loads the exporter's library only when needed: 0.2 s and 20 MB. Rejects if the host does not
- * exist.
+ * Creates the exporter for a destination. Its library is loaded only now, because loading takes 0.2 s and 20 MB. Rejects if the
+ * host does not exist.
  * @param timeoutMs time for one export, unless OTLP's variables set another
  */
 export async function createExporter(destination: TraceDestination, timeoutMs = EXPORT_TIMEOUT_MS): Promise<SpanExporter> {
@@ -119,7 +119,7 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
       let hasFailed = false;
       return exporterOf(async (spans) => {
         const line = JsonTraceSerializer.serializeRequest(spans) ?? new Uint8Array();
-        // A write that failed on a full disk may have left half a line.
+        // A write that failed on a full disk may have left half a line, so begin a new line after a failure.
         const start = Buffer.from(hasFailed ? '\n' : '');
         hasFailed = true;
         await appendAtOnce(destination.path, Buffer.concat([start, line, Buffer.from('\n')]));
@@ -147,7 +147,8 @@ function otlpUrl(text: string, where: string | undefined, variables: OtelVariabl
     url.hash = '';
     return url.href;
   }
-  // By the specification, the variable for traces is a complete URL, and the general one is a base.
+  // By the specification, the variable for traces is a complete URL, and the general variable is a base URL to which the path is
+  // added.
   const own = variables.text('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT');
   if (own !== undefined) return httpUrl('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT', own).href;
   const url = httpUrl('OTEL_EXPORTER_OTLP_ENDPOINT', variables.text('OTEL_EXPORTER_OTLP_ENDPOINT') ?? OTLP_URL);
