@@ -27,8 +27,8 @@ const SETUP = `CREATE TABLE lists (key TEXT PRIMARY KEY, size INTEGER NOT NULL, 
   INSERT INTO lists VALUES ${LISTS.map((key) => `('${key}', 0, '')`).join(', ')}`;
 
 /**
- * Size of the padding in some results. In hexadecimal it is twice as long, which is enough for the store's sessions to store the
- * result differently.
+ * Size of the padding in some results. The padding is twice as long in hexadecimal. Such a result is large enough that the
+ * store's sessions keep it in another way than small results.
  */
 const PADDING_BYTES = 600;
 
@@ -147,8 +147,8 @@ export class Clients {
   }
 
   /**
-   * Returns whether it succeeded. `undone`: a second statement fails, so the first must have no
-   * effect. `once`: has no session, so it must not be repeated.
+   * Appends an element, and returns whether that succeeded. With the kind `undone`, a second statement fails, so the append must
+   * have no effect. With the kind `once`, the write has no session, so it must not be repeated.
    */
   async #append(
     process: number,
@@ -180,7 +180,7 @@ export class Clients {
           const error = toRpcError(thrown);
           this.#leader = error.leader?.id;
           mayBeApplied ||= error.maybeApplied;
-          // The statement failed, and so did every repetition.
+          // A constraint violation is definite: the statement failed in this attempt and in every other, so nothing was applied.
           if (error.code === 'constraint') {
             ticket?.acknowledge();
             mayBeApplied = false;

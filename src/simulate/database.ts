@@ -24,7 +24,7 @@ export interface DatabaseFile {
 
 /** Records the database states on which writes had their trial run. All nodes share it, because the leader may change. */
 export class Rehearsals {
-  /** For each SQL text, the last applied index at every rehearsal. */
+  /** For each SQL text, the last applied index at each of its trial runs. */
   readonly #states = new Map<string, Set<number>>();
 
   rehearse(sql: string, appliedIndex: number): void {
@@ -80,7 +80,7 @@ export class SimulatedDatabase {
     return this.#syncedIndex;
   }
 
-  /** Allows one batch at a time, as the host does. */
+  /** Applies a batch of entries. Only one batch may be in progress at a time, as the Raft host ensures. */
   async apply(entries: readonly AppliedEntry[]): Promise<StatementOutcome[]> {
     const { clock, random, applyMs, rehearsals } = this.#options;
     for (const entry of entries) rehearsals.check(entry);
@@ -108,7 +108,10 @@ export class SimulatedDatabase {
     return applied;
   }
 
-  /** Until the new name is durable, a loss of power restores the old database. */
+  /**
+   * Replaces the database by the snapshot in the file `name`. Until the renaming is durable, a loss of power restores the old
+   * database.
+   */
   async replaceBy(name: string): Promise<void> {
     const { folder, syncTime } = this.#options;
     if (!folder.durableContentOf(name).equals(folder.contentOf(name)))

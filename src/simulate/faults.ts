@@ -27,7 +27,10 @@ export class Faults {
   /** The faults to draw from. Each appears as often as its weight says. */
   readonly #deck: readonly Fault[];
   #isOver = false;
-  /** Voters of the latest requested changes. The leader may learn of them late. */
+  /**
+   * The sets of voters that the latest membership changes asked for. They are remembered because the leader may receive such a
+   * request late.
+   */
   #wanted: (readonly string[])[] = [];
   readonly counts = new Map<Fault, number>();
 
@@ -70,7 +73,7 @@ export class Faults {
     }
   }
 
-  /** Restarts a process after a while. It ended by a fault, or by its own decision after one. */
+  /** Restarts a process after a while. The process was ended by a fault, or it exited by itself after a fault. */
   restartSoon(machine: SimulatedMachine): void {
     const { clock, random, weather } = this.#options;
     clock.schedule(this.#isOver ? 10 : random.exponential(weather.downMs), () => machine.start());
@@ -161,7 +164,10 @@ export class Faults {
     assert(!this.#isOver, 'no fault strikes after the end');
   }
 
-  /** Whether this node may lose its disk. Only a minority may recover at a time: more could have held all copies of an entry. */
+  /**
+   * Whether this node may lose its disk. Only a minority of the voters may be recovering from a lost disk at a time. A larger
+   * group could have held all copies of a committed entry.
+   */
   #mayLose(victim: SimulatedMachine): boolean {
     const { machines, electorates } = this.#options;
     const lost = new Set(machines.filter((other) => other === victim || other.recovers).map(({ id }) => id));
@@ -170,7 +176,7 @@ export class Faults {
     );
   }
 
-  /** Draws new members: voters leave, learners become voters, and others become learners. */
+  /** Draws new members: voters leave, learners become voters, and other nodes become learners. */
   #otherMembers({ configuration }: OwnStatus): Members {
     const { machines, random } = this.#options;
     const { voters, learners = [] } = configuration;

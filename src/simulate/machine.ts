@@ -131,7 +131,7 @@ export class SimulatedMachine {
     return this.#lacksDatabase || (this.#records.get('snapshot.json') ?? 'null\n') !== 'null\n';
   }
 
-  /** The data folder's record of the loss of an earlier folder. */
+  /** The record, in the data folder, that the node has lost an earlier folder. */
   get recordedRecovery(): Recovery | undefined {
     const text = this.#records.get('recovery.json');
     return text === undefined ? undefined : (JSON.parse(text) as Recovery);
@@ -182,7 +182,7 @@ export class SimulatedMachine {
     if (this.#image !== undefined) this.#image = altered(this.#image);
   }
 
-  /** Deletes the database of an ended process. It will use the log or a snapshot instead. */
+  /** Deletes the database of an ended process. At its next start, the node rebuilds the database from the log or a snapshot. */
   loseDatabase(): void {
     this.#image = undefined;
     this.#lacksDatabase = true;
@@ -202,7 +202,7 @@ export class SimulatedMachine {
 
   execute(query: Query, gone: AbortSignal): Promise<QueryAnswer> {
     const process = this.#process;
-    // An ended process must not receive the client's abort, or it would continue to run.
+    // Pass the client's abort on only while the process lives. Otherwise the abort would run code of a process that has ended.
     const heard = new AbortController();
     const { signal } = heard;
     gone.addEventListener('abort', () => process?.clock.receive(() => heard.abort()), { once: true });
@@ -221,7 +221,7 @@ export class SimulatedMachine {
     this.#process?.replica?.compareReplicas();
   }
 
-  /** Hands over, if this node leads. @param to new leader; undefined: the best prepared node */
+  /** Transfers the leadership, if this node leads. @param to new leader; undefined: the best prepared node */
   transferLeadership(to: NodeId | undefined): void {
     const ignore = () => {};
     this.#process?.replica?.mailbox.tell({ type: 'transfer', to, resolve: ignore, reject: ignore });
@@ -344,8 +344,8 @@ export class SimulatedMachine {
   }
 
   /**
-   * When a peer refuses a pre-vote, also delivers its granted pre-vote of an earlier term again. The network's random duplicates
-   * hit that moment only once in hundreds of seeds.
+   * When a peer refuses a pre-vote, also delivers a duplicate of the last pre-vote that this peer granted, if both responses
+   * carry the same term. The network's random duplicates hit that moment only once in hundreds of seeds.
    */
   #withOldPreVote(messages: readonly Message[]): Message[] {
     return messages.flatMap((message) => {

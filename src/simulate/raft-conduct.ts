@@ -22,7 +22,8 @@ interface WatchedRead {
   /** Number of the leader's last broadcast before the read. */
   readonly round: number;
   /**
-   * Number of the leader's last broadcast that is too old to give it a lease for this read. Without a lease, it equals `round`.
+   * Number of the leader's last broadcast that is too old to give it a lease for this read. Without a lease, this number equals
+   * `round`.
    */
   readonly expiredRound: number;
   /** The follower that asked the leader for a read index, if it asked in `term`. */
@@ -37,11 +38,14 @@ interface Memory {
   leaderHeardTick: number;
   /** Nodes that granted this node's latest request for votes or pre-votes. */
   readonly granted: Set<NodeId>;
-  /** For each request for a vote, the reason to refuse it. Undefined: it could be granted. */
+  /**
+   * For each vote request that the node has received, a function that reports the violation if the node grants the vote.
+   * Undefined if the node may grant it.
+   */
   readonly refusals: Map<string, (() => never) | undefined>;
   /** Terms whose leader asked this node to stand for election in the next term. */
   readonly toldInTerms: Set<number>;
-  /** Last tick at which the node was asked to transfer its leadership, or had its own reason to. */
+  /** Last tick at which the node was asked to transfer its leadership, or had its own reason to transfer it. */
   transferTick: number;
   /** Number of ticks for which the node has led without being a voter. */
   oustedTicks: number;
@@ -63,7 +67,10 @@ interface Heard {
   tick: number;
   round: number;
   incarnation: number;
-  /** Set while the follower recovers: the leader's last broadcast when it heard of the loss. */
+  /**
+   * Set while the follower recovers: the number of the leader's last broadcast at the time when the leader heard that the
+   * follower had lost its disk.
+   */
   lossRound: number | undefined;
 }
 
@@ -103,8 +110,8 @@ export class RaftConduct {
   started({ id }: RaftOptions): void {
     this.#memories.set(id, {
       tick: 0,
-      // With leases, a restarted node must act as if it had just heard a leader, because a lease that it granted may still be
-      // valid.
+      // With leases, a restarted node must act as if it had just heard from a leader, because a lease that the node granted
+      // before the restart may still be valid.
       leaderHeardTick: this.#promisedMs === undefined ? -Infinity : 0,
       granted: new Set(),
       refusals: new Map(),
@@ -254,16 +261,21 @@ export class RaftConduct {
     }
   }
 
-  /** Remembers why this vote must not be granted, in case the node grants it later. */
+  /**
+   * Decides, when a vote request arrives, whether the node may grant it. If not, stores the violation in `memory.refusals`. The
+   * violation is reported later, if the node sends a response that grants the vote.
+   */
   #judge(view: View, memory: Memory, message: VoteRequest): void {
     const key = keyOf(message, message.from);
-    // The network may repeat a request while the response to the first copy still waits for the disk.
+    // Keep an earlier decision that the vote may be granted. The network may repeat a request while the response to the first
+    // copy still waits for the disk.
     if (memory.refusals.has(key) && memory.refusals.get(key) === undefined) return;
     memory.refusals.set(key, undefined);
     const last = view.log.at(-1)?.term ?? 0;
     const isComplete = message.lastLogTerm > last || (message.lastLogTerm === last && message.lastLogIndex >= view.log.length);
     const hearsLeader = view.role === 'leader' || memory.tick - memory.leaderHeardTick < this.#electionMinTicks;
-    // Without leases, a node may vote as soon as it knows the candidate's term, even if it has heard a leader recently.
+    // Without leases, a node that already knows the candidate's term may vote. A recent message from a leader does not forbid
+    // that.
     const isBound = message.term > view.hardState.term || this.#promisedMs !== undefined;
     if (!isComplete)
       memory.refusals.set(key, () =>
@@ -321,7 +333,7 @@ export class RaftConduct {
 
   #rejectsWhileLeading(view: View, { tick, transferTick }: Memory): void {
     const { id } = view;
-    // A leader that is no longer a voter hands over without being asked. See #checkOusted.
+    // A leader that is no longer a voter transfers its leadership without being asked. See #checkOusted.
     if (!this.#properties.configurationOf(view).voters.includes(id)) return;
     if (tick - transferTick > this.#electionMaxTicks)
       fail(
@@ -335,12 +347,12 @@ export class RaftConduct {
     const last = view.log.at(-1);
     if (last === undefined) return;
     const { disk, lost } = this.#properties.view(to);
-    // The leader may not know yet that the target of the transfer has lost its disk.
+    // Entries on a lost disk count too, because the leader may not know yet that the target of the transfer has lost its disk.
     if (!disk.holds(last.index, last.term) && !lost.some((entries) => entries[last.index - 1]?.term === last.term))
       fail('hands over', `${view.id} transfers leadership to ${to}, which lacks entry ${last.index}:${last.term}`);
   }
 
-  /** Checks that request numbers are unique. Otherwise a late response could be mistaken for another. */
+  /** Checks that request numbers are unique. Otherwise a late response could be taken for the response to another request. */
   #asks({ id, recovers }: View, requestId: number): void {
     if (recovers)
       fail('recovers from a lost disk', `${id} asks for a read index while it recovers, which wrongly confirms its leader`);
@@ -368,7 +380,7 @@ export class RaftConduct {
     this.#visibleIndex = Math.max(this.#visibleIndex, appliedIndex);
   }
 
-  /** Checks that a majority responded to a broadcast after the read began, or within a lease before. */
+  /** Checks that a majority responded to a broadcast that was sent after the read began, or at most one lease period earlier. */
   #checkConfirmed(view: View, memory: Memory, read: WatchedRead): void {
     // A confirmed read may wait for the state machine until after the leadership has ended.
     if (view.role !== 'leader' || view.hardState.term !== read.term) return;
@@ -393,12 +405,12 @@ export class RaftConduct {
     for (const [votedIn, candidate] of view.votes) {
       if (votedIn <= term) continue;
       if (isVoter(this.#properties.configurationOf(view), candidate)) earlier(`it had voted for ${candidate} in term ${votedIn}`);
-      // Forget this vote: the candidate is no longer a voter and cannot win. If it did, the check for two leaders in one term
-      // would fail.
+      // Forget this vote: the candidate is no longer a voter and cannot win. If the candidate did win, the check for two leaders
+      // in one term would fail.
       view.votes.delete(votedIn);
     }
     // Count the node as having voted for this term's leader. A lost vote for another candidate is harmless, because a majority
-    // elected the leader without it.
+    // elected the leader without that vote.
     if (leaderId !== undefined) view.votes.set(term, leaderId);
     for (const entries of view.lost) {
       for (const { index, term: had } of entries) {

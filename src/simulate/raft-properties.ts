@@ -1,5 +1,5 @@
-// Checks what must hold after every step of every node: the properties of figure 3.2 in D. Ongaro,
-// "Consensus: Bridging Theory and Practice" (2014), and what durability adds.
+// Checks what must hold after every step of every node: the properties of figure 3.2 in D. Ongaro, "Consensus: Bridging Theory
+// and Practice" (2014), and further properties about what must be on disk.
 
 import type { RaftOptions } from '../reference/raft/options.ts';
 import { decodeConfiguration, formatConfiguration } from '../reference/raft/configuration.ts';
@@ -137,7 +137,7 @@ export class RaftProperties {
     for (const [term, candidate] of view.votes) if (candidate === id && this.#leaders.get(term) !== id) view.votes.delete(term);
   }
 
-  /** Compares the checksum of the entries that a node applied with those of other nodes. */
+  /** Compares the checksum of the entries that a node applied with the checksums of other nodes. */
   applied(id: NodeId, { index, checksum }: { readonly index: number; readonly checksum: number }): void {
     const other = this.#checksums.get(index);
     if (other === undefined) this.#checksums.set(index, checksum);
@@ -246,7 +246,8 @@ export class RaftProperties {
     if (other !== undefined && other !== view.id) fail('election safety', `${other} and ${view.id} both lead in term ${term}`);
     this.#leaders.set(term, view.id);
     this.#committed.forEach(({ term: committedTerm, seenInTerm }, at) => {
-      // A leader may lack an entry that was committed in its own term or a later one, because it can do no harm then.
+      // A leader may lack an entry that was committed in its own term or a later one, because such a leader is already deposed
+      // and can do no harm.
       if (seenInTerm < term && view.log[at]?.term !== committedTerm)
         fail(
           'leader completeness',
@@ -412,7 +413,7 @@ export class RaftProperties {
   }
 }
 
-/** Checks that the previous change is committed. Otherwise majorities might not overlap. */
+/** Checks that the previous membership change is committed before a new change begins. Otherwise majorities might not overlap. */
 function checkChange({ id, log, commitIndex }: View, { index }: Entry): void {
   const previous = log.findLastIndex(({ kind }) => kind === 'configuration') + 1;
   if (previous > commitIndex)

@@ -63,8 +63,8 @@ export async function simulate(options: SimulationOptions): Promise<Outcome> {
 }
 
 /**
- * Waits for all promises that need no timer. Call it from a promise callback: only then does the
- * next tick run after all of them.
+ * Waits for all promises that need no timer. Call it from a promise callback: only then does `process.nextTick` fire after all of
+ * these promises have settled.
  */
 const settled = () => new Promise<void>((resolve) => process.nextTick(resolve));
 
@@ -82,7 +82,7 @@ class Simulation {
   #failure: Error | undefined;
   /** Node whose database was changed from outside. */
   #altered: SimulatedMachine | undefined;
-  /** Whether that node has noticed the change. */
+  /** Whether the node in `#altered` has noticed that its database was changed. */
   #repaired = false;
 
   constructor({ seed, nodes, onLine }: SimulationOptions) {
@@ -171,7 +171,7 @@ class Simulation {
     const { foundedInTrouble, troubleMs, ending } = this.#weather;
     for (const machine of this.#machines) machine.start();
     this.#clients.start();
-    // Most clusters are founded without faults, because an unused cluster has little to lose.
+    // Most clusters are founded without faults, because a cluster without data has little that a fault could destroy.
     if (foundedInTrouble) this.#faults.disturbFounding();
     else
       await this.#until(
@@ -256,7 +256,9 @@ class Simulation {
     await this.#unite();
   }
 
-  /** Isolates a node for a while, then lets it return. */
+  /**
+   * Isolates a follower for a while, then lets it return. With pre-vote and check-quorum, its return must not disturb the leader.
+   */
   async #bringBackStray(): Promise<void> {
     const { preVote, checkQuorum, electionTimeoutMs } = this.#weather.settings;
     const before = this.#machines.find(({ status }) => status?.role === 'leader')?.status;
@@ -295,7 +297,7 @@ class Simulation {
     await this.#unite();
   }
 
-  /** Hands over the leadership. Must be faster than an election after a failure. */
+  /** Transfers the leadership. The transfer must be faster than an election after a failure. */
   async #handOver(): Promise<void> {
     const leader = this.#machines.find(({ status }) => status?.role === 'leader');
     const heir = this.#machines.find(({ id }) => id !== leader?.id);
@@ -311,7 +313,7 @@ class Simulation {
     if (heir.status?.term !== term + 1) fail('hands over', `${heir.id} leads in term ${heir.status?.term}, not ${term + 1}`);
   }
 
-  /** Pauses the leader beyond its lease while a read waits for it. Meanwhile a voter restarts. */
+  /** Pauses the leader until its lease has expired, while a read waits for that leader. Meanwhile a voter restarts. */
   async #outlastLease(): Promise<void> {
     const { min, max } = this.#weather.settings.electionTimeoutMs;
     const leader = this.#machines.find(({ status }) => status?.role === 'leader');
@@ -332,7 +334,8 @@ class Simulation {
   async #alterDatabase(): Promise<void> {
     const victim = this.#machines[0] as SimulatedMachine;
     if (this.#machines.length < 3) return;
-    // The victim must have the table, and no other node may still need a copy of its database.
+    // Wait until all nodes agree. The node to be changed must have the table, and no other node may still need a copy of that
+    // node's database.
     await this.#unite();
     victim.kill();
     victim.alterDatabase();
