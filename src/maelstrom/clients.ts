@@ -36,8 +36,8 @@ export class Clients {
   readonly #plan: OperationPlan;
   readonly #beganMs: number;
   /**
-   * Next process number in the history. After an operation with an unknown result, the client takes
-   * a new number, because the old process may never continue.
+   * Next process number in the history. After an operation with an unknown result, the client takes a new number, because that
+   * operation stays open in the history, and a process may have only one open operation.
    */
   #nextProcess = 0;
   readonly #end = new AbortController();
@@ -59,7 +59,7 @@ export class Clients {
     this.#end.abort();
   }
 
-  /** Reads every key from any node that responds. Returns the keys for which none did. */
+  /** Reads every key from any node that responds. Returns the keys for which no node responded. */
   async readAll(): Promise<string[]> {
     const { clock, nodes } = this.#options;
     const untilMs = clock.now() + LAST_READS_MS;

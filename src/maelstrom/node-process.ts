@@ -24,7 +24,7 @@ export interface NodeProcessOptions {
 
 /** Maximum length of a message, in characters. */
 const LONGEST_MESSAGE = 16 << 20;
-/** Limit on the total size of the messages that wait for a node that does not read them. */
+/** Limit on the total size of the messages that are queued for a node, in case the node stops reading. */
 const MAX_UNREAD = 64 << 20;
 
 export class NodeProcess implements TestedNode {

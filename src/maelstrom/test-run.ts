@@ -45,7 +45,7 @@ export interface TestOutcome {
   /** Messages between nodes. */
   readonly messages: { readonly sent: number; readonly arrived: number };
   readonly partitions: readonly string[];
-  /** Keys that no node returned at the end. */
+  /** Keys that could not be read from any node at the end of the test. */
   readonly unread: readonly string[];
 }
 
@@ -98,7 +98,7 @@ async function begin(router: Router, node: string, nodes: readonly string[]): Pr
   throw new MaelstromError(`${node} must reply to init with init_ok, but sent ${instead}`);
 }
 
-/** Starts partitions regularly. @param onPartition receives the description of each */
+/** Starts partitions regularly. @param onPartition receives the description of each partition */
 function breakNow(
   { clock, random, nodes, partitionEveryMs }: TestOptions,
   network: SimulatedNetwork,
