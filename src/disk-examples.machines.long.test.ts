@@ -90,7 +90,7 @@ test('NATS JetStream with its defaults loses acknowledged messages', async (cont
   expect(result.operationsLost).toBeGreaterThan(0);
 });
 
-const SEEDS = Array.from({ length: isNightly ? 20 : 3 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: isNightly ? 20 : 1 }, (_, at) => at + 1);
 
 test.for(SEEDS)('etcd is valid through torn writes and a partition, with seed %i', async (seed, context) => {
   accepted(await run(context, 'etcd-power', {}, `--seed=${seed}`));

@@ -90,7 +90,7 @@ function replay(
 }
 
 const { STORE_SEED, STORE_SEEDS } = process.env;
-const FIXED_SEEDS = [1, 2, ...nightly(3, 4, 5)];
+const FIXED_SEEDS = [1, ...nightly(2, 3, 4, 5)];
 const fresh = () => Array.from({ length: Number(STORE_SEEDS) }, (_, at) => (freshSeed() + at) % 2 ** 31);
 const seeds = STORE_SEED !== undefined ? [Number(STORE_SEED)] : STORE_SEEDS !== undefined ? fresh() : FIXED_SEEDS;
 
