@@ -1,5 +1,5 @@
 // Finds when response times were back to normal after a fault: p99 within 20 % of the baseline.
-// 
+//
 // An operation is slow if it exceeded that limit, failed, was dropped or has no response yet. The number of slow operations is
 // the number of due operations minus the number of fast ones. One second has too few samples for a p99, so the test is whether
 // significantly more than 1 % were slow.

@@ -1,5 +1,5 @@
 // One client of autocannon: a connection, renewed when it breaks, and its requests.
-// 
+//
 // autocannon 9 does not count lost requests, and keeps its parser's state when a connection breaks. The rest of a truncated
 // response then swallows the next response, and all later responses are matched to earlier requests. So we replace two of the
 // client's methods, `_connect` and `_doRequest`. The version is pinned, and autocannon-internals.test.ts tests each private part
