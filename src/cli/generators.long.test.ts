@@ -70,7 +70,7 @@ test('a generator that is too slow makes the run invalid: exit 96, with the caus
   const reasons = result.invalid.join('\n');
   expect(reasons).toMatch(/the generator started operations late: schedule lag p\d\d .*, worst at \d/);
   expect(reasons).toMatch(/the generator's event loop was blocked/);
-  expect(reasons).toMatch(/the generator also runs the functions of busy: while one computes/);
+  expect(reasons).toMatch(/the generator also runs the functions of busy: while one of them uses the CPU/);
   expect(exit.reasons.join('\n')).toContain('the functions of busy');
   expect(out).toContain('INVALID');
 }, 120_000);

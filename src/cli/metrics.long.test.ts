@@ -123,6 +123,10 @@ test('a result without metrics, or whose metrics were not kept, has none to expo
     err: expect.stringContaining(`no metrics were recorded in ${folder.path}`),
   });
   await write(run.scenarios.map((each) => ({ ...each, metricsFile: `${each.name}/metrics.jsonl` })));
-  expect(await exported()).toMatchObject({ code: 1, out: '', err: expect.stringContaining('steady/metrics.jsonl is not there') });
+  expect(await exported()).toMatchObject({
+    code: 1,
+    out: '',
+    err: expect.stringContaining('steady/metrics.jsonl does not exist'),
+  });
   expect(readdirSync(folder.path)).toEqual(['run.json']);
 });
