@@ -27,22 +27,28 @@ export interface ServerTls {
   readonly key: string | Buffer;
 }
 
+/**
+ * By default, grpc-js shares one connection between all channels to an address. A new channel would then
+ * inherit the broken connection of an older one, and fail without trying to connect.
+ */
+const OWN_CONNECTION: ChannelOptions = { 'grpc.use_local_subchannel_pool': 1 };
+
 /** Returns credentials and options for a grpc-js channel to `endpoint` ('host:port'). */
 export function secureChannel(
   endpoint: string,
   tls: ClientAccess['tls'],
 ): { readonly credentials: ChannelCredentials; readonly options: ChannelOptions } {
-  if (tls === undefined || tls === false) return { credentials: credentials.createInsecure(), options: {} };
+  if (tls === undefined || tls === false) return { credentials: credentials.createInsecure(), options: OWN_CONNECTION };
   const { ca, cert, key } = tls === true ? {} : tls;
   const pem = (text: string | Buffer | undefined) => (text === undefined ? null : Buffer.from(text));
   const host = endpoint.replace(/:\d+$/, '').replaceAll(/[[\]]/g, '');
-  if (isIP(host) === 0) return { credentials: credentials.createSsl(pem(ca), pem(key), pem(cert)), options: {} };
+  if (isIP(host) === 0) return { credentials: credentials.createSsl(pem(ca), pem(key), pem(cert)), options: OWN_CONNECTION };
   // grpc-js sends the host as the server's name, but Node refuses addresses there (RFC 6066,
   // section 3). So send another name, and check the certificate against the address.
   const verify = { checkServerIdentity: (_: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate) };
   return {
     credentials: credentials.createSsl(pem(ca), pem(key), pem(cert), verify),
-    options: { 'grpc.ssl_target_name_override': 'localhost' },
+    options: { ...OWN_CONNECTION, 'grpc.ssl_target_name_override': 'localhost' },
   };
 }
 

@@ -19,8 +19,6 @@ const CHANNEL_OPTIONS = {
   'grpc.max_send_message_length': 16 << 20,
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 2_000,
-  // One connection per session, so that a broken one is really replaced.
-  'grpc.use_local_subchannel_pool': 1,
   // A restarted node is back within a second. The default backoff could ignore it for two minutes.
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1_000,
