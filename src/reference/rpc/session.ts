@@ -18,8 +18,6 @@ const CHANNEL_OPTIONS = {
   'grpc.max_send_message_length': 16 << 20,
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 2_000,
-  // One connection per session, so that a new session never reuses a broken connection.
-  'grpc.use_local_subchannel_pool': 1,
   // A restarted node is back within a second. The default backoff could wait two minutes before it reconnects.
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1_000,
