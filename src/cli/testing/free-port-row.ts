@@ -1,23 +1,16 @@
 // Finds consecutive ports, for a cluster whose ports follow the first one.
 
-import { createServer } from 'node:net';
-import { freePorts } from '../../harness/systems/members/free-ports.ts';
+import { freePorts, releasePorts, reservePort } from '../../harness/systems/members/free-ports.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 
-/** Returns the first of `count` consecutive loopback ports that were free a moment ago. */
+/** Returns the first of `count` consecutive free loopback ports, which stay reserved until this process ends. */
 export async function freePortRow(count: number): Promise<number> {
   const random = new Random(freshSeed());
   for (;;) {
     const [first = 0] = await freePorts(1, random);
-    const row = await Promise.allSettled(Array.from({ length: count }, (_, at) => probe(first + at)));
-    if (row.every((each) => each.status === 'fulfilled')) return first;
+    const row = [first];
+    while (row.length < count && (await reservePort(first + row.length))) row.push(first + row.length);
+    if (row.length === count) return first;
+    releasePorts(row);
   }
-}
-
-function probe(port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve()));
-  });
 }

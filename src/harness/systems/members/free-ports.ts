@@ -1,4 +1,4 @@
-import { createServer, type Server } from 'node:net';
+import { createServer, type ListenOptions, type Server } from 'node:net';
 import type { Random } from '../../../runtime/random.ts';
 
 /** Below Linux's ephemeral port range, so that outgoing connections cannot take a chosen port. */
@@ -6,36 +6,63 @@ const LOWEST = 20_000;
 const HIGHEST = 31_999;
 
 /**
- * Returns distinct loopback ports that were free a moment ago. Be ready to retry with others,
- * because another process may still take one.
+ * A port is unused before its member starts, and while a fault keeps the member down. A reservation
+ * stops other runs on this machine from choosing the port then. It is an abstract Unix socket named
+ * after the port, which Linux removes when this process ends. Other systems have no reservations.
+ */
+const reservations = new Map<number, Server>();
+
+/**
+ * Returns distinct free loopback ports, and reserves them until `releasePorts` or the end of this
+ * process. Be ready to retry with others, because programs other than Windtunnel ignore reservations.
  */
 export async function freePorts(count: number, random: Random): Promise<number[]> {
-  const held: Server[] = [];
   const ports: number[] = [];
   for (let attempts = 0; ports.length < count; attempts++) {
-    if (attempts > 1_000)
+    if (attempts > 1_000) {
+      releasePorts(ports);
       throw new Error(`found only ${ports.length} of ${count} free ports from ${LOWEST} to ${HIGHEST} on 127.0.0.1`);
+    }
     const port = random.integer(LOWEST, HIGHEST);
-    const server = await hold(port);
-    if (server === undefined) continue;
-    held.push(server);
-    ports.push(port);
+    if (!ports.includes(port) && (await reservePort(port))) ports.push(port);
   }
-  await Promise.all(held.map((server) => new Promise((resolve) => server.close(resolve))));
   return ports;
 }
 
-function hold(port: number): Promise<Server | undefined> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(undefined));
-    server.listen(port, '127.0.0.1', () => resolve(server));
-  });
+/** Reserves the port and returns true, unless it is reserved or in use. */
+export async function reservePort(port: number): Promise<boolean> {
+  if (process.platform === 'linux') {
+    try {
+      reservations.set(port, (await listen({ path: `\0windtunnel-port-${port}` })).unref());
+    } catch (error) {
+      // A sandbox may forbid abstract sockets. The port is then used without a reservation.
+      if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return false;
+    }
+  }
+  // The test binds the port for a moment, so it must not run while the port is reserved for another run.
+  if (await isFree(port)) return true;
+  releasePorts([port]);
+  return false;
+}
+
+export function releasePorts(ports: readonly number[]): void {
+  for (const port of ports) {
+    reservations.get(port)?.close();
+    reservations.delete(port);
+  }
 }
 
 export async function isFree(port: number): Promise<boolean> {
-  const server = await hold(port);
+  const server = await listen({ port, host: '127.0.0.1' }).catch(() => undefined);
   if (server === undefined) return false;
   await new Promise((resolve) => server.close(resolve));
   return true;
+}
+
+function listen(address: ListenOptions): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => socket.destroy());
+    server.on('error', reject);
+    server.listen(address, () => resolve(server));
+  });
 }

@@ -11,7 +11,7 @@ import type { LinkPort } from '../sockets/bypasses.ts';
 import { OwnSockets } from '../sockets/own-sockets.ts';
 import { watchSockets } from '../sockets/socket-watch.ts';
 import { EventLog } from './event-log.ts';
-import { freePorts } from './free-ports.ts';
+import { freePorts, releasePorts } from './free-ports.ts';
 import { LinkProcess } from './link-process.ts';
 import type { SeenMember } from './seen-member.ts';
 import { type ServerBody, windtunnelBody } from './server-body.ts';
@@ -70,6 +70,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   #links: LinkProcess | undefined;
   #linkPorts: readonly LinkPort[] = [];
   #ownSockets: OwnSockets | undefined;
+  #reservedPorts: readonly number[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -136,11 +137,18 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     return this.log.on(listener);
   }
 
+  /** Takes over the reservations of these ports, and releases them when the system stops. */
+  keepReserved(ports: readonly number[]): void {
+    this.#reservedPorts = ports;
+  }
+
   async stop(): Promise<void> {
     await Promise.all([...this.servers.values()].map((server) => server.stop(true)));
     await Promise.all([...this.servers.values()].map((server) => server.closeLog()));
     await this.#links?.stop();
     this.#ownSockets?.close();
+    releasePorts(this.#reservedPorts);
+    this.#reservedPorts = [];
   }
 
   protected server(member: string): Server {
@@ -162,15 +170,19 @@ const MOST_TRIES = 5;
  * Retries on other ports if one was taken meanwhile.
  * @throws LaunchError; then nothing is left running
  */
-export async function launchOnFreePorts<Started extends RunningSystem>(
+export async function launchOnFreePorts<Started extends LocalSystem<ServerProcess>>(
   count: number,
   random: Random,
   start: (ports: readonly number[]) => Promise<Started>,
 ): Promise<Started> {
   for (let attempt = 1; ; attempt++) {
+    const ports = await freePorts(count, random);
     try {
-      return await start(await freePorts(count, random));
+      const system = await start(ports);
+      system.keepReserved(ports);
+      return system;
     } catch (error) {
+      releasePorts(ports);
       if (!isPortTaken(error) || attempt === MOST_TRIES) throw error;
     }
   }
