@@ -35,6 +35,8 @@ const CLUSTER = '**/*.cluster.long.test.ts';
 const ALONE = [
   'src/kinds.test.ts',
   'src/releases.test.ts',
+  'src/cli/kind-list.test.ts',
+  'src/harness/workloads/registry.test.ts',
   'src/harness/scenario/validate.test.ts',
   'src/harness/run/run.test.ts',
 ];
