@@ -23,7 +23,7 @@ afterEach(async () => {
   await etcd.close();
 });
 
-function connectTo(endpoints: readonly string[], namespace?: string): Promise<Drivers> {
+function connectTo(endpoints: readonly string[], namespace?: string, clock = systemClock): Promise<Drivers> {
   const bank = { kind: 'bank', accounts: 3, initialBalance: 10 } as const;
   return connectDrivers({
     endpoints,
@@ -33,7 +33,7 @@ function connectTo(endpoints: readonly string[], namespace?: string): Promise<Dr
       { a: arrivals(1, '1s', { workload: bank }) },
       { operationTimeout: TIMEOUT_MS, system: external({ endpoints, protocol: 'etcd' }) },
     ),
-    clock: systemClock,
+    clock,
     random: new Random(1),
   });
 }
@@ -216,4 +216,19 @@ test('an endpoint that nobody listens at is passed over', async () => {
   );
   expect(await Promise.all(writes)).toEqual(writes.map(() => OK));
   await both.close();
+});
+
+test('a failed start names its cause, also if the pause before the last attempt ends after the deadline', async () => {
+  let lateMs = 0;
+  const clock = {
+    ...systemClock,
+    now: () => systemClock.now() + lateMs,
+    schedule: (delayMs, callback) =>
+      systemClock.schedule(delayMs, () => {
+        lateMs += 60_000;
+        callback();
+      }),
+  };
+  etcd.failNext(noLeader);
+  await expect(connectTo([etcd.address], undefined, clock)).rejects.toThrow(/previous attempt: .*no leader/);
 });

@@ -188,17 +188,23 @@ class EtcdStore {
   ): Promise<T> {
     const { deadlineMs, signal } = limits;
     const delays = backoffDelays(BACKOFF, this.#random);
+    let previous: EtcdError | undefined;
     for (;;) {
       const timeoutMs = deadlineMs - this.#clock.now();
-      if (timeoutMs <= 0) throw new EtcdError('expired', 'the time was up before it was sent', { maybeApplied: false });
       try {
+        if (timeoutMs <= 0) throw new EtcdError('expired', 'the time was up before it was sent', { maybeApplied: false });
         return await attempt(this.#next(), { timeoutMs, signal });
       } catch (error) {
         if (!(error instanceof EtcdError)) throw error;
         const again = error.retryable && (repeatable || !error.maybeApplied);
-        if (again && (await this.#pause(delays.next().value, limits))) continue;
+        if (again && (await this.#pause(delays.next().value, limits))) {
+          previous = error;
+          continue;
+        }
+        // The deadline may cut off the last attempt. The attempt before it then names the real cause.
+        const cause = previous === undefined || previous.code === error.code ? '' : `; previous attempt: ${previous.message}`;
         // A failed read changed nothing, whatever the reason, even if a write was to follow.
-        throw repeatable ? new EtcdError(error.code, error.message, { maybeApplied: false, cause: error }) : error;
+        throw new EtcdError(error.code, error.message + cause, { maybeApplied: error.maybeApplied && !repeatable, cause: error });
       }
     }
   }
