@@ -34,7 +34,7 @@ export async function runInstructionsValidation(invocation: Invocation): Promise
   const filter = text(invocation, 'filter') ?? '';
   const names = CORPUS_NAMES.filter((name) => name.includes(filter));
   if (names.length === 0)
-    throw new UsageError(`no benchmark of the validation has '${filter}' in its name; choose from ${CORPUS_NAMES.join(', ')}`);
+    throw new UsageError(`no benchmark that --validate uses has '${filter}' in its name; choose from ${CORPUS_NAMES.join(', ')}`);
   const note = (line: string) => process.stderr.write(`${line}\n`);
   using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the tries that have ended'));
   const folder = join(text(invocation, 'results') ?? resultsFolder(), 'instructions-validation');

@@ -39,7 +39,7 @@ export function reportsOf(invocation: Invocation): Report[] {
     if (basename(file ?? '') === 'run.json')
       throw new UsageError(`--reporter ${word}: the name run.json is reserved for results; choose another`);
     const place = isPrinted({ reporter, file }) ? 'standard output' : file === undefined ? `the file of ${name}` : resolve(file);
-    if (places.has(place)) throw new UsageError(`two reports would go to ${place}: write --reporter ${name}=OTHER-FILE`);
+    if (places.has(place)) throw new UsageError(`two reports would be written to ${place}: write --reporter ${name}=OTHER-FILE`);
     places.add(place);
     return { reporter, file };
   });

@@ -149,7 +149,7 @@ function refuseCode(order: RunOrder): void {
   const path = pathOfCode(order.scenario, 'scenario') ?? pathOfCode(order.system, 'system');
   if (path === undefined) return;
   throw new RunError(
-    `${path} is not plain data, and other processes and threads need it: save the scenario as a file, and give run() its path`,
+    `${path} is not plain data, so it cannot be sent to other processes and threads: save the scenario as a file, and give run() its path`,
     EXIT.configuration,
   );
 }

@@ -33,6 +33,8 @@ export function changed(name: string, source: string, find: string, replacement:
   const pattern = new RegExp(words.join('\\s+'), 'g');
   const places = [...source.matchAll(pattern)];
   if (places.length !== 1)
-    throw new MutantError(`mutant '${name}' changes a text that is found ${places.length} times, not once: ${find}`);
+    throw new MutantError(
+      `mutant '${name}' must match exactly one place in its source file, but matches ${places.length}: ${find}`,
+    );
   return source.replace(pattern, () => replacement);
 }

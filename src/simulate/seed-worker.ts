@@ -22,7 +22,8 @@ const mutant = MUTANTS.find((each) => each.name === name);
 const isPlanted = mutant && mutate(mutant);
 // Must be loaded after the mutant was planted.
 const { simulate } = await import('./simulation.ts');
-if (isPlanted?.() === false) throw new MutantError(`mutant '${name}': the simulation does not run ${mutant?.file}`);
+if (isPlanted?.() === false)
+  throw new MutantError(`mutant '${name}' has no effect, because the simulation does not load its file ${mutant?.file}`);
 
 port.on('message', (seed: number) => {
   void simulate({ seed, nodes, ...(printsEvents && { onLine: (event) => say({ event }) }) }).then((outcome) => say({ outcome }));

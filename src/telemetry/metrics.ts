@@ -98,7 +98,8 @@ export class DistributedMetrics {
 
   /** Adds `by` (>= 0, default 1) to a counter. */
   inc<Name extends CounterName>(name: Name, labels: LabelsOf<Name>, by = 1): void {
-    if (!Number.isFinite(by) || by < 0) throw new TypeError(`${name} must rise by a finite number >= 0, not by ${by}`);
+    if (!Number.isFinite(by) || by < 0)
+      throw new TypeError(`the counter ${name} must be increased by a finite number >= 0, not by ${by}`);
     const { guard, rises } = this.#counter(name);
     const key = guard.keyOf(labels);
     const rise = rises.get(key);

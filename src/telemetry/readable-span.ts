@@ -60,7 +60,7 @@ export function exporterOf(send: (spans: ReadableSpan[]) => Promise<void>, shutd
 export function exportSpans<Item>(exporter: SpanExporter<Item>, spans: Item[]): Promise<void> {
   return new Promise((resolve, reject) => {
     exporter.export(spans, ({ code, error }) =>
-      code === SUCCESS ? resolve() : reject(error ?? new Error('the exporter failed and does not say why')),
+      code === SUCCESS ? resolve() : reject(error ?? new Error('the trace exporter failed without an error message')),
     );
   });
 }

@@ -70,7 +70,7 @@ function namedPackage(name: string): WantedPackage {
   if (found === undefined) throw new UsageError(`--package takes the name of a package that is installed here, not '${name}'`);
   if (found.isLinked)
     throw new UsageError(
-      `${name} is a link to ${found.folder}, so the image does not need it: import it by its name, and each run sends it to the agents`,
+      `the package ${name} is a symbolic link to ${found.folder}, so leave it out of the image: each run sends linked packages to the agents if the scenario imports them by name`,
     );
   return { ...found, specifiers: [] };
 }

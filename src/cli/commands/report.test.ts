@@ -64,8 +64,8 @@ test('several reports go to their own places, and a printed one has standard out
 test.each([
   [['htlm'], /takes one of text, json, html, .*not 'htlm'; did you mean 'html'/],
   [['html='], /names no file/],
-  [['json', 'html=-'], /two reports would go to standard output/],
-  [['json=@/a', 'text=@/./a'], /two reports would go to \/.*\/a:/],
+  [['json', 'html=-'], /two reports would be written to standard output/],
+  [['json=@/a', 'text=@/./a'], /two reports would be written to \/.*\/a:/],
   [['text=@/run.json'], /the name run.json is reserved for results/],
   [['text=@'], /cannot write .*: the path is a folder/],
   [['text=@/run.json/a'], /cannot write .*run.json\/a: E/],

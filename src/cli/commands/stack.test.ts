@@ -88,5 +88,7 @@ test('mistakes are named', async () => {
   expect((await stack('down')).err).toContain('there is no stack yet');
   expect((await stack('down', 'here')).err).toContain('takes neither a folder nor --port');
   writeFileSync(join(folder, 'stack.json'), '{}');
-  expect((await stack('status')).err).toContain('stack.json does not name a stack: it lacks the folder or the ports');
+  expect((await stack('status')).err).toContain(
+    'stack.json is not a valid description of a monitoring stack: it lacks the folder or the ports',
+  );
 });

@@ -59,7 +59,8 @@ Examples:
         `stack ${action} takes neither a folder nor --port: it acts on the stack of the last 'stack up' or 'stack write'`,
       );
     const note = stackNotePath(process.env);
-    if (note === undefined) throw new UsageError('WINDTUNNEL_STACK is off, so no run would find a stack: unset it');
+    if (note === undefined)
+      throw new UsageError('WINDTUNNEL_STACK is off, so no run would send data to the monitoring stack: unset it');
     const known = await readStackNote(note);
     if (!isWriting) {
       if (known === undefined) throw new StackError(`there is no stack yet: ${UP} starts one`);

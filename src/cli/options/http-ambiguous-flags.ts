@@ -28,7 +28,7 @@ export function refuseAmbiguousFlags({ typed = [] }: Invocation): void {
       throw new UsageError(`unknown option '-d${value}'; to send that body, write --data-raw ${value}`);
     if (rawName === '-u' && /^\d+$/.test(bare))
       throw new UsageError(
-        `-u ${bare} is ambiguous: it is a name to log in with in curl, and the number of users in k6. Nothing was sent. ` +
+        `-u ${bare} is ambiguous: it is the user name in curl, and the number of users in k6. Nothing was sent. ` +
           `For ${bare} users, write --vus ${bare}; to log in, write -u ${bare}:PASSWORD`,
       );
     // The message does not quote the value, which may be a secret. For -u without a colon, curl would prompt for a password, and

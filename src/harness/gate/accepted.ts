@@ -50,7 +50,7 @@ export async function acceptancesBetween(
     const [isOfHead, isOfBase] = [await isIn(each.commit, head), await isIn(each.commit, base)];
     if (isShallow && !isOfHead && !isOfBase)
       throw new AcceptanceError(
-        `the slowdown of ${each.benchmark} is accepted since ${each.commit}, which this shallow clone does not have: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)`,
+        `the accepted slowdown of ${each.benchmark} refers to commit ${each.commit}, which this shallow clone does not have: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)`,
       );
     if (isOfHead && !isOfBase) holding.push(each);
   }

@@ -117,7 +117,8 @@ function contestOf(name: string, metrics: readonly Metric[], run: (side: Side) =
     const figures = selected(read, '');
     return metrics.map(({ id }) => {
       const figure = figures.get(id);
-      if (figure === undefined) throw new ContestError(`in ${side}: ${name} reported '${id}' before, and now does not`);
+      if (figure === undefined)
+        throw new ContestError(`in ${side}: ${name} reported the benchmark '${id}' in an earlier round, but not in this one`);
       return figure.value;
     });
   };

@@ -79,8 +79,8 @@ describe('EDN', () => {
   ])('reads %s', (text, value) => expect(parseEdn(text)).toEqual(value));
 
   test.each([
-    ['', 'a value is missing at character 0'],
-    ['; only', 'a value is missing'],
+    ['', 'an EDN value is missing at character 0'],
+    ['; only', 'an EDN value is missing'],
     ['[1 2', "']' is missing at character 4"],
     ['(1]', "unexpected ']' at character 2"],
     ['{:a}', 'a map has a key without a value'],
@@ -95,10 +95,10 @@ describe('EDN', () => {
     ['1x', "'1x' is not a number"],
     ['1/0', 'is not a number'],
     [':', "':' is not a keyword"],
-    ['#_', 'a value is missing'],
+    ['#_', 'an EDN value is missing'],
     ['#5', "'#5' is not a tag"],
     ['##Huge', "'##Huge' is not a number"],
-    ['#tag', 'a value is missing'],
+    ['#tag', 'an EDN value is missing'],
   ])('refuses %s', (text, message) => {
     expect(() => parseEdn(text)).toThrow(EdnError);
     expect(() => parseEdn(text)).toThrow(message);

@@ -98,7 +98,7 @@ export class EdnReader {
     // Increase the depth before skipping, because skipping reads discarded values (#_), which may be nested too.
     if (++this.#depth > MAX_DEPTH) throw new EdnError(`a value is nested deeper than ${MAX_DEPTH} levels`, this.#at);
     this.#skip();
-    if (this.#at >= this.#text.length) throw new EdnError('a value is missing', this.#at, true);
+    if (this.#at >= this.#text.length) throw new EdnError('an EDN value is missing', this.#at, true);
     const value = this.#readAt(this.#at, this.#text.charCodeAt(this.#at));
     this.#depth--;
     return value;

@@ -69,7 +69,7 @@ describe('what is written', () => {
     ['a gap at the end', [30, 1, -2]],
     ['an empty bucket as a count', [30, 1, 0, 1]],
   ])('is refused with %s', (_, numbers) => {
-    expect(() => Distribution.decode(numbers)).toThrow(/does not encode the counts of 96 buckets/);
+    expect(() => Distribution.decode(numbers)).toThrow(/its counts must fit 96 histogram buckets/);
   });
 });
 

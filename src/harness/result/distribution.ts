@@ -64,7 +64,9 @@ export class Distribution {
       else bucket -= number;
     }
     if (!isSound || bucket > BUCKETS)
-      throw new Error(`a stored distribution does not encode the counts of ${BUCKETS} buckets: [${[first, ...rest].join(', ')}]`);
+      throw new Error(
+        `a stored latency distribution is invalid: its counts must fit ${BUCKETS} histogram buckets, but it is: [${[first, ...rest].join(', ')}]`,
+      );
     return distribution;
   }
 }

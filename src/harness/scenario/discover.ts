@@ -57,7 +57,9 @@ async function loadNamed(name: string, folder: string): Promise<ValidScenario> {
   }
   const scenario = await loadFile(join(resolve(folder), file), name);
   if (scenario.name !== name)
-    throw new ScenarioError([`${join(folder, file)}: name must be that of its file ('${name}'), not '${scenario.name}'`]);
+    throw new ScenarioError([
+      `${join(folder, file)}: the scenario's name must be that of its file ('${name}'), not '${scenario.name}'`,
+    ]);
   return scenario;
 }
 
@@ -116,7 +118,9 @@ export async function workloadsWithFunctions(scenario: ValidScenario): Promise<R
     names.map((name) => {
       const workload = loads[name]?.workload;
       if (workload?.kind !== scenario.loads[name]?.workload.kind)
-        throw new ScenarioError([`${module}: loads.${name} has changed since the run began`]);
+        throw new ScenarioError([
+          `${module}: loads.${name} has changed since the run began: do not edit the scenario during a run`,
+        ]);
       return [name, workload as Workload];
     }),
   );
@@ -167,7 +171,8 @@ async function importScenario(
   if (typeof exported.basedOn !== 'string')
     throw new ScenarioError([`${origin}: basedOn must be the path of a scenario's module, such as './my.scenario.ts'`]);
   const own = await realpath(path);
-  if (variants.includes(own)) throw new ScenarioError([`${origin}: basedOn is circular`]);
+  if (variants.includes(own))
+    throw new ScenarioError([`${origin}: basedOn is circular: the scenario is based on itself, directly or through others`]);
   const file = resolve(dirname(own), exported.basedOn);
   const base = await importScenario(file, `${origin}: basedOn ${exported.basedOn}`, [...variants, own]);
   return { exported: varied(base.exported as Scenario, exported, origin), basedOn: base.basedOn ?? file };

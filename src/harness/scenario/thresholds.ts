@@ -199,7 +199,7 @@ export function parseMetric(text: string): MetricSelector {
   if ((name === 'counter' || name === 'rate' || name === 'trend') && tags.name === undefined)
     throw new ThresholdError(`'${text}' needs the tag 'name' to select a ${name}: write for example '${name}{name:orders}'`);
   if (name === 'errors' && tags.outcome === 'ok')
-    throw new ThresholdError(`'${text}' can never match: the outcome of an error is fail or info`);
+    throw new ThresholdError(`'${text}' can never match: the tag 'outcome' of an error is always 'fail' or 'info'`);
   return { name, tags };
 }
 

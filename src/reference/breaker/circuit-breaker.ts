@@ -146,7 +146,8 @@ export class CircuitBreaker {
     const state = this.#machine.state;
     switch (state.kind) {
       case 'open': {
-        if (state.forced) return new BreakerOpenError('the circuit breaker was opened by hand', undefined);
+        if (state.forced)
+          return new BreakerOpenError('the call was rejected, because the circuit breaker was opened manually', undefined);
         const retryAfterMs = this.#machine.retryAfterMs;
         return new BreakerOpenError(`the circuit breaker is open; try again in ${retryAfterMs} ms`, retryAfterMs);
       }

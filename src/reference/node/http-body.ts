@@ -30,7 +30,10 @@ export class BodyReader {
     for await (const chunk of request as AsyncIterable<Buffer>) {
       check(bytes + chunk.length);
       if (this.#heldBytes + chunk.length > MAX_BODY_BYTES)
-        throw new RpcError('overloaded', `the bodies of requests in progress have reached the limit of ${MAX_BODY_BYTES} bytes`);
+        throw new RpcError(
+          'overloaded',
+          `the node is overloaded: the bodies of requests in progress have reached the limit of ${MAX_BODY_BYTES} bytes`,
+        );
       bytes += chunk.length;
       this.#heldBytes += chunk.length;
       chunks.push(chunk);

@@ -318,7 +318,9 @@ class Replay {
   #applyRecord({ hardState, entries }: LogRecord): void {
     if (hardState !== undefined) {
       if (hardState.term < this.#hardState.term)
-        throw new BytesError(`the term decreases from ${this.#hardState.term} to ${hardState.term}`);
+        throw new BytesError(
+          `the log's Raft term must never decrease, but it goes from ${this.#hardState.term} to ${hardState.term}`,
+        );
       this.#hardState = hardState;
     }
     const [first] = entries;

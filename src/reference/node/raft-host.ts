@@ -173,7 +173,7 @@ export class RaftHost {
       } else if (message.type === 'transfer' || message.type === 'change') {
         this.#operate(message);
       } else if (message.deadlineMs <= nowMs) {
-        message.reject(new RpcError('expired', 'the deadline passed while the request waited in the mailbox'));
+        message.reject(new RpcError('expired', "the deadline passed while the request waited in the node's queue"));
       } else if (message.type === 'write' && message.place !== undefined && !this.#isNext(message.place, proposals.length)) {
         message.reject(
           new PlaceTakenError(
@@ -283,7 +283,10 @@ export class RaftHost {
         break;
       case 'proposal-overloaded':
         this.#takeProposal(effect.id).reject(
-          new RpcError('overloaded', `the leader has ${effect.unappliedBytes} bytes of writes that are not applied yet`),
+          new RpcError(
+            'overloaded',
+            `the leader is overloaded: it has ${effect.unappliedBytes} bytes of writes that are not applied yet`,
+          ),
         );
         this.#ports.meter.onProposals('refused', 1);
         break;
@@ -492,7 +495,9 @@ export class RaftHost {
     // The terms must match: a write waits only while this node leads in the write's term, so no other leader can have filled its
     // index.
     if (waiting.term !== entry.term)
-      throw new AssertionError(`index ${entry.index} was proposed in term ${waiting.term} and applied in ${entry.term}`);
+      throw new AssertionError(
+        `another leader replaced the write: log index ${entry.index} was proposed in term ${waiting.term}, but applied in term ${entry.term}`,
+      );
     const { trace } = waiting.request;
     if (trace) {
       trace.appliedMs = this.#ports.tracing?.now() ?? 0;

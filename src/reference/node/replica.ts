@@ -262,7 +262,9 @@ export class Replica {
       },
       onDamage: (index) =>
         this.#fail(
-          new DamagedStoreError(`the database differed from that of a majority at entry ${index}`, { contradictedAt: index }),
+          new DamagedStoreError(`this node's database differs from that of a majority of nodes at log entry ${index}`, {
+            contradictedAt: index,
+          }),
         ),
     });
   }

@@ -163,7 +163,8 @@ export class SnapshotFetch {
     const { folder } = this.#options.files;
     const isOther =
       transfer.head !== undefined && (transfer.head.base.index !== head.base.index || transfer.head.checksum !== head.checksum);
-    if (isOther || head.base.index < transfer.index) throw new Error('the sender has another snapshot now');
+    if (isOther || head.base.index < transfer.index)
+      throw new Error('the sending node replaced its snapshot during the transfer');
     if (!transfer.missing.has(offset) || transfer.writing.has(offset)) return;
     transfer.head = head;
     transfer.writing.add(offset);

@@ -119,7 +119,8 @@ export class WriteAdmission {
   async #rehearse({ sql, params, deadlineMs, signal }: PendingWrite): Promise<void> {
     // The trial run gets half of the remaining time. The other half is for applying the write.
     const timeoutMs = Math.min(LONGEST_WRITE_MS, (deadlineMs - this.#options.clock.now()) / 2);
-    if (timeoutMs <= 0) throw new RpcError('expired', 'the deadline passed before the trial run of the write');
+    if (timeoutMs <= 0)
+      throw new RpcError('expired', 'the deadline passed before the leader could test the write on its database');
     try {
       await this.#options.store.rehearse(sql, params, { timeoutMs, signal });
     } catch (error) {

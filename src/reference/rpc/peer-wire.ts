@@ -42,7 +42,7 @@ export function writeIntroduction({ token, stage }: Introduction): WireIntroduct
 
 /** @throws PeerFrameError */
 export function readIntroduction({ token, stage = 0 }: WireIntroduction): Introduction {
-  if (!(stage in STAGES)) throw new PeerFrameError(`a peer introduced itself with the unknown stage ${stage}`);
+  if (!(stage in STAGES)) throw new PeerFrameError(`a peer's handshake names the unknown stage ${stage}`);
   return { token: natural(token, 'token'), stage: STAGES[stage] };
 }
 
@@ -245,7 +245,9 @@ function readRecovery({ recovery }: { readonly recovery?: WireRecovery }): { rea
 function incarnationOf({ incarnation }: { readonly incarnation?: number }): number {
   const number = natural(incarnation, 'incarnation');
   if (number === 0)
-    throw new PeerFrameError('a peer reported a recovery with incarnation 0, but a node that lost its disk has a higher one');
+    throw new PeerFrameError(
+      'a peer reported that it recovers from a lost disk with incarnation 0, but the incarnation of such a node must be at least 1',
+    );
   return number;
 }
 
@@ -254,7 +256,9 @@ function readEntries(wire: readonly WireEntry[], previousIndex: number, previous
   return wire.map((entry, at) => {
     const term = natural(entry.term, 'entry term');
     if (term < lowest || term > leaderTerm) {
-      throw new PeerFrameError(`entry ${previousIndex + 1 + at} has term ${term}, outside ${lowest} to ${leaderTerm}`);
+      throw new PeerFrameError(
+        `a peer sent log entry ${previousIndex + 1 + at} with term ${term}, which must be from ${lowest} to ${leaderTerm}`,
+      );
     }
     lowest = term;
     const { data = new Uint8Array(0) } = entry;

@@ -211,7 +211,7 @@ export function connectChannel(
   const { clock, signal, tls } = options;
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
-      reject(new RpcError('connect-failed', `${endpoint}: cancelled before connecting`));
+      reject(new RpcError('connect-failed', `the connection to ${endpoint} was cancelled before it was established`));
       return;
     }
     const secure = secureChannel(endpoint, tls);

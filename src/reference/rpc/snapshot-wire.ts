@@ -56,7 +56,7 @@ export function readSnapshotMessage(wire: WireSnapshotMessage): SnapshotMessage 
     const [term, bytes] = [natural(head.term, 'term of a snapshot'), natural(head.bytes, 'bytes')];
     if (index === 0 || entryTerm === 0 || term < entryTerm || bytes === 0)
       throw new PeerFrameError(
-        `a peer sent an impossible snapshot header: ${bytes} bytes, made in term ${term} after entry ${index}:${entryTerm}`,
+        `a peer sent an invalid snapshot header (size ${bytes} bytes, term ${term}, last entry ${index} of term ${entryTerm})`,
       );
     const base = { index, term: entryTerm, configuration: readConfiguration(head.configuration) };
     const checksum = natural(head.checksum, 'checksum');

@@ -231,7 +231,7 @@ describe('messages about snapshots', () => {
   test.each<[string, WireSnapshotMessage]>([
     ['without a body', { token: 1 }],
     ['0 bytes', { token: 1, chunk: { head: { index: 1, entryTerm: 1, term: 1 } } }],
-    ['made in term 2 after entry 5:3', { token: 1, chunk: { head: { index: 5, entryTerm: 3, term: 2, bytes: 1 } } }],
+    ['term 2, last entry 5 of term 3', { token: 1, chunk: { head: { index: 5, entryTerm: 3, term: 2, bytes: 1 } } }],
   ])('%s is refused', (named, wire) => {
     expect(() => readSnapshotMessage(wire)).toThrow(PeerFrameError);
     expect(() => readSnapshotMessage(wire)).toThrow(named);

@@ -62,7 +62,10 @@ export function readQuery(wire: WireQueryRequest): Query {
   const oldestPending = safeInteger(wire.oldestPending, 'oldest_pending');
   if (clientId !== '' && sequence < 1) throw new RpcError('invalid-request', 'a request with a client_id needs a sequence >= 1');
   if (oldestPending > sequence) {
-    throw new RpcError('invalid-request', `oldest_pending ${oldestPending} is above the request's own sequence ${sequence}`);
+    throw new RpcError(
+      'invalid-request',
+      `the request's oldest_pending (${oldestPending}) must not be above its sequence (${sequence})`,
+    );
   }
   return { sql, params: params.map(readValue), timeoutMs, clientId, sequence, oldestPending };
 }
@@ -135,7 +138,7 @@ export function readStatus(error: ServiceError): RpcError {
 
 function safeInteger(wire: WireInteger | undefined, name: string): number {
   const value = Number(wire ?? 0);
-  if (!Number.isSafeInteger(value)) throw new RpcError('invalid-request', `${name} ${wire} is beyond 2^53`);
+  if (!Number.isSafeInteger(value)) throw new RpcError('invalid-request', `the field ${name} must be below 2^53, not ${wire}`);
   return value;
 }
 

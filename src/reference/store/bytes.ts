@@ -223,7 +223,9 @@ export class ByteReader {
   count(): number {
     const count = this.varint();
     if (count > this.#buffer.length - this.#offset)
-      throw new BytesError(`the list at offset ${this.#offset} has a count of ${count} items, but fewer bytes remain`);
+      throw new BytesError(
+        `the list at offset ${this.#offset} declares ${count} items, but the remaining data is too short for them`,
+      );
     return count;
   }
 
@@ -273,7 +275,9 @@ export class ByteReader {
         const value = this.#buffer.readDoubleLE(this.#take(8));
         const plainInteger = Number.isSafeInteger(value) && !Object.is(value, -0);
         if (plainInteger || Number.isNaN(value))
-          throw new BytesError(`${value} is encoded as a float64, which is not allowed for NaN and for integers below 2^53`);
+          throw new BytesError(
+            `the value ${value} has an invalid encoding: a float64 must not hold NaN or an integer below 2^53`,
+          );
         return value;
       }
       case TAG.text:

@@ -70,7 +70,7 @@ describe('commands', () => {
       sql: 'select ?',
       params: [new Uint8Array(bytes)],
     });
-    expect(() => encodeCommand(command(MAX_COMMAND_BYTES))).toThrow(/a write of 20971\d\d bytes; at most 2097152/);
+    expect(() => encodeCommand(command(MAX_COMMAND_BYTES))).toThrow(/the write has 20971\d\d bytes, and the limit is 2097152/);
     const bytes = encodeCommand(command(MAX_COMMAND_BYTES - 100));
     expect(decodeCommand(bytes).params[0]).toHaveLength(MAX_COMMAND_BYTES - 100);
   });

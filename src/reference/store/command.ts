@@ -55,7 +55,9 @@ export function encodeCommand(command: Command): Uint8Array {
   writer.varint(command.params.length);
   for (const value of command.params) writer.value(value);
   if (writer.length > MAX_COMMAND_BYTES)
-    throw new CommandError(`a write of ${writer.length} bytes; at most ${MAX_COMMAND_BYTES}: store large values in parts`);
+    throw new CommandError(
+      `the write has ${writer.length} bytes, and the limit is ${MAX_COMMAND_BYTES}: store large values in parts`,
+    );
   return lastingCopy(writer.view());
 }
 

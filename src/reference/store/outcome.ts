@@ -72,7 +72,7 @@ export function readOutcome(reader: ByteReader): StatementOutcome {
     const columns = reader.list(() => reader.text());
     const rows = reader.list(() => columns.map(() => reader.value()));
     if (rows.length > 0 && columns.length === 0)
-      throw new BytesError(`an encoded result has ${rows.length} rows without columns`);
+      throw new BytesError(`an encoded query result is invalid: it has ${rows.length} rows, but no columns`);
     return { columns, rows, rowsAffected };
   });
   return { ok: true, results };

@@ -120,7 +120,10 @@ export class ProcessReader implements Reader {
   /** Ends the process after the read in progress, if there is one. */
   retire(): void {
     this.#isRetired = true;
-    if (this.#pending === undefined) this.kill(new StoreFailedError('the database was replaced: make another reader'));
+    if (this.#pending === undefined)
+      this.kill(
+        new StoreFailedError('this reader cannot be used, because its database was replaced by a snapshot: create a new reader'),
+      );
   }
 
   get processId(): number | undefined {

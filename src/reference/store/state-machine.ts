@@ -281,7 +281,9 @@ export class StateMachine {
     const outcome = runScript(sql, params, (statement, its) => this.#runStatement(statement, its, index, budget));
     if (!outcome.ok) {
       if (!connection.database.isTransaction)
-        throw new StoreFailedError(`a statement ended the transaction of its batch: ${outcome.message}`);
+        throw new StoreFailedError(
+          `an SQL statement failed in a way that rolled back the whole batch of writes: ${outcome.message}`,
+        );
       this.#rowIds.forget();
       this.#carefulUntil = this.#applied.index + CAREFUL_ENTRIES;
       if (!isCareful) throw new NoSavepointError();
@@ -326,7 +328,9 @@ export class StateMachine {
   #demandWorking(): void {
     if (this.#failure === undefined) return;
     if (this.#failure instanceof AssertionError) throw this.#failure;
-    throw new StoreFailedError(`the store has failed before: ${this.#failure.message}`, { cause: this.#failure });
+    throw new StoreFailedError(`the store cannot be used after an earlier failure: ${this.#failure.message}`, {
+      cause: this.#failure,
+    });
   }
 }
 

@@ -145,7 +145,7 @@ class FileStore implements Store {
       }
     },
     async recycle(reader) {
-      if (!ours(reader).usable) throw new StoreFailedError('the reader was stopped: make another one');
+      if (!ours(reader).usable) throw new StoreFailedError('this reader was stopped: create a new reader');
     },
     async destroy(reader) {
       await ours(reader).end();

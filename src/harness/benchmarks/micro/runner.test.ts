@@ -272,7 +272,7 @@ describe('failures', () => {
     const failures = (await run([suite], { clock })).filter(({ status }) => status === 'failed');
     expect(failures.map(({ id, error }) => [id, error])).toEqual([
       ['s/Some Thing', "a benchmark's name must be lower case words joined with '-', not 'Some Thing'"],
-      ['s/twice', 'the suite has two benchmarks of this name'],
+      ['s/twice', 'the suite has two benchmarks with the same name: rename one'],
       ['s/none', 'RangeError: operationsPerCall must be an integer >= 1, not 0'],
     ]);
   });

@@ -138,7 +138,7 @@ function selected(
     const ids = idsOf(suite, benchmark);
     const { id } = ids;
     if (names.has(benchmark.name)) {
-      results.push(failed(id, new Error(`the suite has two benchmarks of this name`)));
+      results.push(failed(id, new Error(`the suite has two benchmarks with the same name: rename one`)));
       return false;
     }
     names.add(benchmark.name);

@@ -431,7 +431,9 @@ export class ListTransactions implements TransactionData {
         if (text !== undefined) return { key, text };
       }
     }
-    throw new AssertionError(`no step explains the dependency of kind ${kind} between transactions ${before} and ${after}`);
+    throw new AssertionError(
+      `the checker found a ${kind} dependency between transactions ${before} and ${after}, but no read or write that causes it`,
+    );
   }
 
   /** Explains the dependency between two steps. Returns undefined if these steps did not cause it. */

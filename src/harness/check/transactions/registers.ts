@@ -273,7 +273,9 @@ export class RegisterTransactions implements TransactionData {
       }
     }
     if (kind === WW) return this.#becauseItReplaced(before, after, first, second);
-    throw new AssertionError(`no step explains the dependency of kind ${kind} between transactions ${before} and ${after}`);
+    throw new AssertionError(
+      `the checker found a ${kind} dependency between transactions ${before} and ${after}, but no read or write that causes it`,
+    );
   }
 
   #becauseItReplaced(before: number, after: number, first: string, second: string): Reason {

@@ -217,7 +217,7 @@ export class SetTransactions implements TransactionData {
 
   #stepOf(transaction: number) {
     const step = this.#steps[transaction];
-    if (step === undefined) throw new AssertionError(`transaction ${transaction} was not added`);
+    if (step === undefined) throw new AssertionError(`transaction ${transaction} is missing from the checker's dependency graph`);
     return step;
   }
 

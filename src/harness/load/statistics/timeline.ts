@@ -52,7 +52,9 @@ export class Timeline {
   ended(atMs: number, outcome: Outcome, responseUs: number): void {
     const second = this.#at(atMs);
     if (second.latencies !== undefined)
-      throw new AssertionError(`an operation ended at ${atMs} ms, but the timeline has already closed that second`);
+      throw new AssertionError(
+        `an operation that ended at ${atMs} ms cannot be recorded, because the statistics of that second are already final`,
+      );
     second[outcome]++;
     // Only successes are timed, because an immediate refusal would look like a fast response.
     if (outcome !== 'ok') return;

@@ -52,9 +52,12 @@ export async function readStackNote(path: string): Promise<Stack | undefined> {
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
     const why = error instanceof z.ZodError ? 'it lacks the folder or the ports' : errorMessage(error);
-    throw new StackError(`${path} does not name a stack: ${why}; remove it, or set WINDTUNNEL_STACK to another path`, {
-      cause: error,
-    });
+    throw new StackError(
+      `${path} is not a valid description of a monitoring stack: ${why}; remove it, or set WINDTUNNEL_STACK to another path`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 
@@ -64,7 +67,7 @@ export async function writeStackNote(path: string, stack: Stack): Promise<void> 
     await mkdir(dirname(path), { recursive: true });
     await writeWhole(path, (file) => file.writeFile(`${JSON.stringify(stack, null, 2)}\n`));
   } catch (error) {
-    throw new StackError(`runs will not find the stack, because ${path} was not written: ${errorMessage(error)}`, {
+    throw new StackError(`runs will not find the monitoring stack, because ${path} was not written: ${errorMessage(error)}`, {
       cause: error,
     });
   }

@@ -34,5 +34,5 @@ test.each([
   `export default 1;`,
   `export { a } from './other.ts';`,
 ])('%s is refused, by the name of its module', (line) => {
-  expect(() => linked({ 'main.ts': `${line}\n`, 'other.ts': 'export const a = 1;\n' })).toThrow(/main\.ts cannot be linked.*'/);
+  expect(() => linked({ 'main.ts': `${line}\n`, 'other.ts': 'export const a = 1;\n' })).toThrow(/main\.ts cannot be bundled.*'/);
 });

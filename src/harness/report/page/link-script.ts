@@ -27,7 +27,10 @@ export function linkScript(entry: URL): string {
       .replaceAll(EXPORT, (declaration) => declaration.slice('export '.length))
       .replaceAll(/^export \{\};$/gm, '');
     const left = /^(?:import|export)\b.*/m.exec(plain)?.[0];
-    if (left !== undefined) throw new Error(`${fileURLToPath(url)} cannot be linked into a script: '${left}'`);
+    if (left !== undefined)
+      throw new Error(
+        `${fileURLToPath(url)} cannot be bundled into the page's script, because this import or export is not supported: '${left}'`,
+      );
     const name = `module${names.size}`;
     names.set(url.href, name);
     modules.push(`const ${name} = (() => {\n${tidy(plain)}\nreturn { ${exported.join(', ')} };\n})();`);

@@ -175,7 +175,8 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   /** Rejects with the reason why the member is not ready. */
   async #askReady(): Promise<void> {
-    if (this.#handle?.isDown === true) throw new Error('its container keeps exiting, and the Docker engine keeps restarting it');
+    if (this.#handle?.isDown === true)
+      throw new Error("the member's container keeps exiting, and the Docker engine keeps restarting it");
     if (hasHealthCheck(this.#container.created)) {
       const { status, last } = healthOf(await this.#container.inspect());
       // After a fault, an unhealthy member may still recover, for example when a dependency comes back.

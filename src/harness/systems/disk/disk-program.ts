@@ -89,7 +89,7 @@ async function unmount(): Promise<void> {
   // then leaves that request unanswered.
   const knocked = knockAt(settings.folder).catch(() => {});
   if ((await Promise.race([threadIsDone(), knocked.then(() => 'answered')])) === 'answered')
-    throw new Error('the mount point was moved, or covered by another mount');
+    throw new Error("the simulated disk's mount point was moved, or covered by another mount");
   closeSync(device);
   await knocked;
   await detachMount(settings.folder);

@@ -77,7 +77,7 @@ function receive(device: number, request: Buffer): boolean {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'EINTR' || code === 'EAGAIN') return false;
-    throw code === 'ENODEV' ? new Error('another process unmounted the disk') : error;
+    throw code === 'ENODEV' ? new Error('another process unmounted the simulated disk') : error;
   }
 }
 

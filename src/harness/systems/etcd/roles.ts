@@ -35,7 +35,7 @@ export class EtcdRoles {
   }
 
   async stop(): Promise<void> {
-    this.#stop.abort(new Error('polling for roles has ended, because the etcd cluster is being stopped'));
+    this.#stop.abort(new Error("the members' roles are no longer polled, because the etcd cluster is being stopped"));
     await this.#asking;
   }
 

@@ -157,7 +157,7 @@ export class FoundMember extends ServerProcess {
     });
     if (next !== undefined) return next;
     throw new LaunchError(
-      `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: nothing has started it again`,
+      `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: no supervisor has restarted the member`,
     );
   }
 }

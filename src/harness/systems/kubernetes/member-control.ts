@@ -184,7 +184,7 @@ export class MemberControl {
     this.#blow = blow;
     const limitMs = graceSeconds * 1_000 + REPORT_MS;
     if (!(await service.until(() => life.how !== undefined, limitMs)))
-      throw new LaunchError(`the cluster has not reported the end of ${member.id} after ${formatDuration(limitMs)}`);
+      throw new LaunchError(`Kubernetes has not reported the exit of ${member.id} after ${formatDuration(limitMs)}`);
     await member.told;
     return known(life.how, 'it has ended');
   }

@@ -323,7 +323,7 @@ describe('over the control connection', () => {
   test('what cannot be done is said, and the end of the proxy too', async () => {
     const { links } = connected();
     await expect(links.reset([{ from: 'n1', to: 'n9' }])).rejects.toThrow(
-      'no link exists for the direction n1->n9; the known directions are: n1->n2, n2->n1',
+      'no fault proxy carries traffic in the direction n1->n9; the known directions are: n1->n2, n2->n1',
     );
     await expect(
       links.open([{ from: 'n1', to: 'n3', listen: `127.0.0.1:${linkPort}`, upstream: '127.0.0.1:1' }]),

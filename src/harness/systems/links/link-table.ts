@@ -145,7 +145,7 @@ export class LinkTable {
     const state = this.#directions.get(key);
     if (state === undefined)
       throw new LinkError(
-        `no link exists for the direction ${key}; the known directions are: ${[...this.#directions.keys()].join(', ') || 'none'}`,
+        `no fault proxy carries traffic in the direction ${key}; the known directions are: ${[...this.#directions.keys()].join(', ') || 'none'}`,
       );
     return state;
   }

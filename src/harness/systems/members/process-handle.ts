@@ -107,7 +107,7 @@ export class ChildHandle implements ProcessHandle {
   }
 
   pause(): Promise<PausedProcess> {
-    if (this.pid === undefined) return Promise.reject(new LaunchError('a process that is gone cannot be paused'));
+    if (this.pid === undefined) return Promise.reject(new LaunchError('the process cannot be paused, because it has exited'));
     return pauseProcess(this.#family(this.pid), this.#clock);
   }
 

@@ -45,7 +45,8 @@ export function readLine<Message>(socket: Socket): Promise<Message> {
       if (end + 1 < bytes.length) socket.unshift(bytes.subarray(end + 1));
       resolve(bytes.toString('utf8', 0, end));
     };
-    const onEnd = (): void => reject(new Error('the relay to the network of this machine has ended'));
+    const onEnd = (): void =>
+      reject(new Error("the relay process that connects the private network to this machine's network has exited"));
     socket.on('data', onData).on('error', onEnd).once('close', onEnd);
   }).then((line) => JSON.parse(line) as Message);
 }

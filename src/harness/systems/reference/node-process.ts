@@ -92,7 +92,7 @@ export class NodeProcess extends ServerProcess {
   /** Sends a clock or disk fault to the node. See Injector. @throws LaunchError */
   async inject(injection: Injection): Promise<InjectionReport> {
     const { input } = this;
-    if (!input) throw new LaunchError(`node ${this.id} is not running, so nothing can be injected into it`);
+    if (!input) throw new LaunchError(`node ${this.id} is not running, so no fault can be injected into it`);
     const request = ++this.#lastRequest;
     const answer = Promise.withResolvers<InjectionReport>();
     this.#requests.set(request, answer);
@@ -175,7 +175,7 @@ export class NodeProcess extends ServerProcess {
     } else if (event.event === 'injected') {
       this.#requests.get(event.request)?.resolve({ before: event.before, after: event.after });
     } else if (event.event === 'injection-refused') {
-      this.#requests.get(event.request)?.reject(new LaunchError(`node ${this.id} refused an injection: ${event.problem}`));
+      this.#requests.get(event.request)?.reject(new LaunchError(`node ${this.id} refused to inject a fault: ${event.problem}`));
     }
   }
 }

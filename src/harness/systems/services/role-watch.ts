@@ -37,7 +37,7 @@ export class RoleWatch {
   }
 
   stop(): void {
-    this.#stop.abort(new Error('polling for roles has ended, because the system is being stopped'));
+    this.#stop.abort(new Error("the members' roles are no longer polled, because the system is being stopped"));
   }
 
   /** Call this when a member has ended, so that its next role is reported. */

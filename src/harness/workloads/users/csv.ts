@@ -159,7 +159,7 @@ function delimiterOf(bytes: Buffer, fromLine: number): string {
   if (best.share === 0) return ',';
   if (best.share === second.share && best.width === second.width)
     throw new Error(
-      `the file's values may be separated by ${JSON.stringify(best.delimiter)} or by ${JSON.stringify(second.delimiter)}: say which with the option delimiter`,
+      `the file's delimiter is ambiguous: values may be separated by ${JSON.stringify(best.delimiter)} or by ${JSON.stringify(second.delimiter)}: say which with the option delimiter`,
     );
   return best.delimiter;
 }

@@ -36,7 +36,8 @@ function instructionsOf(batch: () => unknown): number {
   batch();
   getPriority();
   dumps += 2;
-  if (!existsSync(pathOfDump(dumps))) throw new Error(`callgrind finds no symbols in ${process.execPath}`);
+  if (!existsSync(pathOfDump(dumps)))
+    throw new Error(`instructions cannot be counted, because callgrind finds no symbols in ${process.execPath}`);
   if (existsSync(pathOfDump(dumps + 1)))
     throw new Error('the benchmark calls os.getPriority, which --instructions reserves to mark where counting begins and ends');
   const file = openSync(pathOfDump(dumps), 'r');
@@ -44,7 +45,7 @@ function instructionsOf(batch: () => unknown): number {
   closeSync(file);
   const from = head.subarray(0, length).indexOf('\nsummary: ');
   const [, total] = /^\nsummary: (\d+)/.exec(head.toString('latin1', from, from + 40)) ?? [];
-  if (total === undefined) throw new Error('the dump of callgrind has no summary');
+  if (total === undefined) throw new Error("callgrind's output file has no summary line with the instruction count");
   return Number(total);
 }
 
