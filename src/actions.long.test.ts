@@ -42,8 +42,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const git = (...words: string[]) =>
-  execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@t', ...words], { cwd: work, encoding: 'utf8' }).trim();
+const git = (...args: string[]) =>
+  execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@t', ...args], { cwd: work, encoding: 'utf8' }).trim();
 
 function write(path: string, content: string) {
   mkdirSync(dirname(resolve(folder, path)), { recursive: true });
@@ -98,8 +98,7 @@ function bash(script: string, variables: Record<string, string> = {}): Promise<{
   );
 }
 
-const measure = (words: string) =>
-  bash(ofAction('measure both'), { GATE_ARGUMENTS: words, GATE_BASE: 'HEAD^1', GATE_NAME: 'go' });
+const measure = (args: string) => bash(ofAction('measure both'), { GATE_ARGUMENTS: args, GATE_BASE: 'HEAD^1', GATE_NAME: 'go' });
 
 test.skipIf(lacks('actionlint'))('actionlint accepts every workflow, and how it uses the action', () => {
   cpSync(join(ROOT, '.github'), join(work, '.github'), { recursive: true });
@@ -117,12 +116,12 @@ describe('the action', () => {
     ['pnpm-lock.yaml', 'pnpm', '10.0.0', 'install --frozen-lockfile'],
     ['yarn.lock', 'yarn', '1.22.22', 'install --frozen-lockfile'],
     ['yarn.lock', 'yarn', '4.9.0', 'install --immutable'],
-  ])('installs beside %s above the project, with %s %s', async (lockFile, manager, version, words) => {
+  ])('installs beside %s above the project, with %s %s', async (lockFile, manager, version, args) => {
     commit({ [lockFile]: '', 'packages/a/package.json': '{}' });
     write(`bin/${manager}`, `#!/bin/sh\nif [ "$1" = --version ]; then echo ${version}; else echo "$*" "$(ls)"; fi`);
     chmodSync(join(folder, 'bin', manager), 0o755);
     const { out } = await bash(`cd packages/a; ${ofAction('install the packages')}`);
-    expect(out).toMatch(new RegExp(`^${words} [^]*${lockFile}`));
+    expect(out).toMatch(new RegExp(`^${args} [^]*${lockFile}`));
   });
 
   test('gates a project without package.json, and keeps the text and the exit code', async () => {

@@ -34,8 +34,8 @@ function copyOfExample(): string {
   return copy;
 }
 
-async function windtunnel(...words: string[]) {
-  const running = folder.start(words, { cwd: folder.path });
+async function windtunnel(...args: string[]) {
+  const running = folder.start(args, { cwd: folder.path });
   return { code: (await running.ended).code, output: running.out() + running.err() };
 }
 
@@ -65,11 +65,11 @@ test.skipIf(missing !== undefined)(
       "services: { api: { deploy: { replicas: 1 } }, mailer: { image: 'node:26-bookworm-slim', profiles: [mail], init: true, command: sleep 600 } }";
     writeFileSync(join(copyOfExample(), "it's $more.yaml"), extra);
     mkdirSync(join(folder.path, 'load'));
-    const words = ['init', 'load/shop.scenario.ts', '--compose', 'shop/compose.yaml', '--compose', "shop/it's $more.yaml"];
-    const written = await windtunnel(...words, '--compose-profile', 'mail');
+    const args = ['init', 'load/shop.scenario.ts', '--compose', 'shop/compose.yaml', '--compose', "shop/it's $more.yaml"];
+    const written = await windtunnel(...args, '--compose-profile', 'mail');
     expect(written).toEqual({ code: 0, output: expect.stringMatching(/for api, db, mailer\n.*asks api for \/healthz/) });
     const source = readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8');
-    expect(await windtunnel(...words)).toEqual({ code: 1, output: expect.stringContaining('nothing is overwritten') });
+    expect(await windtunnel(...args)).toEqual({ code: 1, output: expect.stringContaining('nothing is overwritten') });
     expect(readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8')).toBe(source);
     writeFileSync(join(folder.path, 'shop/compose.override.yaml'), extra);
     const alone = await windtunnel('init', 'alone.scenario.ts', '--compose', 'shop/compose.yaml');

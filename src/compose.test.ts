@@ -50,9 +50,9 @@ function service(name: string): Service {
 }
 
 function invocationOf(name: string, command: CommandDefinition): Invocation {
-  const [word, ...words] = service(name).command?.map((each) => withDefaults(each)) ?? [];
+  const [word, ...args] = service(name).command?.map((each) => withDefaults(each)) ?? [];
   expect({ node, run }[String(word)]).toBe(command);
-  return parseInvocation(command, words);
+  return parseInvocation(command, args);
 }
 
 const option = (invocation: Invocation, name: string) => invocation.options[name] as string;
@@ -115,16 +115,16 @@ test('what is mounted is here, or a volume of its own', () => {
 
 describe('the nodes', () => {
   test.each(NODES)('%s is started as `windtunnel node` understands it', (id) => {
-    const words = invocationOf(id, node);
-    expect(words.positionals).toEqual([]);
-    expect(option(words, 'id')).toBe(id);
-    expect(option(words, 'data')).toBe('/data');
+    const invocation = invocationOf(id, node);
+    expect(invocation.positionals).toEqual([]);
+    expect(option(invocation, 'id')).toBe(id);
+    expect(option(invocation, 'data')).toBe('/data');
     expect(service(id).volumes).toEqual([`${id}:/data`]);
     const others = NODES.filter((other) => other !== id);
     const grpcPort = (other: string) => option(invocationOf(other, node), 'listen').replace('0.0.0.0:', '');
-    expect(listOption(words, 'peer')).toEqual(others.map((other) => `${other}=${other}:${grpcPort(other)}`));
+    expect(listOption(invocation, 'peer')).toEqual(others.map((other) => `${other}=${other}:${grpcPort(other)}`));
     // Containers use names, and clients outside use published ports.
-    expect(listOption(words, 'advertise')).toEqual(
+    expect(listOption(invocation, 'advertise')).toEqual(
       NODES.map((other) => {
         const inside = grpcPort(other);
         const outside = published(other).get(inside);
@@ -141,27 +141,29 @@ describe('the nodes', () => {
 });
 
 test('the harness runs a scenario on all of them, and only when it is asked to', async () => {
-  const words = invocationOf('harness', run);
-  const system = systemOf(words);
+  const invocation = invocationOf('harness', run);
+  const system = systemOf(invocation);
   expect(system).toEqual({
     kind: 'external',
     endpoints: NODES.map((id) => `${id}:7401`),
     httpEndpoints: NODES.map((id) => `${id}:7404`),
     protocol: 'windtunnel',
   });
-  const [scenario] = await loadScenarios(words.positionals, join(ROOT, 'scenarios'));
+  const [scenario] = await loadScenarios(invocation.positionals, join(ROOT, 'scenarios'));
   if (scenario === undefined) throw new Error('it names no scenario');
   expect(withOverrides(scenario, { system }).system).toMatchObject({ ...system });
-  expect(tracesOf(words, {})).toMatchObject({ destination: { kind: 'otlp', url: expect.stringContaining('//jaeger:4318') } });
+  expect(tracesOf(invocation, {})).toMatchObject({
+    destination: { kind: 'otlp', url: expect.stringContaining('//jaeger:4318') },
+  });
   expect(service('harness').profiles).toEqual(['load']);
   // Without Jaeger, spans would be lost and the run would be invalid.
   expect(Object.keys(service('harness').depends_on ?? {})).toEqual([...NODES, 'jaeger', 'prometheus']);
-  const results = option(words, 'results');
+  const results = option(invocation, 'results');
   expect(service('harness').volumes).toEqual([`results:${results}`]);
 });
 
 describe('Prometheus', () => {
-  const words = service('prometheus').command ?? [];
+  const args = service('prometheus').command ?? [];
   const config = read('dashboards/prometheus/prometheus.yml') as {
     scrape_configs: { job_name: string; static_configs: { targets: string[] }[] }[];
     rule_files: string[];
@@ -174,13 +176,13 @@ describe('Prometheus', () => {
   test('reads the configuration and the rules of this checkout, and keeps exemplars', () => {
     const [mount] = service('prometheus').volumes ?? [];
     const [here = '', there = ''] = mount?.split(':') ?? [];
-    const path = words.find((word) => word.startsWith('--config.file='))?.split('=')[1] ?? '';
+    const path = args.find((word) => word.startsWith('--config.file='))?.split('=')[1] ?? '';
     expect(path.startsWith(`${there}/`)).toBe(true);
     expect(join(here, path.slice(there.length + 1))).toBe('dashboards/prometheus/prometheus.yml');
     expect(config.rule_files).toEqual(['rules/*.yml']);
-    expect(words).toContain('--enable-feature=exemplar-storage');
+    expect(args).toContain('--enable-feature=exemplar-storage');
     // Prometheus only scrapes. Nobody may write to it.
-    expect(words.filter((word) => word.includes('receiver') || word.includes('lifecycle') || word.includes('admin'))).toEqual([]);
+    expect(args.filter((word) => word.includes('receiver') || word.includes('lifecycle') || word.includes('admin'))).toEqual([]);
   });
 
   test('scrapes the nodes where they serve HTTP', () => {

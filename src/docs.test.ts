@@ -156,20 +156,20 @@ const commands = new Map((await publicCommands()).map((command) => [command.name
 
 describe('commands', () => {
   const lines = [...PAGES, ...globSync('docs/**/*.yml', { cwd: ROOT })].flatMap((file) =>
-    commandsIn(readRepositoryFile(file)).map(([name = '', ...words]) => ({
+    commandsIn(readRepositoryFile(file)).map(([name = '', ...args]) => ({
       file,
       name,
-      words,
-      line: [name, ...words].join(' '),
+      args,
+      line: [name, ...args].join(' '),
     })),
   );
 
-  test.each(lines.filter(({ name }) => !/^(help|--help|--version)$/.test(name)))('$file: $line', async ({ name, words }) => {
+  test.each(lines.filter(({ name }) => !/^(help|--help|--version)$/.test(name)))('$file: $line', async ({ name, args }) => {
     const command = commands.get(name);
     if (command === undefined) throw new Error(`there is no command '${name}'`);
     const { positionals, options } = parseInvocation(
       command,
-      words.filter((word) => word !== '--help'),
+      args.filter((word) => word !== '--help'),
     );
     const shipped = await listScenarios(join(ROOT, 'scenarios'));
     if (name === 'run') expect(shipped).toEqual(expect.arrayContaining(positionals.filter((word) => /^[a-z-]+$/.test(word))));
@@ -188,9 +188,9 @@ describe('commands', () => {
     for (const name of ['baseline', '20260101T000000Z-unversioned'])
       cpSync(join(ROOT, 'results/baseline'), join(project, block.file, 'results', name), { recursive: true });
     expect(commandsIn(block.text)).not.toEqual([]);
-    for (const words of commandsIn(block.text)) {
-      const { code, out, err } = await inFolderOf(block, () => windtunnelHere(...words));
-      expect(code, `${words.join(' ')}\n${out}${err}`).toBe(0);
+    for (const args of commandsIn(block.text)) {
+      const { code, out, err } = await inFolderOf(block, () => windtunnelHere(...args));
+      expect(code, `${args.join(' ')}\n${out}${err}`).toBe(0);
     }
   });
 });

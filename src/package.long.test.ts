@@ -45,8 +45,8 @@ let url: string;
 let warnings: string;
 
 const run = promisify(execFile);
-const npm = (cwd: string, ...words: string[]) =>
-  run('npm', [...words, '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=warn'], { cwd });
+const npm = (cwd: string, ...args: string[]) =>
+  run('npm', [...args, '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=warn'], { cwd });
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-package-'));
@@ -79,19 +79,19 @@ function put(name: string, text: string): void {
   writeFileSync(join(project, name), text);
 }
 
-function git(...words: string[]): void {
-  execFileSync('git', words, { cwd: project });
+function git(...args: string[]): void {
+  execFileSync('git', args, { cwd: project });
 }
 
 /** @throws Error if the project does not compile */
-function checkTypes(...words: string[]): void {
-  execFileSync(join(ROOT, 'node_modules', '.bin', 'tsc'), ['-p', project, ...words], { stdio: ['ignore', 'inherit', 'inherit'] });
+function checkTypes(...args: string[]): void {
+  execFileSync(join(ROOT, 'node_modules', '.bin', 'tsc'), ['-p', project, ...args], { stdio: ['ignore', 'inherit', 'inherit'] });
 }
 
 /** Runs an installed command in the project with the given version of Node. */
-async function windtunnel(version: string, ...words: readonly string[]) {
+async function windtunnel(version: string, ...args: readonly string[]) {
   const node = nodeOf(version);
-  const running = start(words, {
+  const running = start(args, {
     node,
     program: join(project, INSTALLED, 'bin', 'windtunnel.js'),
     cwd: project,
@@ -170,8 +170,8 @@ test('an install from a git URL has the same files as the tarball, and runs', as
   // A commit of the working tree, so that uncommitted changes count.
   const repository = join(folder, 'repository.git');
   execFileSync('git', ['init', '--quiet', '--bare', repository]);
-  const ofRoot = (...words: string[]) =>
-    execFileSync('git', ['--git-dir', repository, '--work-tree', ROOT, ...words], { cwd: ROOT });
+  const ofRoot = (...args: string[]) =>
+    execFileSync('git', ['--git-dir', repository, '--work-tree', ROOT, ...args], { cwd: ROOT });
   ofRoot('add', '--all', '.');
   ofRoot('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'all');
   const other = join(folder, 'other');
@@ -258,8 +258,8 @@ test('what is missing is named, and how to get it', async () => {
 
 test('cluster up --tls makes its certificates without a further install', async () => {
   const data = join(folder, 'cluster');
-  const words = ['cluster', 'up', '--tls', '--nodes', '1', '--data', data, '--port', String(await freePortRow(2))];
-  const cluster = start(words, {
+  const args = ['cluster', 'up', '--tls', '--nodes', '1', '--data', data, '--port', String(await freePortRow(2))];
+  const cluster = start(args, {
     node: nodeOf('24.15.0'),
     program: join(project, INSTALLED, 'bin', 'windtunnel.js'),
     cwd: project,

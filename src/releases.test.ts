@@ -122,8 +122,8 @@ describe.each(RELEASES)('the release %s', (release) => {
   test.each([
     ['compare', ['latest', 'latest']],
     ['history', []],
-  ])('%s reads its results, and prints every field that it printed', async (command, words) => {
-    const today = JSON.parse(await printed(command, ...words, '--results', results, '--format', 'json')) as { refused?: unknown };
+  ])('%s reads its results, and prints every field that it printed', async (command, args) => {
+    const today = JSON.parse(await printed(command, ...args, '--results', results, '--format', 'json')) as { refused?: unknown };
     expect(today.refused ?? []).toEqual([]);
     const fields = new Set(fieldsOf(today));
     expect(fieldsOf(readJson(join(kept, 'printed', `${command}.json`))).filter((field) => !fields.has(field))).toEqual([]);

@@ -40,8 +40,8 @@ async function startAgents(): Promise<string[]> {
   return ['--agents', agents.map((agent) => /agent on (\S+);/.exec(agent.err())?.[1]).join(), '--agent-token-file', token];
 }
 
-const run = (file: string, words: readonly string[] = [], env = {}) =>
-  folder.start(['run', file, '--results', join(folder.path, 'results'), ...words], { env });
+const run = (file: string, args: readonly string[] = [], env = {}) =>
+  folder.start(['run', file, '--results', join(folder.path, 'results'), ...args], { env });
 
 /** A busy machine may make a run invalid (96). Its counts hold all the same. */
 async function resultOf(running: Running, codes = [0, 96]): Promise<ScenarioResult> {
@@ -54,8 +54,8 @@ const countOf = ({ steps = [] }: ScenarioResult, name: string) =>
 
 test.skipIf(!isInstalled).for(['generators', 'agents'])("with two %s, the shop's counts equal ours", async (where) => {
   const shop = await startShop();
-  const words = where === 'agents' ? [...(await startAgents()), '--generators', '1'] : ['--generators', '2'];
-  const result = await resultOf(run(SCENARIO, words, { SHOP: shop.address }));
+  const args = where === 'agents' ? [...(await startAgents()), '--generators', '1'] : ['--generators', '2'];
+  const result = await resultOf(run(SCENARIO, args, { SHOP: shop.address }));
   const counts = await shop.counts();
   expect(result.instrument.generators?.map(({ started }) => started)).toEqual([30, 25]);
   expect(counts).toEqual({

@@ -58,7 +58,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
 
   const agents = () => cluster.members.filter(({ id }) => id.startsWith('agent-')).map(({ endpoint }) => endpoint);
   const load = (duration: string): Running => {
-    const words = [
+    const args = [
       '--agents',
       agents().join(','),
       '--agent-token-file',
@@ -66,7 +66,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
       '--results',
       join(folder, 'results'),
     ];
-    return start(['http', 'http://server:8080/', '--rate', '100', '--duration', duration, ...words]);
+    return start(['http', 'http://server:8080/', '--rate', '100', '--duration', duration, ...args]);
   };
   const numberOf = (agent: string) => known(agents().indexOf(agent) + 1, 'it is one of them');
 

@@ -54,8 +54,8 @@ export default defineScenario({
 const ORDER = `import { Ajv } from 'ajv';
 export const isOrder = new Ajv().compile({ type: 'object', properties: { total: { const: 42 } }, required: ['total'] });`;
 
-const exec = (command: string, words: readonly string[], cwd = ROOT) =>
-  promisify(execFile)(command, words, { cwd, maxBuffer: 1 << 24 });
+const exec = (command: string, args: readonly string[], cwd = ROOT) =>
+  promisify(execFile)(command, args, { cwd, maxBuffer: 1 << 24 });
 
 describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed package', { timeout: 300_000 }, () => {
   const cleanup = new AsyncDisposableStack();
@@ -64,15 +64,15 @@ describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed
   let namespace: TestNamespace;
   let address: string;
 
-  function windtunnel(words: readonly string[], kubeconfig = cluster.kubeconfig): Running {
+  function windtunnel(args: readonly string[], kubeconfig = cluster.kubeconfig): Running {
     const program = join(project, 'node_modules/@windtunnel/harness/bin/windtunnel.js');
     rmSync(join(project, 'results'), { recursive: true, force: true });
-    runs.push(start(words, { cwd: project, program, env: { KUBECONFIG: kubeconfig } }));
+    runs.push(start(args, { cwd: project, program, env: { KUBECONFIG: kubeconfig } }));
     return runs.at(-1) as Running;
   }
   const on = (agents: number, image = IMAGE) =>
     `--on=kubernetes --namespace=${namespace.name} --agents=${agents} --agent-image=${image} --agent-cpu=700m`.split(' ');
-  const http = (...words: string[]) => ['http', `http://${address}/`, '--rate=10', '--duration=5m', ...words];
+  const http = (...args: string[]) => ['http', `http://${address}/`, '--rate=10', '--duration=5m', ...args];
   const result = () => readRun(join(project, 'results', readdirSync(join(project, 'results'))[0] ?? 'nothing was written'));
   const agentPods = async () => JSON.parse(await namespace.kubectl('get', 'pods', AGENTS, '--output=json')).items as V1Pod[];
   const left = (kinds: string) => namespace.kubectl('get', kinds, AGENTS, '--output=name');
@@ -145,8 +145,8 @@ describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed
     // Nothing listens there, in the cluster's own network.
     const late = `127.0.0.1:1/agent:${randomUUID()}`;
     const options = ['service-account=tester', 'pull-secret=login', 'toleration=pool=load:NoSchedule', 'annotation=team=shop'];
-    const words = http('--warmup=4m', ...on(1, late), ...options.map((option) => `--agent-${option}`));
-    const run = windtunnel(words, await namespace.kubeconfigWith(rules));
+    const args = http('--warmup=4m', ...on(1, late), ...options.map((option) => `--agent-${option}`));
+    const run = windtunnel(args, await namespace.kubeconfigWith(rules));
     await run.printed(/cannot be pulled/);
     const socket = join(dirname(cluster.kubeconfig), 'containerd.sock');
     await exec('ctr', ['--address', socket, '--namespace=k8s.io', 'images', 'tag', `docker.io/library/${IMAGE}`, late]);

@@ -60,9 +60,9 @@ const STANDS_IN_FOR_JAEGER = `
 let environment: Readonly<Record<string, string>> = ports;
 let files: readonly string[] = ['docker-compose.yml'];
 
-function compose(...words: string[]): string {
+function compose(...args: string[]): string {
   const [name, ...first] = program as readonly [string, ...string[]];
-  return execFileSync(name, [...first, '--project-name', PROJECT, ...files.flatMap((file) => ['--file', file]), ...words], {
+  return execFileSync(name, [...first, '--project-name', PROJECT, ...files.flatMap((file) => ['--file', file]), ...args], {
     cwd: ROOT,
     encoding: 'utf8',
     env: { ...process.env, ...environment },

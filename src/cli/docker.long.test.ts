@@ -46,8 +46,8 @@ async function remains(scenario: string): Promise<string[]> {
 
 describe.skipIf(engine === undefined)('containers as a target', () => {
   const folder = scenarioFolder('docker');
-  const launch = (path: string, ...words: string[]) =>
-    folder.start(['run', path, '--target', 'docker', '--results', join(folder.path, 'results'), ...words]);
+  const launch = (path: string, ...args: string[]) =>
+    folder.start(['run', path, '--target', 'docker', '--results', join(folder.path, 'results'), ...args]);
 
   test(
     'faults of containers and of links are proven, what cannot be had is skipped with its reason, and nothing is left',

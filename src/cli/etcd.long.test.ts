@@ -80,8 +80,8 @@ function scenarioFile(seconds: number, faults: readonly Fault[] = []): string {
   return path;
 }
 
-function launch(path: string, ...words: string[]): Running {
-  const run = start(['run', path, '--results', join(folder, 'results'), ...words], {
+function launch(path: string, ...args: string[]): Running {
+  const run = start(['run', path, '--results', join(folder, 'results'), ...args], {
     // Except for the temporary folder, none of these variables may reach the servers. They would
     // change the servers or separate them.
     env: { TMPDIR: folder, ETCD_NAME: 'somebody-else', NO_PROXY: '*', HTTP_PROXY: 'http://127.0.0.1:1' },

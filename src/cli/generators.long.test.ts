@@ -16,9 +16,9 @@ function scenarioFile(loads: string): string {
   );
 }
 
-async function run(...words: string[]) {
+async function run(...args: string[]) {
   const results = join(folder.path, 'results');
-  const command = folder.start(['run', ...words, '--results', results]);
+  const command = folder.start(['run', ...args, '--results', results]);
   const { code } = await command.ended;
   const written = await readRun(join(results, readdirSync(results)[0] ?? 'nothing was written'));
   return {

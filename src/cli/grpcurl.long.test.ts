@@ -27,8 +27,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-function grpcurl(...words: string[]): string {
-  const { status, stdout, stderr } = spawnSync('grpcurl', ['-plaintext', ...words], { encoding: 'utf8' });
+function grpcurl(...args: string[]): string {
+  const { status, stdout, stderr } = spawnSync('grpcurl', ['-plaintext', ...args], { encoding: 'utf8' });
   expect(stderr).toBe('');
   expect(status).toBe(0);
   return stdout;

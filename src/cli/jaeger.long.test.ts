@@ -31,9 +31,9 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
     rmSync(own, { recursive: true });
   });
 
-  async function run(words: readonly string[], service: string) {
+  async function run(args: readonly string[], service: string) {
     const results = join(folder.path, 'results');
-    const running = folder.start([...words, '--results', results], { env: { OTEL_SERVICE_NAME: service } });
+    const running = folder.start([...args, '--results', results], { env: { OTEL_SERVICE_NAME: service } });
     await running.ended;
     const [result] = (await folder.resultOf(results)).scenarios;
     return { printed: running.out() + running.err(), traces: result?.traces };

@@ -42,8 +42,8 @@ function scenarioFile(duration: string, faultAt = '2s'): string {
 
 const begin = (duration: string, faultAt?: string) => show('run', scenarioFile(duration, faultAt));
 
-async function show(...words: string[]): Promise<{ run: Running; address: string }> {
-  const run = start([...words, '--ui', '--results', results]);
+async function show(...args: string[]): Promise<{ run: Running; address: string }> {
+  const run = start([...args, '--ui', '--results', results]);
   running.push(run);
   await run.printed(/live page: http:\S+\n/);
   return { run, address: /live page: (\S+)\n/.exec(run.err())?.[1] ?? '' };
@@ -136,8 +136,8 @@ describe('before anything is run', () => {
     await new Promise<void>((listening) => holder.listen(0, '127.0.0.1', listening));
     try {
       const { port } = holder.address() as AddressInfo;
-      for (const words of [['run', scenarioFile('5s')], ['bench']]) {
-        const { code, err } = await windtunnel(...words, '--ui', String(port), '--results', results);
+      for (const args of [['run', scenarioFile('5s')], ['bench']]) {
+        const { code, err } = await windtunnel(...args, '--ui', String(port), '--results', results);
         expect(err).toContain(`the page cannot be served at 127.0.0.1:${port}: another program listens there`);
         expect(code).toBe(1);
       }

@@ -20,9 +20,9 @@ function needs(program: string, { skip }: TestContext): void {
   skip();
 }
 
-async function recorded(...words: string[]) {
+async function recorded(...args: string[]) {
   const results = join(folder.path, 'results');
-  const run = folder.start([...words, '--results', results]);
+  const run = folder.start([...args, '--results', results]);
   await run.ended;
   const result = known((await folder.resultOf(results)).scenarios[0], run.out());
   const base = dirname(globSync(join(results, '*', 'run.json'))[0] ?? '');
@@ -43,9 +43,9 @@ const API = `
 import { appendFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
-const ask = (...words) => new Promise((resolve, reject) => {
+const ask = (...args) => new Promise((resolve, reject) => {
   const socket = connect(process.env.REDIS.split(':')[1], '127.0.0.1').on('error', reject).on('close', () => reject(new Error('closed')));
-  socket.write('*' + words.length + '\\r\\n' + words.map((word) => '$' + word.length + '\\r\\n' + word + '\\r\\n').join(''));
+  socket.write('*' + args.length + '\\r\\n' + args.map((word) => '$' + word.length + '\\r\\n' + word + '\\r\\n').join(''));
   socket.once('data', (bytes) => { resolve(String(bytes)); socket.destroy(); });
 });
 function priceOfEverything() { let sum = 0; for (let at = 0; at < 3e6; at++) sum += Math.sqrt(at); return sum; }

@@ -10,12 +10,12 @@ import { start, windtunnel } from './testing/windtunnel.ts';
 const cwd = mkdtempSync(join(tmpdir(), 'windtunnel-screen-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
-async function load(words: string[], env = {}) {
+async function load(args: string[], env = {}) {
   let requests = 0;
   const server = await httpServer((_, response) => response.writeHead(++requests % 10 === 0 ? 503 : 200).end('busy'));
   onTestFinished(() => server.close());
   // A generator counts as late after 1/40 of the timeout. Those warnings would push other lines off the screen.
-  const run = start(['http', server.address, '-n', '100', '--timeout', '5m', ...words], {
+  const run = start(['http', server.address, '-n', '100', '--timeout', '5m', ...args], {
     cwd,
     env: { WINDTUNNEL_VERBOSE: '', ...env },
   });

@@ -173,8 +173,8 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
     };
     commit('base');
     commit('head');
-    const words = ['--base=HEAD~1', '--benchmarks=off', '--scenarios=./shop.cjs', '--window=1s', '--budget=10m'];
-    const gate = folder.start(['gate', ...words], { cwd: repository.folder });
+    const args = ['--base=HEAD~1', '--benchmarks=off', '--scenarios=./shop.cjs', '--window=1s', '--budget=10m'];
+    const gate = folder.start(['gate', ...args], { cwd: repository.folder });
     const sides = () => new Set(readFileSync(seen, 'utf8').trim().split('\n'));
     await vi.waitFor(
       () => expect(sides(), gate.err()).toEqual(new Set(['base api 10.77.0.11', 'head api 10.77.0.11'])),

@@ -97,17 +97,17 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
   });
   afterAll(() => engine.stop());
 
-  const start = (words: string[], env = engine.env) => folder.start(words, { before: engine.onClient, env });
+  const start = (args: string[], env = engine.env) => folder.start(args, { before: engine.onClient, env });
   const remains = async () => {
     const lists = [['ps', '--all'], ['volume', 'ls'], ['network', 'ls', '--filter', 'type=custom'], ['images']];
-    const printed = await Promise.all(lists.map((words) => engine.docker(...words, '--quiet')));
+    const printed = await Promise.all(lists.map((args) => engine.docker(...args, '--quiet')));
     return printed.flatMap((list) => list.split('\n')).filter((id) => !images.includes(id));
   };
 
   test('containers get their files and faults, beside another run; the guard cleans up', async () => {
     const forwarded = { DOCKER_HOST: `unix://${engine.socket}`, TESTCONTAINERS_HOST_OVERRIDE: ENGINE_ADDRESS };
-    const words = ['--seed=1', '--links=on', '--results', join(folder.path, 'first')];
-    const first = start(['run', writeScenario('links', load('10m')), ...words], forwarded);
+    const args = ['--seed=1', '--links=on', '--results', join(folder.path, 'first')];
+    const first = start(['run', writeScenario('links', load('10m')), ...args], forwarded);
     await first.printed(UNDER_LOAD);
     const published = await engine.docker('ps', '--format', '{{.Ports}}');
     expect(published.split('\n').map((line) => line.split(':')[0])).toEqual([ENGINE_ADDRESS, ENGINE_ADDRESS]);
@@ -190,7 +190,7 @@ const isHere = problem === undefined && socket !== undefined && (await enginePla
 if (!isHere) process.stderr.write('\n!!! SKIPPED: a run in a container was NOT tested: it needs an engine on this machine\n\n');
 
 test.skipIf(!isHere)("a run in a container, with the engine's socket mounted, reaches the containers beside it", async () => {
-  const docker = (...words: string[]) => execFileSync('docker', words, { encoding: 'utf8' }).trim();
+  const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' }).trim();
   const mounts = [`${socket}:/var/run/docker.sock`, `${folder.path}:${folder.path}`];
   const sources = [CHECKOUT, realpathSync(join(CHECKOUT, 'node_modules'))].map((path) => `${path}:${path}:ro`);
   const before = ['docker', 'run', '--rm', '--hostname=job', ...[...mounts, ...sources].map((each) => `--volume=${each}`), image];

@@ -38,9 +38,9 @@ function project(files: Readonly<Record<string, string | Buffer>>): string {
 function load(files: Readonly<Record<string, string | Buffer>>, type?: 'module' | 'commonjs'): unknown {
   const folder = project({ 'package.json': JSON.stringify({ type }), ...files });
   writeFileSync(join(root, 'program.mjs'), PROGRAM);
-  const words = ['--throw-deprecation', join(root, 'program.mjs'), join(folder, 'main.ts')];
+  const args = ['--throw-deprecation', join(root, 'program.mjs'), join(folder, 'main.ts')];
   const env = { ...process.env, NODE_COMPILE_CACHE: join(root, 'cache'), NODE_OPTIONS: '' };
-  const lines = execFileSync(process.execPath, words, { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+  const lines = execFileSync(process.execPath, args, { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
   const [main, thread] = lines.trim().split('\n');
   expect(thread).toBe(main);
   return JSON.parse(main ?? '');

@@ -44,7 +44,7 @@ async function up(...options: string[]): Promise<Running & { port: number }> {
   return { ...cluster, port };
 }
 
-const query = (...words: string[]) => windtunnelHere('query', '--data', folder, '--timeout', '30s', ...words);
+const query = (...args: string[]) => windtunnelHere('query', '--data', folder, '--timeout', '30s', ...args);
 
 async function rows(sql: string): Promise<unknown[][]> {
   const { code, out, err } = await query('--json', sql);
@@ -121,7 +121,7 @@ test('an operator chooses who leads, and a node that is asked to end hands over 
   const cluster = await up();
   const before = leaderOf(cluster.out());
   const [heir = '', other = ''] = ['n1', 'n2', 'n3'].filter((node) => node !== before);
-  const transfer = (...words: string[]) => windtunnelHere('cluster', 'transfer', '--data', folder, ...words);
+  const transfer = (...args: string[]) => windtunnelHere('cluster', 'transfer', '--data', folder, ...args);
   const moved = await transfer(heir);
   expect(moved).toMatchObject({ code: 0, err: '' });
   const term = Number(new RegExp(`^${heir} leads in term (\\d+)\n$`).exec(moved.out)?.[1]);
@@ -138,8 +138,8 @@ test('an operator chooses who leads, and a node that is asked to end hands over 
 
 test('a cluster grows by a node that lost its data, and shrinks by its leader, under load', async () => {
   const cluster = await up('--nodes', '4', '--voters', '3');
-  const change = (...words: string[]) => windtunnel('cluster', ...words, '--data', folder);
-  const refusal = (...words: string[]) => windtunnelHere('cluster', ...words, '--data', folder);
+  const change = (...args: string[]) => windtunnel('cluster', ...args, '--data', folder);
+  const refusal = (...args: string[]) => windtunnelHere('cluster', ...args, '--data', folder);
   expect(await refusal('promote', 'n4')).toMatchObject({ code: 1, err: expect.stringContaining('add it first') as string });
   await query('create table t (a)');
   const over = new AbortController();
@@ -214,11 +214,11 @@ test('with --tls everything is encrypted, and only clients with the token get in
 }, 120_000);
 
 test('a node that others can reach refuses to start without TLS', async () => {
-  const words = ['node', '--id', 'n1', '--cluster', 'c', '--http', '127.0.0.1:0', '--data', join(folder, 'n1')];
-  const { code, err } = await windtunnel(...words, '--listen', '0.0.0.0:0');
+  const args = ['node', '--id', 'n1', '--cluster', 'c', '--http', '127.0.0.1:0', '--data', join(folder, 'n1')];
+  const { code, err } = await windtunnel(...args, '--listen', '0.0.0.0:0');
   expect(code).toBe(1);
   expect(err).toMatch(/0\.0\.0\.0:0 can be reached from other machines.*--tls-cert.*--insecure/);
-  const insecure = start([...words, '--listen', '0.0.0.0:0', '--insecure']);
+  const insecure = start([...args, '--listen', '0.0.0.0:0', '--insecure']);
   running.push(insecure);
   await insecure.printed(/"listening"/);
 }, 60_000);

@@ -10,8 +10,8 @@ import type { Gate } from '../../harness/result/gate.ts';
 import { isRunning, startTimeOf } from '../../runtime/process-identity.ts';
 import { start } from '../testing/windtunnel.ts';
 
-async function gateIn(cwd: string, words: readonly string[], env: Record<string, string> = {}) {
-  const running = start(['gate', '--base', 'HEAD', '--format', 'json', ...words], { cwd, env });
+async function gateIn(cwd: string, args: readonly string[], env: Record<string, string> = {}) {
+  const running = start(['gate', '--base', 'HEAD', '--format', 'json', ...args], { cwd, env });
   await running.ended;
   expect(running.out(), running.err()).not.toBe('');
   const gate = JSON.parse(running.out()) as Gate;
@@ -27,9 +27,9 @@ function repositoryOf(base: string, head: string): GatedRepository {
   return repository;
 }
 
-async function gateOf(base: string, head: string, ...words: string[]) {
+async function gateOf(base: string, head: string, ...args: string[]) {
   using repository = repositoryOf(base, head);
-  return await gateIn(repository.folder, words.includes('--command') ? words : ['--command', 'sh run.sh', ...words]);
+  return await gateIn(repository.folder, args.includes('--command') ? args : ['--command', 'sh run.sh', ...args]);
 }
 
 const printing = (...lines: string[]) => lines.map((line) => `echo 'Benchmark${line}'`).join('\n');

@@ -20,10 +20,10 @@ afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 /** Folders that gates left behind. Those of running gates do not count. */
 const leftovers = () => abandonedFolders().filter((path) => path.includes('windtunnel-gate-'));
 
-async function gate(repository: GatedRepository, ...words: string[]) {
+async function gate(repository: GatedRepository, ...args: string[]) {
   // A separate compile cache for Node, to see what stays in it.
   const env = { NODE_COMPILE_CACHE: join(repository.folder, 'compile-cache') };
-  const running = start(['gate', '--format', 'json', '--seed', '1', ...words], { cwd: repository.folder, env });
+  const running = start(['gate', '--format', 'json', '--seed', '1', ...args], { cwd: repository.folder, env });
   const { code } = await running.ended;
   const result = running.out() === '' ? undefined : gateSchema.parse(JSON.parse(running.out()));
   return { code, err: running.err(), result: result as Gate };
@@ -99,10 +99,10 @@ test('the first benchmarks run on the code of BASE, built there, and a profile n
     "import { addUp } from '../built.mjs'; export default { prepare: () => ({ benchmarks: [{ name: 'add', operation: addUp }] }) };",
   );
   commit();
-  const words = ['--base', 'HEAD~1', '--prepare', 'cp source.mjs built.mjs'];
-  const without = await gate(repository, ...words);
+  const args = ['--base', 'HEAD~1', '--prepare', 'cp source.mjs built.mjs'];
+  const without = await gate(repository, ...args);
   expect([without.code, without.result.subjects, without.result.added]).toEqual([0, [], ['sums/add']]);
-  const { code, result } = await gate(repository, ...words, '--suites', 'head', '--cpu-profile');
+  const { code, result } = await gate(repository, ...args, '--suites', 'head', '--cpu-profile');
   expect(code).toBe(94);
   expect(result.subjects[0]).toMatchObject({ id: 'sums/add', verdict: 'slower' });
   expect(result.subjects[0]?.grown?.[0]?.name).toBe('addUp built.mjs');
@@ -166,8 +166,8 @@ test('an acceptance that cannot be read is named, before anything is measured', 
 
 describe('scenarios', () => {
   const scenario = ['--base', 'HEAD', '--benchmarks', 'off', '--window', '4s'];
-  const here = (words: readonly string[], env: Record<string, string> = {}) =>
-    start(['gate', '--format', 'json', '--seed', '1', '--results', folder, ...scenario, ...words], { env });
+  const here = (args: readonly string[], env: Record<string, string> = {}) =>
+    start(['gate', '--format', 'json', '--seed', '1', '--results', folder, ...scenario, ...args], { env });
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'gated-scenarios-'));
@@ -213,8 +213,8 @@ describe('scenarios', () => {
     write(1);
     // Far more than a busy machine adds to both sides.
     write(30);
-    const words = ['--base', 'HEAD~1', '--benchmarks', 'off', '--scenarios', './shop.cjs', '--budget', '30s'];
-    const { result } = await gate(repository, ...words);
+    const args = ['--base', 'HEAD~1', '--benchmarks', 'off', '--scenarios', './shop.cjs', '--budget', '30s'];
+    const { result } = await gate(repository, ...args);
     const { base, head, first, reason = '' } = known(result.subjects[0], 'p50 is judged');
     if (first.rounds.length === 0 && /cut short by the budget|the generator|the instrument/.test(reason)) {
       process.stderr.write(`\n!!! SKIPPED: the gate of a project's service was NOT judged: ${reason}\n\n`);

@@ -30,10 +30,10 @@ async function serve(listener: RequestListener): Promise<string> {
 }
 
 async function windtunnel(
-  ...words: string[]
+  ...args: string[]
 ): Promise<{ code: number | null; out: string; err: string; scenario: ScenarioResult }> {
   const results = mkdtempSync(join(folder, 'results-'));
-  const running = start([...words, '--results', results, '--traces', 'off'], { cwd: folder });
+  const running = start([...args, '--results', results, '--traces', 'off'], { cwd: folder });
   const { code } = await running.ended;
   const [only = 'no result'] = readdirSync(results);
   const [scenario] = (await readRun(join(results, only))).scenarios as [ScenarioResult];
@@ -62,8 +62,8 @@ test(
       request.on('data', (body: string) => seen.push(`${request.method} ${request.headers['content-type']} ${body}`));
       request.on('end', () => response.end('ok'));
     });
-    const words = ['http', url, '-d', '{"name": "tea"}', '--rate', '20', '--duration', '3s', '--write', 'tea.scenario.ts'];
-    const first = await windtunnel(...words);
+    const args = ['http', url, '-d', '{"name": "tea"}', '--rate', '20', '--duration', '3s', '--write', 'tea.scenario.ts'];
+    const first = await windtunnel(...args);
     expect(first.err).toContain(`POST ${url}: 20 requests a second for 3s.`);
     expect(first.err).toContain('wrote tea.scenario.ts; run it again: npx --no-install windtunnel run ./tea.scenario.ts');
     expect(seen).toEqual(Array.from({ length: 60 }, () => 'POST application/json {"name": "tea"}'));

@@ -37,8 +37,8 @@ function huntIn(results: string) {
 }
 
 test('a hunt finds a planted bug, shrinks it to its fault, and leaves a file that repeats it', { timeout: 400_000 }, async () => {
-  const words = ['--faults=pause,crash', '--duration=10s', '--shrink=15s', '--repeats=1', '--seed=7', '--save=bug.scenario.ts'];
-  const hunting = folder.start(['hunt', write('forgets'), ...words], { cwd: folder.path });
+  const args = ['--faults=pause,crash', '--duration=10s', '--shrink=15s', '--repeats=1', '--seed=7', '--save=bug.scenario.ts'];
+  const hunting = folder.start(['hunt', write('forgets'), ...args], { cwd: folder.path });
   expect((await hunting.ended).code, hunting.err()).toBe(95);
 
   const { path, tries, failure } = huntIn(join(folder.path, 'results'));

@@ -20,8 +20,8 @@ if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: ${problem}, so w
 const BUILD_MS = 600_000;
 const TAG = `windtunnel-test:${randomUUID()}`;
 
-const docker = async (...words: string[]) => {
-  const { stdout, stderr } = await promisify(execFile)('docker', words);
+const docker = async (...args: string[]) => {
+  const { stdout, stderr } = await promisify(execFile)('docker', args);
   return (stdout + stderr).trim();
 };
 
@@ -39,8 +39,8 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
   workload: { kind: 'function', run: async () => void (await fetch('${url}/' + encodeURIComponent(${text}))) },
 } } };`;
 
-  async function windtunnel(...words: string[]) {
-    const running = start(words, { cwd: root });
+  async function windtunnel(...args: string[]) {
+    const running = start(args, { cwd: root });
     return { code: (await running.ended).code, out: running.out(), all: running.out() + running.err() };
   }
   const run = (file: string) => windtunnel('run', file, '--agents', agent, '--agent-token-file', 'token');
@@ -140,9 +140,9 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
     [['load/pg.ts'], 1, "load/pg.ts imports 'pg', which is not installed"],
     [['--package', 'pg'], 1, "--package takes the name of a package that is installed here, not 'pg'"],
     [['--tag', 'My Agent'], 1, "--tag takes a name such as registry.example/agent:1, not 'My Agent'"],
-  ])('%j is refused', async (words, code, message) => {
+  ])('%j is refused', async (args, code, message) => {
     writeTree(root, { 'load/pg.ts': `import 'pg';` });
-    expect(await windtunnel('image', ...words)).toMatchObject({ code, all: expect.stringContaining(message) });
+    expect(await windtunnel('image', ...args)).toMatchObject({ code, all: expect.stringContaining(message) });
   });
 });
 
@@ -151,8 +151,8 @@ async function nameless(name: string): Promise<string[]> {
   const ids = await docker('image', 'ls', '--quiet', '--filter=dangling=true', '--filter=label=windtunnel.image');
   const found: string[] = [];
   for (const id of ids.split('\n').filter(Boolean)) {
-    const words = ['run', '--rm', '--network=none', '--entrypoint=cat', id, `/node_modules/${name}/package.json`];
-    if ((await docker(...words).catch(() => '')).includes(name)) found.push(id);
+    const args = ['run', '--rm', '--network=none', '--entrypoint=cat', id, `/node_modules/${name}/package.json`];
+    if ((await docker(...args).catch(() => '')).includes(name)) found.push(id);
   }
   return found;
 }

@@ -25,8 +25,8 @@ function typeCheck(path: string): void {
   execFileSync(join(ROOT, 'node_modules/.bin/tsc'), [...options, ...types, path], { cwd: folder, stdio: 'pipe' });
 }
 
-async function windtunnelIn(cwd: string, ...words: string[]) {
-  const running = start(words, { cwd });
+async function windtunnelIn(cwd: string, ...args: string[]) {
+  const running = start(args, { cwd });
   const { code } = await running.ended;
   return { code, out: running.out(), err: running.err() };
 }

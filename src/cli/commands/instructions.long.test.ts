@@ -40,8 +40,8 @@ const LIMIT_MS = 900_000;
 
 const ASYNCHRONOUS = `export default { name: 'later', prepare: () => ({ benchmarks: [{ name: 'parse', operation: async () => JSON.parse('[1]') }] }) };`;
 
-async function windtunnel(repository: GatedRepository, words: string[], env: Record<string, string> = {}) {
-  const running = start(words, { cwd: repository.folder, env });
+async function windtunnel(repository: GatedRepository, args: string[], env: Record<string, string> = {}) {
+  const running = start(args, { cwd: repository.folder, env });
   const { code } = await running.ended;
   return { code, out: running.out(), err: running.err() };
 }
@@ -97,9 +97,9 @@ describe.each(['a mock', ...(isReal ? ['valgrind'] : [])])('with %s', (counter) 
 
 test.each([['micro'], ['gate', '--base', 'HEAD'], ['gate', '--validate']])(
   '%s says that valgrind is missing',
-  async (...words) => {
+  async (...args) => {
     using repository = new GatedRepository();
-    const { code, err } = await windtunnel(repository, [...words, '--instructions'], { PATH: repository.folder });
+    const { code, err } = await windtunnel(repository, [...args, '--instructions'], { PATH: repository.folder });
     expect([code, err]).toEqual([1, expect.stringContaining('--instructions needs valgrind on the PATH')]);
   },
 );

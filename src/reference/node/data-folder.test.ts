@@ -109,10 +109,10 @@ describe('lock', () => {
       await openDataFolder({ path: ${JSON.stringify(join(base, 'data'))}, clusterId: 'c1', nodeId: 'n1' })
         .then(() => console.log('opened'), (error) => console.log(error.code));
       process.stdin.resume();`;
-    const words = ['--input-type=module-typescript', '-e', program];
+    const args = ['--input-type=module-typescript', '-e', program];
     const child = spawn(
       wrapper[0] ?? process.execPath,
-      wrapper.length > 0 ? [...wrapper.slice(1), process.execPath, ...words] : words,
+      wrapper.length > 0 ? [...wrapper.slice(1), process.execPath, ...args] : args,
       { stdio: ['pipe', 'pipe', 'inherit'] },
     );
     const [output] = (await once(child.stdout, 'data')) as [Buffer];

@@ -73,8 +73,8 @@ test.runIf(hasOpenssl)('openssl verifies the certificates strictly', () => {
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'ca.pem'), made.ca);
   writeFileSync(join(cwd, 'node.pem'), made.cert);
-  const verify = (...words: string[]) =>
-    spawnSync('openssl', ['verify', '-x509_strict', '-CAfile', 'ca.pem', ...words, 'node.pem'], { cwd, encoding: 'utf8' });
+  const verify = (...args: string[]) =>
+    spawnSync('openssl', ['verify', '-x509_strict', '-CAfile', 'ca.pem', ...args, 'node.pem'], { cwd, encoding: 'utf8' });
   expect(verify('-purpose', 'sslserver', '-verify_ip', '127.0.0.1').stdout).toBe('node.pem: OK\n');
   expect(verify('-purpose', 'sslclient', '-verify_hostname', 'localhost').stdout).toBe('node.pem: OK\n');
   expect(verify('-verify_ip', '127.0.0.2').stderr).toContain('IP address mismatch');

@@ -39,9 +39,9 @@ async function start(checkout: string, folder: string, count: number) {
   const nodes = Array.from({ length: count }, (_, at) => `n${at + 1}`).map((id, at, ids) => {
     const peers = ids.flatMap((peer, its) => (peer === id ? [] : [`--peer=${peer}=127.0.0.1:${ports[its]}`]));
     const listen = [`--listen=127.0.0.1:${ports[at]}`, `--http=127.0.0.1:${ports[count + at]}`];
-    const words = ['node', `--id=${id}`, `--cluster=${CLUSTER_ID}`, `--data=${join(folder, id)}`, '--exit-with-parent'];
+    const args = ['node', `--id=${id}`, `--cluster=${CLUSTER_ID}`, `--data=${join(folder, id)}`, '--exit-with-parent'];
     const program = join(checkout, 'bin/windtunnel.js');
-    const child = spawn(process.execPath, [program, ...words, ...listen, ...peers], { stdio: ['pipe', 'pipe', 'inherit'] });
+    const child = spawn(process.execPath, [program, ...args, ...listen, ...peers], { stdio: ['pipe', 'pipe', 'inherit'] });
     const [said, exited] = [once(child.stdout.resume(), 'data'), once(child, 'close')];
     return { said, end: (signal: NodeJS.Signals) => (child.kill(signal), exited) };
   });
