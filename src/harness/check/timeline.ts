@@ -1,4 +1,4 @@
-// Prepares the operations of one partition for the search.
+// Builds the input of the linearizability search from the operations of one independent part of a history, such as one key.
 
 import type { Machine, Model } from './model.ts';
 import type { Operation } from './operation.ts';

@@ -55,7 +55,9 @@ export async function validateInstructions(options: InstructionsValidationOption
     const count = async (by: number) => {
       const answer = await countInstructions({ project, file: CORPUS_FILE, name }, { seed: by, clock, signal });
       if (answer.is === 'counted') return answer;
-      throw new ContestError(`${name} cannot be counted: ${answer.is === 'failed' ? answer.error : answer.is}`);
+      throw new ContestError(
+        `the instructions of the benchmark ${name} cannot be counted: ${answer.is === 'failed' ? answer.error : answer.is}`,
+      );
     };
     const counts = new Map<number, Promise<InstructionCount>>();
     return (by: number) => known(counts.get(by) ?? counts.set(by, count(by)).get(by), 'it was set');

@@ -78,7 +78,7 @@ async function written(path: string): Promise<string> {
   return readSavedText(path);
 }
 
-/** Returns the command's environment, changed so that cargo and Python do not run the same code on both sides. */
+/** Returns the command's environment, changed so that Rust and Python benchmarks of BASE and HEAD each run their own code. */
 function environmentOf(project: string): NodeJS.ProcessEnv {
   // With a shared target folder, cargo would reuse the build of one side for the other.
   const { CARGO_TARGET_DIR: _, CARGO_BUILD_TARGET_DIR: __, ...environment } = process.env;

@@ -54,7 +54,7 @@ const FUNCTIONS: Readonly<Record<HistoryModel, Readonly<Record<string, Verb>>>> 
 interface Seen {
   readonly usages: ReadonlyMap<string, Usage>;
   readonly reads: readonly Usage[];
-  /** Usage of the history's functions other than reads. */
+  /** How the history uses each operation type (`:f`) other than reads. */
   readonly others: readonly Usage[];
   /** Shapes of the results of reads. */
   readonly answered: ReadonlySet<Shape>;

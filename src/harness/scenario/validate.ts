@@ -114,8 +114,8 @@ export const scenario = options(
 /**
  * Checks what a scenario module exported, and fills in defaults.
  * @param origin file or scenario name for messages
- * @param module the file, which workloads with functions need
- * @param basedOn the file that has the system, if `module` is a variant
+ * @param module path of the scenario's file, from which generators import the functions of workloads
+ * @param basedOn path of the scenario file that defines the system, if `module` refers to one with `basedOn`
  * @throws ScenarioError with all problems
  */
 export function validateScenario(value: unknown, origin: string, module?: string, basedOn?: string): ValidScenario {

@@ -22,9 +22,9 @@ export interface RequestTimes {
   index?: number | undefined;
   committedMs?: number | undefined;
   appliedMs?: number | undefined;
-  /** Entries in the same transaction. */
+  /** Number of log entries that the store applied in one transaction, including this request's. */
   appliedEntries?: number | undefined;
-  /** When a read was allowed. */
+  /** Time at which Raft allowed the read to run. */
   readyMs?: number | undefined;
 }
 

@@ -207,7 +207,7 @@ export class RaftCore {
     return role.name === 'leader' ? role.followers : new Map();
   }
 
-  /** The configuration after an entry that this node has applied and not forgotten. */
+  /** Returns the cluster configuration as of a log index. The entry must be applied, and not yet compacted. */
   configurationAt(index: number): Configuration {
     return this.#state.log.configurationAt(index);
   }

@@ -11,7 +11,7 @@ export function exitOf(run: JudgedRun): Run['exit'] {
   return { code: reasons[0]?.exitCode ?? EXIT.passed, reasons: reasons.flatMap((reason) => describeRunReason(reason) ?? []) };
 }
 
-/** Returns the sentence for one reason of a run. Undefined if another reason already says the same. */
+/** Describes one reason for a run's exit code. Returns undefined if another reason already says the same. */
 export function describeRunReason(found: RunReason): string | undefined {
   switch (found.kind) {
     case 'scenario': {

@@ -36,7 +36,11 @@ export class MountCopies {
     this.#engine = engine;
   }
 
-  /** Copies the mounts that need a copy. Mounts of the same place share a copy. @throws LaunchError */
+  /**
+   * Copies the mounts that a container could change or that the Docker engine's machine lacks (see `#needsCopy`). Mounts
+   * with the same source share a copy.
+   * @throws LaunchError
+   */
   add(mounts: readonly HostMount[]): Promise<void> {
     return (this.#copying = this.#copying.then(async () => {
       const needs = await Promise.all(mounts.map((mount) => this.#needsCopy(mount)));

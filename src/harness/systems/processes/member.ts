@@ -94,8 +94,8 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
   }
 
   /**
-   * Runs a step of the service, and returns a sentence for the proof. Returns undefined if the service has no such
-   * step.
+   * Runs the service's `setup`, `join` or `leave` step, and returns a sentence that a fault can report as evidence of its
+   * effect. Returns undefined if the service has no such step.
    * @throws LaunchError
    */
   async runStep(name: 'setup' | 'join' | 'leave'): Promise<string | undefined> {
