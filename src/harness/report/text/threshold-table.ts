@@ -3,6 +3,7 @@
 import { isAboutFailures } from '../../result/evidence.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { ScenarioResult, ThresholdResult } from '../../result/schema.ts';
+import { parseMetric } from '../../scenario/thresholds.ts';
 import { NO_SUCCESS } from '../../verdict/default-thresholds.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import type { Emoji, Marker, Tone } from './blocks/block.ts';
@@ -93,7 +94,9 @@ export function thresholdNote(result: ThresholdResult): string | undefined {
 
 function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
   if (untimed === undefined) return undefined;
-  const [what, why] = metricNameOf(metric) === 'first_event' ? ['stream', 'had no event'] : ['operation', 'failed'];
+  // The table of figures counts the failures of the warm-up too, so say why this count can be lower.
+  const failed = parseMetric(metric).tags.phase === undefined ? 'failed after the warm-up' : 'failed';
+  const [what, why] = metricNameOf(metric) === 'first_event' ? ['stream', 'had no event'] : ['operation', failed];
   return `${plural(untimed, what)} ${why}, and ${untimed === 1 ? 'has' : 'have'} no time`;
 }
 

@@ -59,7 +59,7 @@ export class Replies {
       this.#keptBytes += message.length + OVERHEAD_BYTES;
       if (this.#keptBytes > maxBytes)
         throw new FrameError(
-          `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; set the option 'replies' to end the call after fewer replies`,
+          `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; set the option 'replies' to end the call after fewer replies, or raise maxAnswerBytes`,
           true,
         );
       this.#kept.push(message);

@@ -12,7 +12,10 @@ export interface GrpcTransportOptions {
   readonly proto?: string;
   /** Folders to search for imported .proto files, before the file's own folder and the working directory. */
   readonly importPaths?: readonly string[];
-  /** Connections from each generator to each endpoint. Default: one, or as many as calls need. */
+  /**
+   * Connections from each generator to each endpoint. A call uses the least busy one, so calls that do not overlap all use
+   * the same. Default: one, or as many as calls need.
+   */
   readonly connections?: number;
   /** Enables TLS. `true` trusts the default certificate authorities. Default false. */
   readonly tls?: boolean | TlsOptions;

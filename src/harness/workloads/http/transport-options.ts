@@ -20,7 +20,10 @@ export interface HttpTransportOptions {
   readonly tls?: TlsOptions;
   /** Path of a unix socket to connect to, whatever host a URL names. Cannot be combined with `proxy`. */
   readonly socketPath?: string;
-  /** IP addresses to use instead of DNS, by 'host:port' or 'host'. Certificates must still match the host. */
+  /**
+   * IP addresses to use instead of DNS, by 'host:port' or 'host'. Certificates must still match the host. With `proxy`, this
+   * applies only to the proxy's host, because the proxy looks up all others.
+   */
   readonly hosts?: Readonly<Record<string, string>>;
   /** URL of an HTTP proxy, with name and password if it needs them. HTTPS and HTTP/2 use a tunnel. */
   readonly proxy?: string;
