@@ -75,7 +75,7 @@ describe('mutants', () => {
 
   test('a text that is not there, or there twice, is refused; line breaks do not matter', () => {
     expect(() => changed('a', 'one two', 'three', '')).toThrow(MutantError);
-    expect(() => changed('a', 'one two one', 'one', '')).toThrow(/found 2 times/);
+    expect(() => changed('a', 'one two one', 'one', '')).toThrow(/but matches 2/);
     expect(changed('a', 'if (a)\n    return b;', 'if (a) return b;', '$&')).toBe('$&');
   });
 });

@@ -118,7 +118,7 @@ describe('commands', () => {
     writer.varint(0);
     writer.text('select 1');
     writer.varint(2 ** 40);
-    expect(() => decodeCommand(writer.finish())).toThrow('count');
+    expect(() => decodeCommand(writer.finish())).toThrow('declares 1099511627776 items');
   });
 
   const good: Command = { clientId: 'c', sequence: 5, oldestPending: 3, sql: 'select 1', params: [] };

@@ -128,7 +128,7 @@ describe('applying', () => {
   test('an entry that is no command stops the machine, and leaves the database as it was', () => {
     write('create table t (a)');
     expect(() => applyAll(command('insert into t values (1)'), Uint8Array.from([7, 7]))).toThrow('version 7');
-    expect(() => write('insert into t values (2)')).toThrow('failed before');
+    expect(() => write('insert into t values (2)')).toThrow('after an earlier failure');
     reopen();
     expect(machine.appliedIndex).toBe(1);
     expect(rows('select * from t')).toEqual([]);
