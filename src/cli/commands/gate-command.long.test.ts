@@ -83,7 +83,7 @@ test.each([
     FINE,
     `if [ -e ran ]; then ${printing('B 1 1 ns/op')}; else touch ran; ${FINE}; fi`,
     1,
-    /reported 'A' before/,
+    /reported the benchmark 'A' in an earlier round/,
   ],
   ['has its first benchmark in HEAD', 'echo PASS', FINE, 0, /^$/],
 ])('a command that %s', async (_, base, head, code, reason) => {
