@@ -73,6 +73,11 @@ export const httpTransportOptions = {
       z.string(MUST_BE_ADDRESS).refine((address) => isIP(address) !== 0, MUST_BE_ADDRESS),
       'must be an object of IP addresses',
     )
+    .check(({ value, issues }) => {
+      // A URL never matches a host, so the load would go to the address from DNS.
+      for (const key of Object.keys(value).filter((each) => each.includes('/')))
+        issues.push({ code: 'custom', input: key, path: [key], message: "has a URL as its key: write 'host' or 'host:port'" });
+    })
     .optional(),
   proxy: proxy.optional(),
 };

@@ -219,6 +219,10 @@ describe.each(['loads.a.workload', 'clients.http'])('the options of %s', (path) 
       ".proxy must have '/', '?' and '#' percent-encoded in its name and password, not 'http://***@127.0.0.1'",
     ],
     [{ proxy, socketPath }, ' must not have both proxy and socketPath'],
+    [
+      { hosts: { 'http://shop.test': '127.0.0.1' } },
+      ".hosts['http://shop.test'] has a URL as its key: write 'host' or 'host:port'",
+    ],
     [{ hosts: { 'shop.test': 'localhost' } }, ".hosts['shop.test'] must be an IP address, not 'localhost'"],
     [{ socketPath: ' ' }, ".socketPath must be the path of a unix socket, not ' '"],
     [{ connections: 0 }, '.connections must be a whole number from 1 to 10,000, not 0'],
