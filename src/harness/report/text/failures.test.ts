@@ -106,6 +106,17 @@ test.for([
   expect(failureRows({ configuration: {}, errors: [], failures, faults, casualties } as never)[0]?.sample).toBe(advice);
 });
 
+test.each([
+  { loads: { a: { workload: { kind: 'http', proxy: 'http://127.0.0.1:3128' } } } },
+  { loads: { a: { workload: { kind: 'function' } } }, clients: { http: { proxy: 'http://127.0.0.1:3128' } } },
+])('a refused connection of a load with a proxy is blamed on the proxy: %#', (configuration) => {
+  const rows = failureRows({ configuration, errors: [], faults: [], failures: [failure('a', 2), failure('b', 1)] });
+  expect(rows.map(({ sample }) => sample)).toEqual([
+    'nothing listens there: does the proxy run?',
+    'nothing listens there: does the service run?',
+  ]);
+});
+
 test("the timeout of a flow's request is not blamed on operationTimeout, because its message names the limit", () => {
   const message = 'the stream did not end within 1.00s; to wait longer, raise the option timeout of the call';
   const failures = [failure('a', 1, { code: 'deadline-exceeded', message })];

@@ -82,6 +82,8 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
     return `${LATE} ${option} (${formatDuration(limitMs)}): raise it if responses may take longer`;
   }
+  if (code === 'ECONNREFUSED' && usesProxy(load, configuration))
+    return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
   if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
   if (UNTRUSTED.test(code)) return TRUST;
@@ -94,7 +96,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     // Add the name of the HTTP status only if the service sent no message, because a message says more.
     ...(sample === undefined ? [name] : []),
     ...(isRedirect ? ['a redirect to a login page means that the session is not accepted'] : []),
-    ...(isRedirect && !isInFlow ? ['followRedirects (-L) follows others, and expectStatus accepts them'] : []),
+    ...(isRedirect && !isInFlow ? ['followRedirects (-L) follows redirects, and expectStatus accepts them'] : []),
     ...(isInFlow ? ['run --once shows each request and response'] : []),
   ];
   return parts.length === 0 ? undefined : parts.join('; ');
@@ -112,6 +114,15 @@ function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Ci
 function timeoutOf(load: string | undefined, { loads }: ScenarioResult['configuration']): number | undefined {
   type Loads = Partial<Record<string, { readonly workload?: { readonly timeoutMs?: number } }>>;
   return load === undefined ? undefined : (loads as Loads | undefined)?.[load]?.workload?.timeoutMs;
+}
+
+/** Whether a load's HTTP requests go through a proxy, so that it connects to the proxy and not to the service. */
+function usesProxy(load: string | undefined, { loads, clients }: ScenarioResult['configuration']): boolean {
+  type Loads = Partial<Record<string, { readonly workload?: { readonly kind?: string; readonly proxy?: string } }>>;
+  const workload = (loads as Loads | undefined)?.[load ?? '']?.workload;
+  const options =
+    workload?.kind === 'function' ? (clients as { readonly http?: { readonly proxy?: string } } | undefined)?.http : workload;
+  return options?.proxy !== undefined;
 }
 
 /** Describes a load's most frequent error, such as 'ECONNREFUSED: connect ECONNREFUSED 127.0.0.1:3000'. */

@@ -18,7 +18,7 @@ export function redirectedLoads({ network = [], loads = [] }: Pick<ScenarioResul
       .map(({ place, count }) => (endings.length === 1 ? place : `${place} (${formatCount(count)})`));
     const where = `${places.join(', ')}${endings.length > MAX_NAMED ? ' and elsewhere' : ''}`;
     return [
-      `${requests === 1 ? 'the request' : share}${loads.length > 1 ? ` of ${load}` : ''} ended at ${where}, and the outcome there was counted; a login page means that the session is not accepted`,
+      `${requests === 1 ? 'the request' : share}${loads.length > 1 ? ` of ${load}` : ''} ended at ${where}, and the outcome there was counted; if that is a login page, the session is not accepted`,
     ];
   });
 }
