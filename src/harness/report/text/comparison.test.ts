@@ -125,8 +125,15 @@ describe('the text', () => {
     expect(text.indexOf('✗ regression')).toBeLessThan(text.indexOf('actor/tell '));
     expect(text.indexOf('actor/tell ')).toBeLessThan(text.indexOf('actor/ask '));
     expect(text).not.toContain('breaker/execute');
-    expect(text).toContain('5 other times without a clear change: --all lists them');
+    expect(text).toContain('4 other times without a clear change, and 1 time that cannot be compared: --all lists them');
     expect(renderComparison(comparison(), { colour: false, width: 100, all: true })).toContain('breaker/execute');
+  });
+
+  test('a time that cannot be compared is not counted as unchanged', () => {
+    const measurements = [time('actor/ask', 'same', 1.01), time('raft/new', 'incomparable', 10)];
+    expect(renderComparison(comparison({ measurements }), { colour: false, width: 100 })).toContain(
+      '1 other time without a clear change, and 1 time that cannot be compared: --all lists them',
+    );
   });
 
   test('several results stand side by side, as ratios to the first', () => {

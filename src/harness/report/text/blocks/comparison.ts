@@ -1,6 +1,6 @@
 // The blocks of a comparison of two results.
 
-import { formatBytes } from '../../../../runtime/numbers.ts';
+import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import type { Allocation, Comparison, Measurement } from '../../../result/comparison.ts';
 import {
   byEffect,
@@ -105,11 +105,16 @@ function allOtherTimes(others: readonly Measurement[]): Block[] {
 function largestOtherTimes(others: readonly Measurement[]): Block[] {
   const unclear = others.filter((each) => each.verdict === 'inconclusive' && effectOf(each) > MIN_UNCLEAR_EFFECT);
   const largest = byEffect(unclear).slice(0, MAX_UNCLEAR);
-  const hidden = others.length - largest.length;
+  const incomparable = others.filter(({ verdict }) => verdict === 'incomparable').length;
+  const unchanged = others.length - largest.length - incomparable;
+  const hidden = [
+    ...(unchanged === 0 ? [] : [`${plural(unchanged, 'other time')} without a clear change`]),
+    ...(incomparable === 0 ? [] : [`${plural(incomparable, 'time')} that cannot be compared`]),
+  ];
   return [
     timesTable('the largest of the other differences, none of them clear', largest),
     GAP,
-    paragraph(hidden === 0 ? '' : `${hidden} other times without a clear change: --all lists them`, { tone: 'faint' }),
+    paragraph(hidden.length === 0 ? '' : `${hidden.join(', and ')}: --all lists them`, { tone: 'faint' }),
   ];
 }
 
