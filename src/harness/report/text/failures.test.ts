@@ -110,7 +110,8 @@ test.each([
   { loads: { a: { workload: { kind: 'http', proxy: 'http://127.0.0.1:3128' } } } },
   { loads: { a: { workload: { kind: 'function' } } }, clients: { http: { proxy: 'http://127.0.0.1:3128' } } },
 ])('a refused connection of a load with a proxy is blamed on the proxy: %#', (configuration) => {
-  const rows = failureRows({ configuration, errors: [], faults: [], failures: [failure('a', 2), failure('b', 1)] });
+  const stepFailures = 'clients' in configuration ? [failure('a', 2)] : [];
+  const rows = failureRows({ configuration, errors: [], faults: [], stepFailures, failures: [failure('a', 2), failure('b', 1)] });
   expect(rows.map(({ sample }) => sample)).toEqual([
     'nothing listens there: does the proxy run?',
     'nothing listens there: does the service run?',

@@ -82,7 +82,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
     return `${LATE} ${option} (${formatDuration(limitMs)}): raise it if responses may take longer`;
   }
-  if (code === 'ECONNREFUSED' && usesProxy(load, configuration))
+  if (code === 'ECONNREFUSED' && usesProxy(load, scenario))
     return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
   if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
@@ -117,12 +117,11 @@ function timeoutOf(load: string | undefined, { loads }: ScenarioResult['configur
 }
 
 /** Whether a load's HTTP requests go through a proxy, so that it connects to the proxy and not to the service. */
-function usesProxy(load: string | undefined, { loads, clients }: ScenarioResult['configuration']): boolean {
-  type Loads = Partial<Record<string, { readonly workload?: { readonly kind?: string; readonly proxy?: string } }>>;
-  const workload = (loads as Loads | undefined)?.[load ?? '']?.workload;
-  const options =
-    workload?.kind === 'function' ? (clients as { readonly http?: { readonly proxy?: string } } | undefined)?.http : workload;
-  return options?.proxy !== undefined;
+function usesProxy(load: string | undefined, { configuration: { loads, clients }, stepFailures = [] }: Circumstances): boolean {
+  type Options = { readonly proxy?: string } | undefined;
+  const workload = (loads as Partial<Record<string, { readonly workload?: Options }>> | undefined)?.[load ?? '']?.workload;
+  const isFlow = stepFailures.some((each) => each.load === load);
+  return (isFlow ? (clients as { readonly http?: Options } | undefined)?.http : workload)?.proxy !== undefined;
 }
 
 /** Describes a load's most frequent error, such as 'ECONNREFUSED: connect ECONNREFUSED 127.0.0.1:3000'. */
