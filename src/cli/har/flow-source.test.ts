@@ -135,6 +135,19 @@ test('a form is submitted from its page, with only what the user changed', () =>
   ]);
 });
 
+test.for([
+  ['<p>Hello', true],
+  ['<form method=post action=/login><input name=u></form>', false],
+] as const)('after a redirect to the page %s, expecting that the form is gone is %s', ([answer, isGone]) => {
+  const { lines } = flowOf(
+    ['GET /', { answer: '<form method=post action=/login><input name=u></form>' }],
+    ['POST /login', { body: [FORM, 'u=ann'], status: 302, sets: { location: '/' } }],
+    ['GET /', { answer }],
+  );
+  expect(lines[1]).toContain("expectRedirect: '/'");
+  expect(lines[1]?.includes('expectFormGone: true')).toBe(isGone);
+});
+
 test('a password is left out whatever its field is called, and wherever it is sent', () => {
   const { source } = flowOf(
     ['GET /', { answer: '<form method=post><input type=PASSWORD name=p></form><input type=password id=x>' }],

@@ -73,8 +73,8 @@ export function submitSource(
   const known = fieldNamesOf(form);
   const changed = known.flatMap((name) => changeOf(name, recorded, values, sourceOf));
   const added = sent.filter(({ name }) => !known.includes(name) && !defaults.some(([key]) => key === name));
-  // Without a redirect, the only sign of success is that the form is gone.
-  const isGone = visit.chain.length === 1 && visit.text !== '' && !isShownAgain(form, formsOf(visit));
+  // A redirect is no proof of success, because a refused form may lead to the same address.
+  const isGone = visit.text !== '' && !isShownAgain(form, formsOf(visit));
   const options: Field[] = [
     ...first,
     ...choiceOf(
