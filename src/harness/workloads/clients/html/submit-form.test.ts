@@ -70,7 +70,7 @@ test('a multipart form is sent as such, with an empty part for a file that was n
 test.each([
   [{ txet: 'a' }, {}, 'FORM_NOT_FOUND', "edit: the page /a/page has no form with the field 'txet'"],
   [{}, { form: 'login' }, 'FORM_NOT_FOUND', "has no form 'login'"],
-  [{}, { button: 'Delete' }, 'FORM_NOT_FOUND', "has no form with the button 'Delete'"],
+  [{}, { button: 'Delete' }, 'FORM_NOT_FOUND', "has no form with the button 'Delete'; the buttons are 'Show', 'Save it'"],
   [{ token: required }, {}, 'VALUE_NOT_FOUND', 'not found: token (edit: the page /a/page)'],
   [{ text: undefined as never }, {}, 'REQUEST_FAILED', 'form.text must be text'],
 ])('%j with %j fails with %s before anything is sent', async (values, options, code, message) => {

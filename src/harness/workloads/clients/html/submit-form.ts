@@ -135,9 +135,11 @@ export function chooseForm(forms: readonly HtmlForm[], names: readonly string[],
       ` with the field '${missing}'${didYouMean(missing, known) || `; the nearest form has ${known.join(', ') || 'no fields'}`}`,
     );
   }
-  return (
-    complete.find((form) => typeof button !== 'string' || chooseButton(form, button) !== undefined) ??
-    refuse(` with the button '${button}'`)
+  const found = complete.find((form) => typeof button !== 'string' || chooseButton(form, button) !== undefined);
+  if (found !== undefined) return found;
+  const labels = complete.flatMap(submitButtonsOf).flatMap((each) => labelsOf(each).slice(-1));
+  return refuse(
+    ` with the button '${button}'; the buttons are ${labels.map((each) => `'${each}'`).join(', ') || 'unnamed or missing'}`,
   );
 }
 
