@@ -78,3 +78,23 @@ test.for([hasPackets ? 'private' : 'links', ...nightly('links')])(
       expect(existsSync(join(dirname(path), name)), name).toBe(true);
   },
 );
+
+test('a service that does not start is reported with the path of a log that exists', async () => {
+  const file = join(folder.path, 'broken.scenario.ts');
+  writeFileSync(
+    file,
+    `import { processes } from '@windtunnel/harness/scenario';
+    export default {
+      name: '${folder.scenario}',
+      description: 'A service that ends at once.',
+      system: processes({ api: { command: [process.execPath, '-e', 'console.log("no luck"); process.exit(1)'] } }),
+      loads: { users: { executor: 'constant-vus', vus: 1, duration: '1m', workload: { kind: 'http', url: '/' } } },
+    };`,
+  );
+  const results = join(folder.path, 'broken');
+  const command = folder.start(['resilience', file, '--results', results]);
+  expect((await command.ended).code, command.out() + command.err()).toBe(96);
+  const path = join(results, globSync('resilience/*/resilience.json', { cwd: results })[0] ?? 'no result');
+  const { problem } = resilienceSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+  expect(readFileSync(/\/\S+\.log/.exec(problem ?? '')?.[0] ?? `no path in ${problem}`, 'utf8')).toContain('no luck');
+});

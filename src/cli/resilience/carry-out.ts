@@ -3,7 +3,7 @@
 import { realpath, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
-import { systemClock } from '../../runtime/clock.ts';
+import { every, systemClock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { plain } from '../../runtime/plain-text.ts';
 import { freshSeed } from '../../runtime/random.ts';
@@ -40,6 +40,7 @@ export interface ResilienceOrder extends TargetOrder {
 }
 
 const COMMENT_WIDTH = 97;
+const PROGRESS_EVERY_MS = 9_000;
 
 /** Resolves with the exit code. @throws ScenarioError, ConfigurationError before any row has run */
 export async function carryOutResilience(order: ResilienceOrder): Promise<number> {
@@ -83,7 +84,11 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const matrix = await testResilience({
     ...loaded,
     signal,
-    play: (variant, path, durationMs) => playVariant(variant, { folder: join(folder, path), durationMs, seed, clock, signal }),
+    play(variant, path, durationMs) {
+      const line = `  still running: the system starts, and is loaded for ${formatDuration(durationMs)}`;
+      const cancel = every(clock, PROGRESS_EVERY_MS, () => say(line));
+      return playVariant(variant, { folder: join(folder, path), durationMs, seed, clock, signal }).finally(cancel);
+    },
     writeRepeat: repeatWriter(target, folder),
     onProgress: say,
     onMatrix: async (soFar) => void (await keep(resultOf(soFar, 'running'))),

@@ -1,7 +1,7 @@
 // Runs a scenario file with `windtunnel run` in a child process, for commands that make many tries. Each try gets fresh
 // namespaces and leaks nothing into the next one, and a user can repeat a try from its scenario file.
 
-import { readdir, rename, rmdir } from 'node:fs/promises';
+import { readdir, readFile, rename, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
 import { readRun, RUN_FILE } from '../result/files.ts';
@@ -43,6 +43,9 @@ async function collectResult(folder: string): Promise<Run> {
   if (inner !== undefined) {
     for (const name of await readdir(join(folder, inner.name))) await rename(join(folder, inner.name, name), join(folder, name));
     await rmdir(join(folder, inner.name));
+    // Messages in the result name the paths of logs, which have moved too.
+    const text = await readFile(join(folder, RUN_FILE), 'utf8').catch(() => '');
+    if (text.includes(`/${inner.name}/`)) await writeFile(join(folder, RUN_FILE), text.replaceAll(`/${inner.name}/`, '/'));
   }
   return readRun(join(folder, RUN_FILE));
 }

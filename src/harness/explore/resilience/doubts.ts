@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
+import { NO_DEMAND } from '../../faults/disturbance.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { ScenarioData } from '../../scenario/valid-scenario.ts';
 import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';
@@ -38,6 +39,8 @@ export function whyInvalid({ row, result, fault, operations, warmupMs }: RowEvid
   // A replica that ends with an error code was stopped all the same.
   const wasStopped =
     row.failure === 'deploy' && fault.proof.observations.some((each) => each.includes('did not end in good order'));
+  if (!fault.proof.proven && fault.proof.observations.includes(NO_DEMAND))
+    return `\`${row.from}\` sent nothing to \`${row.to}\` before the fault: add a request that uses it, or choose other rows with --only`;
   if (!fault.proof.proven && !wasStopped)
     return `the fault '${fault.kind} ${fault.target}' is not proven: ${fault.proof.observations.join('; ')}`;
   // The delay before a deployment only helps, and needs no proof.

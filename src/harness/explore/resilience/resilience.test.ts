@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { NO_DEMAND } from '../../faults/disturbance.ts';
 import type { Resilience } from '../../result/resilience.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { RESILIENCE_FORMATS } from '../../report/formats/resilience.ts';
@@ -196,6 +197,11 @@ describe('a row is not tested, and the exit code is 96', () => {
       'is not proven',
       'reset',
       { result: (_, fault) => ({ faults: [{ ...fault, proof: { proven: false, observations: ['none'] } }] }) },
+    ],
+    [
+      'sent nothing to `db` before the fault: add a request that uses it',
+      'slow',
+      { result: (_, fault) => ({ faults: [{ ...fault, proof: { proven: false, observations: [NO_DEMAND] } }] }) },
     ],
     ['failed before the fault', 'reset', { respond: (r) => r.run > 0 && FAILS }],
     ['api-1 ended', 'reset', { result: () => ({ casualties: [ended(100)] }) }],

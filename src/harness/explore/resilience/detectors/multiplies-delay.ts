@@ -31,7 +31,7 @@ export const multipliesDelay: WeaknessDetector = {
           label: `${usual} -> ${fails ? 'fails after ' : ''}${slow} (${factor}x the delay)`,
           sentence: `\`${name}\` multiplies delay: ${delay} on each round trip to \`${row.to}\` costs it ${factor} times that.`,
           evidence: [
-            `the median request took ${usual} before, and ${slow} with the delay`,
+            `the median request took ${usual} before, and ${slow} in the first half of the delay`,
             ...(fails ? [describeFailures(early)] : []),
           ],
           certainty: factor < 2 * limit ? 'possible' : 'likely',

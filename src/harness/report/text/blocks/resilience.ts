@@ -36,7 +36,7 @@ export interface WeaknessGroup {
 }
 
 /** Heading of the column with the weaknesses that belong to no operation. */
-const MEMBERS = 'members';
+const MEMBERS = 'the service itself';
 /** Limit for an operation's name in the matrix of a narrow terminal. */
 const MAX_NAME_LENGTH = 30;
 const TONES: Readonly<Record<ShownCell['mark'], Tone | undefined>> = {
