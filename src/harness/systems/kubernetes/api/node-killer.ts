@@ -28,6 +28,7 @@ export interface KillerPlan extends Shell {
 /**
  * The killer pod's script. It reads lines 'SIGNAL CONTAINER', and prints for each line the number of processes that got the
  * signal. It uses only shell built-ins. The processes are stopped first, so that no process can react to another one's death.
+ * They are counted at that step, because the kernel kills the others as soon as the container's process 1 dies.
  * CRI-O's monitor, conmon, is skipped: it has the container's id in its cgroup too.
  */
 const SCRIPT = `while read -r signal id; do
@@ -37,8 +38,9 @@ const SCRIPT = `while read -r signal id; do
       case $line in *conmon*) ;; *"$id"*) pids="$pids \${process#/proc/}"; break ;; esac
     done <"$process/cgroup"
   done
-  [ "$signal" != KILL ] || kill -s STOP $pids
+  [ "$signal" != KILL ] || signal=STOP
   for pid in $pids; do kill -s "$signal" "$pid" && count=$((count + 1)); done
+  [ "$signal" != STOP ] || kill -s KILL $pids
   echo "$count"
 done 2>/dev/null`;
 
