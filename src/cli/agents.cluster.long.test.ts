@@ -49,6 +49,9 @@ export default defineScenario({
     },
   },
   faults: [{ kind: 'crash', target: 'api-1', at: '5s', duration: '2s' }],
+  // The Service sends requests to the dead pod until kube-proxy has heard of the crash.
+  recovery: '6s',
+  thresholds: { 'operations_failed{phase:baseline}': ['rate<0.01'] },
 });`;
 
 const ORDER = `import { Ajv } from 'ajv';
