@@ -6,6 +6,7 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync, wri
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { scenarioFolder } from './cli/testing/scenario-folder.ts';
+import { uncomment } from './cli/testing/uncomment.ts';
 import { composeProgram } from './harness/systems/compose/compose-program.ts';
 
 const EXAMPLES = resolve(import.meta.dirname, '../examples');
@@ -41,9 +42,11 @@ async function windtunnel(...args: string[]) {
 
 async function resultOf(scenario: string) {
   const { code, output } = await windtunnel('run', scenario, '--results', 'results');
-  // A busy machine may make the run invalid (96). The proofs say whether that was a fault's doing.
-  expect([0, 96], output).toContain(code);
+  // A busy machine may make the run invalid (96) or slow (99). The proofs say whether that was a fault's doing.
+  expect([0, 96, 99], output).toContain(code);
   const [result] = (await folder.resultOf(join(folder.path, 'results'))).scenarios;
+  const failed = result?.thresholds.filter(({ passed, metric }) => !passed && !metric.startsWith('response_time'));
+  if (code === 99) expect(failed, output).toEqual([]);
   return { result, output, proven: result?.faults.filter(({ proof }) => proof.proven).map(({ kind }) => kind) };
 }
 
@@ -59,7 +62,7 @@ test.skipIf(missing !== undefined)(
 );
 
 test.skipIf(missing !== undefined)(
-  'init --compose writes a scenario that runs, from several files with a profile, and overwrites nothing',
+  'init --compose writes a scenario that runs with its commented faults, from several files with a profile, and overwrites nothing',
   async () => {
     const extra =
       "services: { api: { deploy: { replicas: 1 } }, mailer: { image: 'node:26-bookworm-slim', profiles: [mail], init: true, command: sleep 600 } }";
@@ -74,8 +77,9 @@ test.skipIf(missing !== undefined)(
     writeFileSync(join(folder.path, 'shop/compose.override.yaml'), extra);
     const alone = await windtunnel('init', 'alone.scenario.ts', '--compose', 'shop/compose.yaml');
     expect(alone.output).toContain('shop/compose.override.yaml is left out');
+    expect(uncomment(join(folder.path, 'load/shop.scenario.ts'))).toBe(3);
     const { proven, output } = await resultOf('load/shop.scenario.ts');
-    expect(proven, output).toEqual(['crash']);
+    expect(proven?.toSorted(), output).toEqual(['crash', 'latency', 'partition']);
   },
   TIMEOUT_MS,
 );

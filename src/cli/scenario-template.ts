@@ -146,13 +146,13 @@ ${others(workloadKinds, 6, 'registers', 'set')}
 
   // What goes wrong, and when. Every fault must prove that it happened, or the run is INVALID.
 ${others(faultKinds, 2, 'crash')}
-  faults: [{ kind: 'crash', target: 'leader', at: '5s', duration: '3s' }],
+  faults: [{ kind: 'crash', target: 'leader', at: '4s', duration: '1s' }],
 
-  // Or inject random faults from the mix, planned from the seed of the run.
+  // Random faults from the mix, planned from the seed of the run. They leave room for those above.
   // nemesis: {
   //   mix: [{ kind: 'pause', target: 'leader' }, { kind: 'partition', shape: 'halves' }],
-  //   every: ['4s', '6s'],
-  //   lasts: ['1s', '2s'],
+  //   every: ['2s', '3s'],
+  //   lasts: ['500ms', '1s'],
   // },
 
   // A crossed threshold gives exit code 99. Times are milliseconds, and shares go from 0 to 1. The

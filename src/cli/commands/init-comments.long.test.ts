@@ -1,16 +1,18 @@
-// The code that `init` writes as comments must be valid once a user removes the comment marks.
+// The code that `init` writes as comments must be valid once a user removes the comment marks. init.long.test.ts and
+// src/compose-examples.long.test.ts also run such code.
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
+import { faultsOf } from '../../harness/scenario/nemesis.ts';
+import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { composeProgram } from '../../harness/systems/compose/compose-program.ts';
+import { httpServer } from '../../harness/workloads/testing/servers.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { needing } from '../../runtime/testing/loud-skips.ts';
+import { uncomment } from '../testing/uncomment.ts';
 import { start } from '../testing/windtunnel.ts';
-
-/** Matches the mark of a comment that is code: an option, an element of a list, or the end of an object. */
-const MARK = /(?<=^ *)\/\/ (?= *(\{ \w+:|\w+: [[{'\d]|'[^']+':|\},$))/gm;
 
 async function uncommented(args: string[], services?: object) {
   const folder = makeTemporaryFolder('test');
@@ -19,18 +21,34 @@ async function uncommented(args: string[], services?: object) {
   const running = start(['init', 'my.scenario.ts', ...args], { cwd: folder });
   expect((await running.ended).code, running.err()).toBe(0);
   const path = join(folder, 'my.scenario.ts');
-  const written = readFileSync(path, 'utf8');
-  writeFileSync(path, written.replaceAll(MARK, ''));
+  const lines = uncomment(path);
   const [scenario] = await loadScenarios([path], folder);
-  return { scenario, lines: written.match(MARK)?.length ?? 0 };
+  return { scenario, lines, folder };
 }
 
-test.each([[[]], [['--http', 'http://127.0.0.1:1/items']]])('init %j', async (args) => {
-  expect((await uncommented(args)).scenario?.name).toBeDefined();
+test('init', async () => {
+  expect((await uncommented([])).scenario?.name).toBe('my');
 });
 
-test('init --reference', async () => {
-  expect(await uncommented(['--reference'])).toMatchObject({ lines: 5, scenario: { nemesis: expect.anything() } });
+test('init --http sends the suggested requests, and checks their responses', async () => {
+  const paths = [] as string[];
+  const server = await httpServer(({ url = '' }, response) => {
+    paths.push(url);
+    response.end('{}');
+  });
+  onTestFinished(() => server.close());
+  const { folder } = await uncommented(['--http', `http://${server.address}/items`]);
+  const running = start(['run', './my.scenario.ts', '--duration', '2s', '--rate', '5'], { cwd: folder });
+  expect((await running.ended).code, running.err()).not.toBe(0);
+  expect(running.out()).toContain('it has no id');
+  expect(paths).toContainEqual(expect.stringMatching(/^\/items\/\d+$/));
+});
+
+test('init --reference leaves room for a fault of the nemesis with every seed', async () => {
+  const { lines, scenario } = await uncommented(['--reference']);
+  expect(lines).toBe(5);
+  for (let seed = 0; seed < 200; seed++)
+    expect(faultsOf(scenario as ValidScenario, seed)).toContainEqual(expect.objectContaining({ by: 'nemesis' }));
 });
 
 const api = { image: 'shop', ports: ['8080'] };

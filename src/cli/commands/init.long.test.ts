@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readRun } from '../../harness/result/files.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
+import { uncomment } from '../testing/uncomment.ts';
 import { start } from '../testing/windtunnel.ts';
 import { atNight } from '../../runtime/testing/loud-skips.ts';
 
@@ -33,7 +34,7 @@ async function windtunnelIn(cwd: string, ...args: string[]) {
 
 // The package's test runs the same file for a shorter time.
 test.runIf(atNight("a run of init's scenario"))(
-  'writes one file that type-checks, is a valid scenario with a fault, and runs',
+  'writes one file that type-checks, is a valid scenario with a fault, and runs with its commented faults',
   async () => {
     const written = await windtunnelIn(folder, 'init', '--reference', 'My first.scenario.ts');
     expect(written).toEqual({
@@ -44,6 +45,7 @@ test.runIf(atNight("a run of init's scenario"))(
     expect(readdirSync(folder)).toEqual(['My first.scenario.ts']);
     const path = join(folder, 'My first.scenario.ts');
     typeCheck(path);
+    uncomment(path);
 
     const results = join(folder, 'results');
     const { code, out, err } = await windtunnelIn(folder, 'run', './My first.scenario.ts', '--results', results);
@@ -52,7 +54,8 @@ test.runIf(atNight("a run of init's scenario"))(
     const [only = 'no result'] = readdirSync(results);
     const [result] = (await readRun(join(results, only))).scenarios;
     expect(result).toMatchObject({ name: 'my-first', status: 'complete', verdicts: { correct: 'valid' } });
-    expect(result?.faults).toMatchObject([{ kind: 'crash', target: 'leader' }]);
+    expect(result?.faults).toContainEqual(expect.objectContaining({ kind: 'crash', target: 'leader' }));
+    expect(result?.faults.length).toBeGreaterThan(1);
   },
   120_000,
 );
