@@ -76,7 +76,7 @@ export const run: CommandDefinition = {
     'cpu-profile': CPU_PROFILE_OPTION,
     ...RECORDING_OPTIONS,
   }),
-  elsewhere: { '--json': '--reporter json', '--out': '--reporter NAME=FILE, or --requests FILE' },
+  elsewhere: { '--users': '--vus', '--json': '--reporter json', '--out': '--reporter NAME=FILE, or --requests FILE' },
   notes: `A scenario is a name from --list, or the path of a module; windtunnel init writes one to begin with.
 
 Examples:

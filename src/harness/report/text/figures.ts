@@ -7,7 +7,7 @@ import type { Headline, ScenarioResult, Statistic } from '../../result/schema.ts
 import { headlineRows, headlineTitle, percentileText } from './headline.ts';
 import { OTHER_NAME } from './request-remarks.ts';
 import { countOf } from './latency-table.ts';
-import { formatCount, formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { formatCount, formatLatency, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 
 export interface Figures {
@@ -58,6 +58,19 @@ export function timesLegend({ thresholds }: ScenarioResult): string {
   const names = new Set(onService.map(({ metric }) => metric.replace(/\{.*/s, '').trim()));
   if (names.size === 0) return '';
   return `above: response time, with waits in the client · ${[...names].join(', ')}: service time, without them`;
+}
+
+/** A response of the warm-up is worth a remark if it took twice as long as any later one, and at least this much longer. */
+const NOTABLY_SLOWER_MS = 100;
+
+/** Returns a note that the table's times leave out the warm-up, if they hide a slow response. Otherwise it is empty. */
+export function warmUpLegend({ statistics }: ScenarioResult): string {
+  const ok = statistics.filter(({ outcome }) => outcome === 'ok');
+  const { warmUp = [], later = [] } = Object.groupBy(ok, ({ phase }) => (phase === 'warmup' ? 'warmUp' : 'later'));
+  const slowestOf = (all: readonly Statistic[]): number => all.reduce((ms, each) => Math.max(ms, each.responseTime.max), 0);
+  const [hiddenMs, shownMs] = [slowestOf(warmUp), slowestOf(later)];
+  if (later.length === 0 || hiddenMs < Math.max(2 * shownMs, shownMs + NOTABLY_SLOWER_MS)) return '';
+  return `the times leave out the warm-up: ${plural(countOf(warmUp), 'response')}, of which the slowest took ${formatLatency(hiddenMs)}`;
 }
 
 function valuesOf(entry: Headline, hasDrops: boolean): string[] {

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { readRun } from '../../result/files.ts';
-import type { Failure, Run, ScenarioResult } from '../../result/schema.ts';
+import type { Failure, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { exitOf } from './exit.ts';
 import { renderRunMarkdown } from '../formats/run-markdown.ts';
@@ -191,6 +191,29 @@ describe('the screen', () => {
     const statistics = (sampleRun().scenarios[0] as ScenarioResult).statistics.map((each) => ({ ...each, phase }));
     const thresholds = [{ ...onRequests, metric, passed: true, note: `maximum of 22 operations; p95 needs 200${more}` }];
     expect(screenOf(httpRun({ statistics, thresholds }))).toContain(`22 operations${isSaid ? ' after the warm-up' : ''}; p95`);
+  });
+
+  test.each([
+    [1_020, 28, true],
+    [60, 5, false],
+    [900, 600, false],
+  ])('with %d ms in the warm-up and %d ms after it, a remark on the warm-up is %s', (warmUpMs, laterMs, isSaid) => {
+    const ok = (sampleRun().scenarios[0] as ScenarioResult).statistics.find(({ outcome }) => outcome === 'ok') as Statistic;
+    const statistics: Statistic[] = [
+      { ...ok, phase: 'warmup', count: 334, responseTime: { ...ok.responseTime, max: warmUpMs } },
+      { ...ok, phase: 'baseline', responseTime: { ...ok.responseTime, max: laterMs } },
+    ];
+    expect(/the times leave out the warm-up.*/.exec(screenOf(httpRun({ statistics })))?.[0]).toBe(
+      isSaid ? 'the times leave out the warm-up: 334 responses, of which the slowest took 1.0s' : undefined,
+    );
+  });
+
+  test.each([
+    [0.1, '1 means 100%, not 1%'],
+    [0.005, 'one must succeed'],
+  ])('explains rate<1 when a share of %d has failed', (observed, remark) => {
+    const thresholds = [{ metric: 'operations_failed', threshold: 'rate<1', observed, passed: true, aborted: false }];
+    expect(screenOf(httpRun({ thresholds }))).toContain(remark);
   });
 
   test('says the same with colour, and no name controls the terminal', () => {

@@ -73,11 +73,14 @@ export function thresholdRows(all: readonly ThresholdResult[], style: Style, wid
   return lines.map((line, at) => [...line, ...(notes[at] ?? [])]);
 }
 
-function remark({ metric, threshold, isDefault }: ThresholdResult): string {
+function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult): string {
   if (isDefault === true) return 'default';
+  if (metric !== 'operations_failed' || threshold !== NO_SUCCESS) return '';
+  // The user may have meant rate<1%, which would have failed.
+  if (passed && (observed ?? 0) >= 0.01) return '1 means 100%, not 1%';
   // Label the default threshold that requires at least one success. Next to a stricter threshold on failures, it would otherwise
   // look like a mistake.
-  return metric === 'operations_failed' && threshold === NO_SUCCESS ? 'one must succeed' : '';
+  return 'one must succeed';
 }
 
 /** Formats a threshold's observed value, such as '250ms', or '≥250ms' if only a bound is known. */

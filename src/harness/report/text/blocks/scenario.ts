@@ -8,7 +8,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
 import { type FailureRow, failureRows } from '../failures.ts';
-import { figuresOf, timesLegend } from '../figures.ts';
+import { figuresOf, timesLegend, warmUpLegend } from '../figures.ts';
 import { findingList, openQuestionList } from '../finding-lines.ts';
 import { clip, RANK, type ScreenPart } from '../fit-screen.ts';
 import { memberScreenParts } from '../member-sections.ts';
@@ -120,6 +120,7 @@ function figures(scenario: ScenarioResult): Block[] {
     },
     paragraph(hasBound ? BOUND_LEGEND : '', { indent: 4, tone: 'faint', shortening: { rank: RANK.figure } }),
     paragraph(quote(timesLegend(scenario)), { indent: 4, tone: 'faint', shortening: { rank: RANK.figure } }),
+    paragraph(warmUpLegend(scenario), { indent: 4, tone: 'faint', shortening: { rank: RANK.space } }),
     drawing((style, width) => {
       const lines = saturationTable(scenario, style, width);
       return [{ rank: RANK.figure, items: lines.length === 0 ? [] : [lines] }];
