@@ -44,6 +44,19 @@ test('a sound service has a row for each failure and replica, and passes with on
   expect(exitCodeOf(matrix, false)).toBe(0);
 });
 
+test('a response just before the timeout is not counted as none', async () => {
+  const respond = (r: ModelRequest) =>
+    r.load === 'orders' && r.isDuring && (r.atMs === r.fault?.startMs ? HANGS : { tookMs: 9_700, error: undefined });
+  const [weakness] = (await testModel(['silent'], { respond })).rows[0]?.weaknesses ?? [];
+  expect(weakness?.evidence[0]).toMatch(/^1 of \d+ requests got no response in 10.0s, and \d+ waited nearly as long;/);
+});
+
+test('without replicas, the missing deploy row is explained', async () => {
+  const why = 'a deploy row needs a service with two or more replicas';
+  expect((await testModel([], { hasOneReplica: true })).notes).toContain(`No graceful stop was tested: ${why}.`);
+  await expect(testModel(['deploy'], { hasOneReplica: true })).rejects.toThrow(why);
+});
+
 describe('a weakness is named', () => {
   test.for<[string, string, Model]>([
     [

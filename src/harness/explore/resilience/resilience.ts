@@ -20,6 +20,8 @@ import { matchesOperation, matchesWords, type RowSelector } from './selector.ts'
 import { readSurvey, type Survey, surveyProblem, surveyWindows } from './survey.ts';
 import { type ResilienceTarget, rowVariant, surveyVariant } from './variant.ts';
 
+const NO_REPLICAS = 'a deploy row needs a service with two or more replicas';
+
 export type Matrix = Pick<Resilience, 'survey' | 'problem' | 'operations' | 'rows' | 'notes'>;
 
 export interface Selections {
@@ -78,10 +80,13 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
       ]),
     ],
     rows: [...rows],
-    notes: survey.unconnected.map(
-      (service) =>
-        `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. If it is a dependency, the load must reach it, and its callers must use address('${service}').`,
-    ),
+    notes: [
+      ...survey.unconnected.map(
+        (service) =>
+          `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. If it is a dependency, the load must reach it, and its callers must use address('${service}').`,
+      ),
+      ...(session.only.length === 0 && survey.replicas.length === 0 ? [`No graceful stop was tested: ${NO_REPLICAS}.`] : []),
+    ],
   });
   const comebacks = new Map<string, number>();
   for (const [at, row] of chosen.entries()) {
@@ -117,7 +122,10 @@ function checkSelections({ only, optional, accept, target }: ResilienceSession, 
   const problems = [
     ...only
       .filter((selector) => !rows.some((row) => matchesWords(selector, namesOf(row))))
-      .map(({ text }) => `--only '${text}' selects no row: there are ${rows.map(rowId).join(', ')}`),
+      .map(({ text, words }) => {
+        const why = words.includes('deploy') ? `; ${NO_REPLICAS}` : '';
+        return `--only '${text}' selects no row: there are ${rows.map(rowId).join(', ')}${why}`;
+      }),
     ...optional
       .filter(
         (selector) =>

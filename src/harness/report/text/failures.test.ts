@@ -54,6 +54,13 @@ test('what a service says with an error status stands alone, without the name of
   expect(failureRows({ configuration: {}, faults: [], errors: [], failures })[0]?.sample).toBe('ECONNRESET');
 });
 
+test('a longer timeout is not advised if only a fault made requests late', () => {
+  const failures = [failure('a', 3, { code: 'deadline-exceeded', phase: 'fault' })];
+  expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures })[0]?.sample).toBe(
+    'no response within operationTimeout (2.0s): the fault made requests hang',
+  );
+});
+
 test('the option that ends an operation is named', () => {
   const failures = [
     failure('a', 3, { code: 'deadline-exceeded' }),

@@ -80,7 +80,10 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const limitMs = ownMs ?? configuration['operationTimeoutMs'];
     if (typeof limitMs !== 'number') return undefined;
     const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
-    return `${LATE} ${option} (${formatDuration(limitMs)}): raise it if responses may take longer`;
+    // If only a fault made requests late, a longer timeout would hide that the service hangs.
+    const isFromFault = [...row.phases.keys()].every((phase) => phase === 'fault' || phase === 'recovery');
+    const remedy = isFromFault ? 'the fault made requests hang' : 'raise it if responses may take longer';
+    return `${LATE} ${option} (${formatDuration(limitMs)}): ${remedy}`;
   }
   if (code === 'ECONNREFUSED' && usesProxy(load, scenario))
     return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, unanswered } from '../evidence.ts';
 import { tookMs } from '../operations.ts';
@@ -20,13 +21,15 @@ export const hangs: WeaknessDetector = {
         ...(code && { [`errors{load:${load},code:${code}}`]: ['count==0'] }),
       };
       const limit = formatDuration(timeoutMs);
+      const inTime = hung.filter((call) => call.error !== DEADLINE_EXCEEDED && call.tookMs < timeoutMs).length;
+      const nearly = inTime === 0 ? '' : `, and ${inTime} waited nearly as long`;
       return [
         {
           operation,
           label: `hangs: no response in ${limit}`,
           sentence: `\`${name}\` hangs ${describeFailure(row)}.`,
           evidence: [
-            `${hung.length} of ${during.length} requests got no response in ${limit}; before, the slowest took ${formatDuration(tookMs(before, 1))}`,
+            `${hung.length - inTime} of ${during.length} requests got no response in ${limit}${nearly}; before, the slowest took ${formatDuration(tookMs(before, 1))}`,
           ],
           certainty: 'likely',
           // A flow may catch the error, and no threshold would see it.

@@ -42,6 +42,7 @@ export interface Model {
   /** Time that a stopped member needs to start. */
   readonly comebackMs?: number;
   readonly isOnPackets?: boolean;
+  readonly hasOneReplica?: boolean;
   readonly loads?: Scenario['loads'];
   readonly optional?: readonly string[];
   readonly accept?: readonly string[];
@@ -60,7 +61,11 @@ export async function testModel(
   const written = defineScenario({
     name: 'shop',
     description: 'A model.',
-    system: processes({ db: { command: ['db'] }, idle: { command: ['idle'] }, api: { count: 2, command: ['api'] } }),
+    system: processes({
+      db: { command: ['db'] },
+      idle: { command: ['idle'] },
+      api: { count: model.hasOneReplica === true ? 1 : 2, command: ['api'] },
+    }),
     loads: model.loads ?? { orders: closedLoop('/orders'), price: closedLoop('/price') },
   });
   const parse = (text: string) => parseSelector(text, 'selector', text.split(/[:=]/));
@@ -97,6 +102,7 @@ export async function testModel(
 
 function playModel(scenario: Scenario, run: number, model: Model): Played {
   const valid = validateScenario(scenario, 'shop', '/shop.ts');
+  const api = model.hasOneReplica === true ? 'api' : 'api-1';
   const faults = valid.faults.map(({ kind, target, atMs, durationMs }): FaultWindow => {
     const endMs = atMs + durationMs + (target === undefined ? 0 : (model.comebackMs ?? 200));
     return { kind, target: target ?? 'api and db', nodes: [], startMs: atMs, endMs, proof: { proven: true, observations: [] } };
@@ -134,9 +140,9 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
       );
       const counts = { bytes, opened, open: model.open?.(begun(atMs)) ?? 1, resets: 0 };
       const directions = [
-        { from: 'client', to: 'api-1', isDialler: true, ...counts, bytes: earlier.length },
-        { from: 'api-1', to: 'db', isDialler: true, ...counts },
-        { from: 'db', to: 'api-1', isDialler: false, ...counts },
+        { from: 'client', to: api, isDialler: true, ...counts, bytes: earlier.length },
+        { from: api, to: 'db', isDialler: true, ...counts },
+        { from: 'db', to: api, isDialler: false, ...counts },
       ];
       return { atMs, isOnPackets: model.isOnPackets ?? false, directions };
     });
@@ -147,7 +153,7 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
     invalid: [],
     configuration: valid,
     instrument: { lag: { max: model.stallMs ?? 1 }, eventLoopDelay: { max: 1 } },
-    memberResources: [{ member: 'api-1', at: seconds, figures: { memoryBytes } }],
+    memberResources: [{ member: api, at: seconds, figures: { memoryBytes } }],
     ...(run > 0 && model.result?.(run, known(failures[0], 'a row has a fault'))),
   };
   return { result: result as unknown as ScenarioResult, details: { calls: sent.map(({ call }) => call), traffic, isCut: false } };
