@@ -31,6 +31,7 @@ import { checkDestination } from '../telemetry/destination-check.ts';
 import { findJaegerPage } from '../telemetry/jaeger-page.ts';
 import { canaryEnvironment } from './canaries.ts';
 import { UsageError } from './command.ts';
+import { CompilerPause } from './compiler-pause.ts';
 import { enterNamespaces } from './enter-namespaces.ts';
 import { countMicrobenchmarks } from './count-microbenchmarks.ts';
 import { shortPath } from './folders.ts';
@@ -325,6 +326,7 @@ async function runOne(
 ): Promise<ScenarioResult> {
   const startedWallMs = systemClock.wallTime();
   let loading = false;
+  using compiler = new CompilerPause();
   try {
     return await runScenario(scenario, {
       folder: record.folder,
@@ -342,16 +344,19 @@ async function runOne(
       },
       onStep: (step) => {
         if (loading) {
+          compiler.end();
           progress.end();
           record.saveUnfinished();
         }
         loading = step === 'load';
+        if (loading && plan.agents === undefined) compiler.begin(scenario);
         if (loading) progress.begin(scenario.name, scenario.totalDurationMs);
         else progress.step(`${scenario.name}: ${step}`);
         ui?.step(`${scenario.name}: ${step}`);
       },
       onProgress: (known) => {
         const { elapsedMs, phase, fault, snapshot } = known;
+        compiler.observe(elapsedMs);
         // Flush, so that readers of the log see new requests soon and a killed run loses only the last ones.
         requests?.flush();
         record.underWay = known.soFar;

@@ -1,0 +1,70 @@
+// Pauses TurboFan, V8's top-tier compiler, during a light load. In the first ten seconds it compiles the generator on background
+// threads, for several milliseconds at a time. On a small machine those threads keep the generator or the server from a core, which
+// raises the p99. A generator that is mostly idle is fast enough with the middle tier, Maglev.
+//
+// V8's flags apply to the whole process. So only the command line uses this, where the process runs no system under test.
+
+import { setFlagsFromString } from 'node:v8';
+import { runsUserCode, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import { executorOf } from '../harness/workloads/executors/registry.ts';
+import { sum } from '../runtime/sum.ts';
+
+/** Highest rate, in operations a second, that counts as a light load. */
+const LIGHT_RATE = 10_000;
+/** The pause ends early if the process uses this share of a core. */
+const BUSY_SHARE = 0.9;
+const WINDOW_MS = 1_000;
+
+export interface Engine {
+  /** Node 22 lacks Maglev, and would be too slow without TurboFan. */
+  readonly hasMaglev: boolean;
+  setFlags(flags: string): void;
+  /** CPU time of the whole process. */
+  cpuMs(): number;
+}
+
+const V8: Engine = {
+  hasMaglev: Number.parseInt(process.versions.node) >= 24 && Boolean(Reflect.get(process.config.variables, 'v8_enable_maglev')),
+  setFlags: setFlagsFromString,
+  cpuMs() {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1_000;
+  },
+};
+
+export class CompilerPause implements Disposable {
+  readonly #engine: Engine;
+  #isPaused = false;
+  #window: { readonly startMs: number; readonly cpuMs: number } | undefined;
+
+  constructor(engine: Engine = V8) {
+    this.#engine = engine;
+  }
+
+  /** Begins the pause if the scenario has only arrival rates, which are light, and no flow or client of the user. */
+  begin(scenario: ValidScenario): void {
+    const rate = sum(Object.values(scenario.loads), (load) => executorOf(load).demand(load).ratePerSecond ?? Infinity);
+    if (!this.#engine.hasMaglev || rate > LIGHT_RATE || runsUserCode(scenario)) return;
+    this.#isPaused = true;
+    // Without the first flag, code that Maglev compiles during the pause would never reach TurboFan afterwards.
+    this.#engine.setFlags('--force-emit-interrupt-budget-checks --no-turbofan');
+  }
+
+  /** Ends the pause if the process is busy. The first second does not count, because it opens connections and runs cold code. */
+  observe(elapsedMs: number): void {
+    const window = this.#window;
+    if (!this.#isPaused || elapsedMs - (window?.startMs ?? 0) < WINDOW_MS) return;
+    const cpuMs = this.#engine.cpuMs();
+    this.#window = { startMs: elapsedMs, cpuMs };
+    if (window !== undefined && cpuMs - window.cpuMs >= BUSY_SHARE * (elapsedMs - window.startMs)) this.end();
+  }
+
+  end(): void {
+    if (this.#isPaused) this.#engine.setFlags('--turbofan --no-force-emit-interrupt-budget-checks');
+    this.#isPaused = false;
+  }
+
+  [Symbol.dispose](): void {
+    this.end();
+  }
+}
