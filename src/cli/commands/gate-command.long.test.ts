@@ -92,6 +92,20 @@ test.each([
   expect([exit.code, exit.reasons.join()]).toEqual([code, expect.stringMatching(reason)]);
 });
 
+test('a filter that selects only the new name of a benchmark does not pass', async () => {
+  const { exit } = await gateOf(
+    FINE,
+    printing('B 1 300 ns/op'),
+    '--command',
+    'sh run.sh',
+    '--benchmarks',
+    'off',
+    '--filter',
+    'B',
+  );
+  expect([exit.code, exit.reasons.join()]).toEqual([96, expect.stringContaining('renamed.json')]);
+});
+
 test('a name that ends in a number is paired when it gets a neighbour, and the lists may use its old id', async () => {
   const head = printing('A/size-1024 1 300 ns/op', 'A/size-8 1 5 ns/op', 'New 1 200 ns/op');
   using repository = repositoryOf(printing('A/size-1024 1 100 ns/op', 'Old-1024 1 100 ns/op'), head);

@@ -27,8 +27,10 @@ export interface CommonBenchmark extends GatedIds {
 
 export interface BenchmarkList {
   readonly both: readonly CommonBenchmark[];
-  /** Number of selected benchmarks that BASE has. */
+  /** Number of benchmarks that BASE has in the suites that the filter allows. A renamed one may not match the filter itself. */
   readonly inBase: number;
+  /** Ids of HEAD's benchmarks that were listed, but do not match the filter. */
+  readonly unselected: readonly string[];
   readonly added: readonly string[];
   readonly removed: readonly string[];
   readonly broken: readonly BrokenSuite[];
@@ -98,7 +100,8 @@ export async function listBenchmarks(
   }
   return {
     both,
-    inBase: base.found.filter(isWanted).length,
+    inBase: base.found.length,
+    unselected: head.found.filter((each) => !isWanted(each)).map(({ id }) => id),
     added: missing(head, base),
     removed: missing(base, head),
     broken,

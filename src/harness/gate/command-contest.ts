@@ -41,6 +41,8 @@ export interface CommandList {
   readonly skipped: { readonly file: string; readonly reason: string }[];
   /** The id of each figure, by the other ids that accepted.json may use for it. */
   readonly aliases: Map<string, string>;
+  /** Number of figures that the commands report in BASE, whatever the filter selects. */
+  inBase: number;
   /** Time that suffices for all rounds and reruns. */
   budgetMs: number;
 }
@@ -52,7 +54,16 @@ export interface CommandList {
  */
 export async function listCommands(commands: readonly string[], options: CommandsOptions): Promise<CommandList> {
   const { trees, clock, filter = '', budgetMs = LIMIT_MS } = options;
-  const list: CommandList = { contests: [], added: [], removed: [], broken: [], skipped: [], aliases: new Map(), budgetMs: 0 };
+  const list: CommandList = {
+    contests: [],
+    added: [],
+    removed: [],
+    broken: [],
+    skipped: [],
+    aliases: new Map(),
+    inBase: 0,
+    budgetMs: 0,
+  };
   const seen = new Set<string>();
   for (const command of commands) {
     const name = hideSecrets(command);
@@ -82,6 +93,7 @@ export async function listCommands(commands: readonly string[], options: Command
     const base = head && (await first('base'));
     if (head === undefined || base === undefined) continue;
     list.budgetMs += 2 * Math.max(...LOOKS.map(({ rounds }) => rounds)) * (clock.now() - startMs);
+    list.inBase += base.figures.length;
     const rename = makeRenamer(base, head, options.renamings);
     const [before, after] = [selected(base, rename.base, filter), selected(head, rename.head, filter)];
     if (before.size + after.size === 0)

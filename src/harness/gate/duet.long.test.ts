@@ -141,12 +141,17 @@ test('what only one side has is listed apart', async () => {
   expect(await listBenchmarks(projects, {}, surroundings())).toEqual({
     both: [{ ...benchmark('loop'), names: { base: 'loop', head: 'loop' }, edited: true }],
     inBase: 2,
+    unselected: [],
     skipped: [],
     added: ['work/fresh'],
     removed: ['work/old'],
     broken: [],
   });
-  expect((await listBenchmarks(projects, { filter: 'work/fr' }, surroundings())).both).toEqual([]);
+  expect(await listBenchmarks(projects, { filter: 'work/fr' }, surroundings())).toMatchObject({
+    both: [],
+    inBase: 2,
+    unselected: ['work/loop'],
+  });
   expect((await listBenchmarks(projects, { filter: 'other/' }, surroundings())).added).toEqual([]);
 });
 

@@ -177,7 +177,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     options.commands?.filter((each) => !isOurs(each)) ?? [],
   ];
   if ([...found, commands.contests, commands.added, commands.removed, commands.broken].flat().length === 0)
-    throw new DuetError(await noBenchmarkText(projects.head, list.skipped, options));
+    throw new DuetError(await noBenchmarkText(projects.head, [...list.skipped, ...commands.skipped], options, list.unselected));
   const skipped = [...list.skipped, ...commands.skipped].map(({ file, reason }) => ({ file, reason: hideSecrets(reason) }));
   const { injection, headEnvironment } = options;
   const ours = list.both.filter(({ id }) => isOurs(id));
@@ -241,7 +241,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     unused: acceptances.filter((each) => !used.has(each) && isHere(each.benchmark)),
   };
   // Ask the whole lists, because a shard may be empty although the other shards compare something.
-  const hadBenchmarks = list.inBase + commands.removed.length > 0 || list.broken.some(({ side }) => side === 'base');
+  const hadBenchmarks = list.inBase + commands.inBase > 0 || list.broken.some(({ side }) => side === 'base');
   return { gate: { ...result, exit: gateExit(result, options.strict, hadBenchmarks && list.both.length === 0) }, profiles };
 }
 

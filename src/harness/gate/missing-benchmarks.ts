@@ -29,8 +29,16 @@ export async function requireBenchmarkFiles({ base, head }: Trees, options: Sear
   options.onNote?.(`Unless --prepare builds some, there is ${text}`);
 }
 
-export async function noBenchmarkText(project: string, skipped: readonly Skipped[], options: Selection): Promise<string> {
-  return (
-    (await whereBenchmarksAre(project, options)) + skipped.map(({ file, reason }) => `\nnot run: ${file}: ${reason}`).join('')
-  );
+/** @param unselected ids of the benchmarks that the filter has left out */
+export async function noBenchmarkText(
+  project: string,
+  skipped: readonly Skipped[],
+  options: Selection,
+  unselected: readonly string[] = [],
+): Promise<string> {
+  const text =
+    unselected.length === 0
+      ? await whereBenchmarksAre(project, options)
+      : `no benchmark whose name contains '${options.filter}'; the names look like ${unselected.slice(0, 3).join(', ')}`;
+  return text + skipped.map(({ file, reason }) => `\nnot run: ${file}: ${reason}`).join('');
 }

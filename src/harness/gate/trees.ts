@@ -96,6 +96,7 @@ async function adviceFor(
   clock: Clock,
 ): Promise<string> {
   if ((await find(`origin/${ref}`)) !== undefined) return `; there is ${option} origin/${ref}`;
+  if (ref === 'main' && (await find('master')) !== undefined) return `; there is ${option} master`;
   if ((await git(root, clock, 'rev-parse', '--is-shallow-repository')) !== 'true') return '';
   if (/^[0-9a-f]{40}$/.test(ref)) return `, which is a shallow clone: run 'git fetch --depth 1 origin ${ref}' first`;
   const branch = /^(?:origin\/)?([\w./-]+)$/.exec(ref)?.[1];

@@ -73,9 +73,10 @@ export function outcomeText(gate: Gate): string {
   if (gate.exit.code !== 0) return 'failed';
   if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
   if (gate.subjects.length === 0) return `nothing to compare: ${plural(gate.added.length, 'benchmark')} only in HEAD`;
-  if (gate.subjects.every(({ unaffected }) => unaffected)) return 'no benchmark is affected';
+  const lost = gate.removed.length === 0 ? '' : `; ${plural(gate.removed.length, 'benchmark')} of BASE not compared`;
+  if (gate.subjects.every(({ unaffected }) => unaffected)) return `no benchmark is affected${lost}`;
   const has = (word: string) => gate.subjects.some(({ verdict }) => verdict === word);
-  return `nothing got slower${has('undecided') ? ' by more than 20%' : ''}${has('accepted') ? ', except for accepted changes' : ''}`;
+  return `nothing got slower${has('undecided') ? ' by more than 20%' : ''}${has('accepted') ? ', except for accepted changes' : ''}${lost}`;
 }
 
 function worseText({ subjects }: Gate): string {

@@ -28,6 +28,13 @@ test('Markdown is marked as unchanged, and gives no advice, if a reviewer can ig
     expect(renderGateMarkdown({ ...quiet, ...news })).toMatch(/^<!-- windtunnel: changed -->\n/);
 });
 
+test('a gate that passes says how many benchmarks of BASE it could not compare', () => {
+  const subjects = sampleGate().subjects.filter(({ verdict }) => verdict === 'same');
+  const gate = { ...sampleGate(), subjects, added: ['a/new'], removed: ['a/old'], exit: { code: 0, reasons: [] } };
+  expect(renderGate(gate, TERMINAL)).toMatch(/renamed\.json[^]*nothing got slower; 1 benchmark of BASE not compared/);
+  expect(renderGate({ ...gate, removed: [] }, TERMINAL)).not.toMatch(/renamed\.json|of BASE not compared/);
+});
+
 test('no text of a gate becomes markup or controls the terminal', () => {
   const gate = sampleGate(' <b> @team #1 [a](http://b) `c` | \u001b[2J\n# d');
   expect(renderGate(gate, TERMINAL)).not.toContain('\u001b');
