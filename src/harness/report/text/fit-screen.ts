@@ -16,6 +16,8 @@ export interface ScreenPart {
   readonly keep?: number;
   /** Returns a line that replaces the items that were left out. */
   readonly more?: (count: number) => string;
+  /** The symbol of which this part is the legend. The part is left out unless the table before it still shows that symbol. */
+  readonly explains?: string | undefined;
 }
 
 /** Returns a part whose lines are always shown. */
@@ -30,7 +32,17 @@ export function fitScreen(parts: readonly ScreenPart[], maxLines: number): strin
     part,
     count: Math.min(part.items.length, part.rank === RANK.fixed ? Infinity : maxLines),
   }));
-  const lines = (): string[] => shown.flatMap(({ part, count }) => linesOf(part, count));
+  const lines = (): string[] => {
+    const all: string[] = [];
+    let tableStart = 0;
+    for (const { part, count } of shown) {
+      const { head, explains } = part;
+      if (head !== undefined) tableStart = all.length;
+      if (explains === undefined || all.slice(tableStart).some((line) => line.includes(explains)))
+        all.push(...linesOf(part, count));
+    }
+    return all;
+  };
   for (const isLastResort of [false, true]) {
     while (lines().length > maxLines) {
       const [next] = shown

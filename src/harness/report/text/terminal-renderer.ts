@@ -136,8 +136,8 @@ function rowNotes({ rows, nameRows = (names) => names.join(', ') }: Table): stri
 
 /** Builds a part of the screen from its items. `moreLine` formats the line that replaces the items that are left out. */
 function screenPart(items: ScreenPart['items'], shortening: Shortening | undefined, moreLine: Paint): ScreenPart {
-  const { rank = RANK.fixed, keep = 0, more } = shortening ?? {};
-  return { rank, items, keep, ...(more !== undefined && { more: (count) => moreLine(more(count)) }) };
+  const { rank = RANK.fixed, keep = 0, more, explains } = shortening ?? {};
+  return { rank, items, keep, explains, ...(more !== undefined && { more: (count) => moreLine(more(count)) }) };
 }
 
 function wrapAfter(lead: string, text: Phrase, width: number): string[] {

@@ -24,7 +24,7 @@ interface Placed {
 }
 
 /** How a block is shortened when the screen is full. A block without this is shown whole. */
-export interface Shortening extends Pick<ScreenPart, 'rank' | 'keep'> {
+export interface Shortening extends Pick<ScreenPart, 'rank' | 'keep' | 'explains'> {
   /** Describes the items that were left out, such as '3 more warnings'. */
   readonly more?: (count: number) => string;
 }

@@ -118,7 +118,7 @@ function figures(scenario: ScenarioResult): Block[] {
       })),
       shortening: { ...shortening, fixedRows: totals },
     },
-    paragraph(hasBound ? BOUND_LEGEND : '', { indent: 4, tone: 'faint', shortening: { rank: RANK.figure } }),
+    paragraph(hasBound ? BOUND_LEGEND : '', { indent: 4, tone: 'faint', shortening: { rank: RANK.figure, explains: '≤' } }),
     paragraph(quote(timesLegend(scenario)), { indent: 4, tone: 'faint', shortening: { rank: RANK.figure } }),
     paragraph(warmUpLegend(scenario), { indent: 4, tone: 'faint', shortening: { rank: RANK.space } }),
     drawing((style, width) => {
