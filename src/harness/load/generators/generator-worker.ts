@@ -37,6 +37,7 @@ import { EventBatchWriter } from './event-batch.ts';
 import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
+import { hasManyUsers, setEarlyCollection } from './small-heap.ts';
 import { warmUp } from './warm-up.ts';
 
 /**
@@ -188,6 +189,7 @@ class GeneratorHost {
 
   async #run(originMs: number, highestValue: number | undefined): Promise<void> {
     setPretenuring(false);
+    if (hasManyUsers(this.#data.scenario)) setEarlyCollection(true);
     this.#originMs = originMs;
     this.#writer.measureFrom(systemClock, originMs);
     const { share, tracing } = this.#data;
@@ -226,6 +228,7 @@ class GeneratorHost {
     // Ignore stray errors from now on, because a client's library may still throw after its driver has closed.
     catchStrayErrors(() => {});
     setPretenuring(true);
+    if (hasManyUsers(this.#data.scenario)) setEarlyCollection(false);
     await this.#history.close();
     await this.#drivers.close();
     await this.#alarms?.close();
