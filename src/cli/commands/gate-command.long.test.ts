@@ -92,6 +92,13 @@ test.each([
   expect([exit.code, exit.reasons.join()]).toEqual([code, expect.stringMatching(reason)]);
 });
 
+test('a Go project without --command hears of that flag', async () => {
+  using repository = repositoryOf(FINE, FINE);
+  writeFileSync(join(repository.folder, 'go.mod'), 'module example.com/shop');
+  const running = start(['gate', '--base', 'HEAD'], { cwd: repository.folder });
+  expect([(await running.ended).code, running.err()]).toEqual([1, expect.stringMatching(/has go\.mod: .* --command/)]);
+});
+
 test('a filter that selects only the new name of a benchmark does not pass', async () => {
   const { exit } = await gateOf(
     FINE,

@@ -1,11 +1,15 @@
 // Says that a project has no benchmark, if possible before the minutes that an install can take.
 
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { benchmarkFiles, mayHaveBenchmarks, type Skipped, whereBenchmarksAre } from '../benchmarks/micro/discover.ts';
 import { kindOf } from '../benchmarks/micro/file-kind.ts';
 import type { Selection } from './benchmarks.ts';
 import { DuetError } from './duet-process.ts';
 import type { TreeOptions, Trees } from './trees.ts';
+
+/** Files that mark a project in a language whose benchmarks need `--command`. */
+const OTHER_MANIFESTS = ['go.mod', 'Cargo.toml', 'pyproject.toml', 'pom.xml', 'CMakeLists.txt'];
 
 interface SearchOptions extends Selection, Pick<TreeOptions, 'checkout' | 'prepare'> {
   readonly onNote?: (note: string) => void;
@@ -25,7 +29,9 @@ export async function requireBenchmarkFiles({ base, head }: Trees, options: Sear
     return kind.is === 'unsupported' ? [{ file, reason: kind.reason }] : [];
   });
   const text = await noBenchmarkText(head.project, [...skipped, ...unsupported], options);
-  if (options.prepare === undefined) throw new DuetError(text);
+  const manifest = OTHER_MANIFESTS.find((name) => existsSync(join(head.project, name)));
+  const hint = manifest === undefined ? '' : `\nthe project has ${manifest}: name its benchmark runner with --command`;
+  if (options.prepare === undefined) throw new DuetError(text + hint);
   options.onNote?.(`Unless --prepare builds some, there is ${text}`);
 }
 

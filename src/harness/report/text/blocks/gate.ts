@@ -153,7 +153,7 @@ function remarks({ subjects, unused, counting, lapsed = [], skipped = [], added,
     ...skipped.map(({ file, reason }) => remark('not run', quote(`${file}: ${reason}`))),
     remark('only in HEAD', series(added.map(quote))),
     remark('only in BASE', series(removed.map(quote))),
-    remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair them in results/renamed.json' : ''),
+    remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
     ...broken.map(({ error }) => remark('not measured', quote(error))),
   ];
 }
