@@ -84,6 +84,15 @@ describe('a weakness is named', () => {
     ['spreads: waits, but does not use db', 'slow', during('price', { tookMs: 1_800 })],
     ['spreads: hangs, but does not use db', 'silent', during('price', HANGS)],
     ['amplifies: amplifies: 10x the connections', 'restart', during('orders', { connections: 10 })],
+    [
+      'amplifies: amplifies: 5x the connections',
+      'reset',
+      {
+        // Only the refusals at the end of the row cause retries.
+        respond: (r) => r.load === 'orders' && r.isDuring && r.atMs >= 3_000 && { connections: 5 },
+        result: (_, fault) => ({ faults: [fault, { ...fault, kind: 'partition', startMs: 3_000 }] }),
+      },
+    ],
     ['amplifies: amplifies: 6x the traffic', 'slow', during('orders', { bytes: 600 })],
     ['leaks: leaks connections', 'reset', { open: (failures) => 1 + 15 * failures }],
     ['leaks: leaks memory', 'reset', { memory: (failures) => 1e8 + 5e7 * failures }],

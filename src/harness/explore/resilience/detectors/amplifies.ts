@@ -22,7 +22,7 @@ export const amplifies: WeaknessDetector = {
     evidence.row.failure === 'deploy'
       ? []
       : linksTo(evidence)
-          .flatMap((link) => judgeLink(link, evidence))
+          .flatMap((link) => startsOf(evidence).flatMap((startMs) => judgeLink(link, startMs, evidence)))
           .slice(0, 1),
 };
 
@@ -33,11 +33,20 @@ function linksTo({ row, survey: { dependencies } }: RowEvidence): Dependency[] {
   return [...links];
 }
 
-function judgeLink(link: Dependency, evidence: RowEvidence): Detection[] {
+/**
+ * Returns the times from which to count. The refusals that end a container's row `reset` are also judged alone, because a retry
+ * succeeds during the resets before them, and would lower the average.
+ */
+function startsOf({ fault, result }: RowEvidence): number[] {
+  const refusal = result.faults.find(({ kind }) => kind === 'partition');
+  return refusal === undefined ? [fault.startMs] : [refusal.startMs, fault.startMs];
+}
+
+function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence): Detection[] {
   const { row, fault, failureMs } = evidence;
   const calm = measure(link, evidence.warmupMs, fault.startMs, evidence);
   // Begin at the first reading in the fault, so that its start and earlier requests do not count.
-  const firstMs = evidence.traffic.find(({ atMs }) => atMs >= fault.startMs)?.atMs ?? fault.startMs;
+  const firstMs = evidence.traffic.find(({ atMs }) => atMs >= startMs)?.atMs ?? startMs;
   const failing = measure(link, firstMs, Math.min(fault.endMs, fault.startMs + failureMs) + 200, evidence);
   if (Math.min(calm.requests, failing.requests) < MIN_REQUESTS) return [];
   const { requests } = failing;
