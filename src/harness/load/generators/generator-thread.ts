@@ -6,7 +6,6 @@ import { exitWithoutThreads } from '../../../runtime/exit-at-once.ts';
 import { shareLoadSecrets } from '../../../runtime/secrets.ts';
 import type { GeneratorWire } from './generator.ts';
 import type { FromGenerator, GeneratorData } from './protocol.ts';
-import { hasManyUsers, SMALL_HEAP } from './small-heap.ts';
 
 /** Time to wait for a thread's exit before abandoning it. A thread that is blocked in a system call cannot be terminated. */
 const EXIT_WITHIN_MS = 2_000;
@@ -17,8 +16,6 @@ export function generatorThread(data: GeneratorData): GeneratorWire {
     workerData: data,
     // Flags of this process, such as --input-type and --inspect, must not be passed on to its threads.
     execArgv: [],
-    // An agent loads a scenario's own executors only in the thread, so it cannot count the users here.
-    ...(data.isRemote !== true && hasManyUsers(data.scenario) && { resourceLimits: SMALL_HEAP }),
   });
   const exited = Promise.withResolvers<void>();
   let isEnding = false;

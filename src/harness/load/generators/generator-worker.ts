@@ -37,7 +37,6 @@ import { EventBatchWriter } from './event-batch.ts';
 import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
-import { hasManyUsers, setEarlyCollection } from './small-heap.ts';
 import { warmUp } from './warm-up.ts';
 
 /**
@@ -189,7 +188,6 @@ class GeneratorHost {
 
   async #run(originMs: number, highestValue: number | undefined): Promise<void> {
     setPretenuring(false);
-    if (hasManyUsers(this.#data.scenario)) setEarlyCollection(true);
     this.#originMs = originMs;
     this.#writer.measureFrom(systemClock, originMs);
     const { share, tracing } = this.#data;
@@ -228,7 +226,6 @@ class GeneratorHost {
     // Ignore stray errors from now on, because a client's library may still throw after its driver has closed.
     catchStrayErrors(() => {});
     setPretenuring(true);
-    if (hasManyUsers(this.#data.scenario)) setEarlyCollection(false);
     await this.#history.close();
     await this.#drivers.close();
     await this.#alarms?.close();
