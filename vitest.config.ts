@@ -25,7 +25,13 @@ process.env['NODE_COMPILE_CACHE'] ||= join(tmpdir(), 'node-compile-cache');
 // Runs of tests must not reach a stack that the developer has started.
 process.env['WINDTUNNEL_STACK'] = 'off';
 
-const TESTS = ['src/**/*.test.ts', 'bench/**/*.test.ts', 'scenarios/**/*.test.ts', 'dashboards/**/*.test.ts'];
+const TESTS = [
+  'src/**/*.test.ts',
+  'test/**/*.test.ts',
+  'bench/**/*.test.ts',
+  'scenarios/**/*.test.ts',
+  'dashboards/**/*.test.ts',
+];
 const LONG = '**/*.long.test.ts';
 /** Real clusters on private networks and simulated disks. */
 const MACHINES = '**/*.machines.long.test.ts';
@@ -33,8 +39,8 @@ const MACHINES = '**/*.machines.long.test.ts';
 const CLUSTER = '**/*.cluster.long.test.ts';
 /** Need registries to which no other test has added kinds of its own. */
 const ALONE = [
-  'src/kinds.test.ts',
-  'src/releases.test.ts',
+  'test/repository/kinds.test.ts',
+  'test/repository/releases.test.ts',
   'src/cli/kind-list.test.ts',
   'src/harness/workloads/registry.test.ts',
   'src/harness/scenario/validate.test.ts',

@@ -1,4 +1,4 @@
-// `windtunnel init` in a checkout. src/package.long.test.ts tests the installed package.
+// `windtunnel init` in a checkout. test/repository/package.long.test.ts tests the installed package.
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

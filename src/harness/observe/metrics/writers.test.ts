@@ -84,7 +84,7 @@ test('every metric is written by somebody, and shown by whom it is of', async ()
   const written = new Set([...writtenNames(), ...filled(parseExposition((await harness.expose()).text))]);
   // Those of members exist only once they have a value, so being shown is being written.
   for (const name of Object.keys(MEMBER_METRICS)) written.add(name);
-  // A generator's thread cannot be spied on. src/cli/metrics.long.test.ts sees its metrics.
+  // A generator's thread cannot be spied on. test/e2e/observe/metrics.long.test.ts sees its metrics.
   expect(names.filter((name) => !written.has(name) && !(name in GENERATOR_METRICS))).toEqual([]);
 }, 60_000);
 

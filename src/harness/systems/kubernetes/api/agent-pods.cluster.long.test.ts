@@ -1,4 +1,4 @@
-// Agents that never become ready, in a real cluster. src/cli/agents.cluster.long.test.ts has those
+// Agents that never become ready, in a real cluster. test/e2e/load/agents.cluster.long.test.ts has those
 // that do.
 
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,0 +1,121 @@
+// A member repeats all that it gets: in answers, in its log, and with control sequences.
+
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { EXIT } from '../../../src/runtime/exit-code.ts';
+import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import type { Running } from '../../../src/cli/testing/windtunnel.ts';
+
+const folder = scenarioFolder('secrets');
+
+const SECRETS = {
+  query: 'quince-1111',
+  header: 'hazel-2222',
+  body: 'birch-3333',
+  variable: 'violet-4444',
+  member: 'maple-5555',
+  made: 'medlar-6666',
+};
+
+const ECHO = `require('node:http').createServer(async (request, response) => {
+  const got = [request.url, request.headers['x-odd'], await require('node:stream/consumers').text(request), process.env.DB_PASS].join(' ');
+  if (!request.url.startsWith('/made')) console.log(got);
+  response.writeHead(400).end(got);
+}).listen(process.env.PORT, '127.0.0.1');`;
+
+test('no file of the result and no output has a secret or a control sequence', async () => {
+  writeFileSync(join(folder.path, 'echo.cjs'), ECHO);
+  const load = (workload: string) => `{ executor: 'shared-iterations', vus: 1, iterations: 3, workload: ${workload} }`;
+  const file = folder.writeOwn(`
+    system: { kind: 'processes', services: { api: { command: [process.execPath, 'echo.cjs'], env: { DB_PASS: '${SECRETS.member}' } } } },
+    loads: {
+      fixed: ${load(`{ kind: 'http', method: 'POST', url: '/' + process.env.TENANT + '?page=2&k=${SECRETS.query}',
+        headers: { 'x-odd': '${SECRETS.header}' }, body: { word: '${SECRETS.body}' } }`)},
+      made: ${load(`{ kind: 'http', url: '/made', request: () => ({ path: '/made?k=${SECRETS.made}' }) }`)},
+      loud: ${load(`{ kind: 'function', run: async () => {
+        console.log('printed \\x1b]0;title\\x07');
+        throw new Error('\\x1b[2J' + process.env.TENANT);
+      } }`)},
+    }`);
+  const results = join(folder.path, 'results');
+  const outputs = ['--requests', join(folder.path, 'requests.csv'), '--traces', `file=${join(folder.path, 'spans.jsonl')}`];
+  const running = folder.start(['run', file, '--results', results, ...outputs, '--sample', '1'], {
+    env: { TENANT: SECRETS.variable },
+  });
+  expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
+
+  const texts = textsOf(['results/**', '*.csv', '*.jsonl'], running);
+  for (const name of ['output', 'run.json', 'report.html', 'api.log', 'requests.csv', 'traces.jsonl', 'spans.jsonl'])
+    expect(texts[name]?.replaceAll('&amp;', '&'), name).toContain('/***?page=2&k=***');
+  const leaks = Object.entries(texts).flatMap(([name, text]) =>
+    Object.values(SECRETS).flatMap((secret) => (text.includes(secret) ? [`${secret} in ${name}`] : [])),
+  );
+  expect(leaks).toEqual([]);
+  expect(texts['output']).toContain('printed');
+  expect(texts['output']).not.toContain('\u001b');
+});
+
+/** Logs a cookie before it sends it, and later all that it gets. It dies in the teardown. */
+const SHOP = `const { systemClock } = require('${join(import.meta.dirname, '../../../src/runtime/clock.ts')}');
+let made = 0;
+require('node:http').createServer(async (request, response) => {
+  const got = await require('node:stream/consumers').text(request);
+  if (request.url === '/token') {
+    console.log('ERROR issued ZQtoken' + ++made + 'x');
+    return response.end(JSON.stringify({ value: 'ZQtoken' + made + 'x' }));
+  }
+  if (request.url === '/broken') return response.end('{"a":ZQbody}');
+  const session = got.includes('last@') ? 'nothing' : 'ZQcookie' + ++made + 'x';
+  console.log('ERROR began ' + session + ' for ' + got + ' after ' + request.headers.cookie?.slice(4));
+  if (got.includes('last@')) process.exit(3);
+  systemClock.schedule(30, () => response.setHeader('set-cookie', 'sid=' + session).writeHead(400).end(got + ' ' + session));
+}).listen(process.env.PORT, '127.0.0.1');`;
+
+test.each(['threads', 'an agent'])('values of data files, tokens and cookies are hidden, with %s', async (where) => {
+  writeFileSync(join(folder.path, 'shop.cjs'), SHOP);
+  const rows = Array.from({ length: 30_000 }, (_, at) => `u${at}@shop.example,ZQ word/${at}!\n`);
+  writeFileSync(join(folder.path, 'accounts.csv'), `email,password\n${rows.join('')}`);
+  // The run cannot hide a logged cookie or token whose response it never got, so no request may time out.
+  const file = folder.writeOwn(`
+    description: 'The shop in ' + process.env.REGION, generators: 2, operationTimeout: '60s',
+    system: { kind: 'processes', services: { api: { command: [process.execPath, 'shop.cjs'] } } },
+    setup: async ({ http }) => ({ admin: (await http.post('/token')).json().value }),
+    teardown: ({ http, setup }) => http.post('/login', { body: 'last@shop.example ' + setup.admin }).catch(() => {}),
+    loads: {
+      users: { executor: 'per-vu-iterations', vus: 2, iterations: 5, data: { account: { file: 'accounts.csv', order: 'random' } },
+        workload: { kind: 'function', async run({ http, data, setup, token }) {
+          const own = await token(async () => (await http.post('/token')).json());
+          await http.post('/login', { body: [data.account.email, data.account.password, setup.admin, own].join(' ') });
+        } } },
+      parsers: { executor: 'shared-iterations', vus: 2, iterations: 2,
+        workload: { kind: 'function', run: async ({ http }) => (await http.get('/broken')).json() } },
+    }`);
+  const env = { REGION: 'eu-west-1', XDG_STATE_HOME: join(folder.path, 'state') };
+  const agent = where === 'an agent' ? folder.start(['agent', '--listen', '127.0.0.1:0'], { env }) : undefined;
+  await agent?.printed(/agent on /);
+  const agents = agent === undefined ? [] : ['--agents', /agent on ([\d.:]+)/.exec(agent.err())?.[1] ?? ''];
+  const results = join(folder.path, 'results');
+  const running = folder.start(['run', file, '--results', results, '--requests', join(folder.path, 'requests.csv'), ...agents], {
+    env,
+  });
+  expect((await running.ended).code, running.err()).not.toBe(EXIT.passed);
+
+  const texts = textsOf(['results/**', 'requests.csv'], running);
+  expect(
+    Object.entries(texts).flatMap(([name, text]) => text.match(/ZQ[a-z ]{4}.{0,9}/g)?.map((leak) => `${leak} in ${name}`) ?? []),
+  ).toEqual([]);
+  for (const name of ['run.json', 'report.html', 'api.log'])
+    expect(texts[name], name).toMatch(/began \*\*\* for u\d+@shop\.example \*\*\* \*\*\* \*\*\* after/);
+  expect(texts['run.json']).toContain("Unexpected token 'Z', *** is not valid JSON");
+  expect(texts['run.json']).toContain('last@shop.example ***');
+  expect(texts['run.json']).toContain('The shop in eu-west-1');
+});
+
+/** Returns the output of a command and the texts of files, by their names. */
+function textsOf(globs: readonly string[], running: Running): Record<string, string> {
+  const paths = globSync([...globs], { cwd: folder.path }).map((path) => join(folder.path, path));
+  const texts: Record<string, string> = { output: running.out() + running.err() };
+  for (const path of paths) if (statSync(path).isFile()) texts[basename(path)] = readFileSync(path, 'utf8');
+  return texts;
+}

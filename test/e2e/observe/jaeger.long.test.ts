@@ -1,0 +1,170 @@
+// What a user sees in a real Jaeger: one trace per request, the slowest requests among them, and a
+// critical path without gaps.
+
+import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { readRun } from '../../../src/harness/result/files.ts';
+import { jaegerPath } from '../../../src/harness/observe/traces/testing/jaeger-path.ts';
+import { isNightly } from '../../../src/runtime/testing/nightly.ts';
+import { type Jaeger, jaegerMissing, startJaeger, takesOtlp } from './testing/jaeger.ts';
+import { INVOICES, runningService, TRACED_SERVICE } from './testing/running-service.ts';
+import { light, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+
+const TIMEOUT_MS = 120_000;
+const skipped = jaegerMissing();
+if (skipped !== undefined) process.stderr.write(`\n!!! SKIPPED: traces were NOT read from a Jaeger: ${skipped}\n\n`);
+else if (!takesOtlp())
+  process.stderr.write('\n!!! SKIPPED: traces were NOT sent to Jaeger by OTLP: that needs jaeger (version 2) on PATH\n\n');
+
+describe.skipIf(skipped !== undefined)('a Jaeger', () => {
+  const folder = scenarioFolder('jaeger');
+  let own: string;
+  let jaeger: Jaeger;
+  beforeAll(async () => {
+    own = mkdtempSync(join(tmpdir(), 'windtunnel-jaeger-'));
+    jaeger = await startJaeger(own);
+  }, TIMEOUT_MS);
+  afterAll(async () => {
+    await jaeger[Symbol.asyncDispose]();
+    rmSync(own, { recursive: true });
+  });
+
+  async function run(args: readonly string[], service: string) {
+    const results = join(folder.path, 'results');
+    const running = folder.start([...args, '--results', results], { env: { OTEL_SERVICE_NAME: service } });
+    await running.ended;
+    const [result] = (await folder.resultOf(results)).scenarios;
+    return { printed: running.out() + running.err(), traces: result?.traces };
+  }
+
+  /** Each has the load's two spans, and below them those of the service, once. */
+  const expectWhole = (service: string, count: number) =>
+    vi.waitFor(
+      async () => {
+        const stored = await jaeger.traces(service);
+        expect(stored.length).toBeGreaterThanOrEqual(count);
+        for (const { spans } of stored) {
+          expect(
+            spans
+              .filter((span) => span.service === 'api')
+              .map(({ name }) => name)
+              .toSorted(),
+          ).toEqual(['GET', 'pg.query', 'pg.query', 'pg.query']);
+          expect(spans.filter(({ parentSpanId }) => parentSpanId === undefined)).toMatchObject([{ service }]);
+          // The SDK rounds starts to the millisecond, which Jaeger takes for a wrong clock.
+          expect(spans.flatMap(({ warnings }) => warnings).filter((text) => !text.startsWith('clock skew'))).toEqual([]);
+        }
+      },
+      { timeout: 20_000, interval: 200 },
+    );
+
+  test(
+    "has whole traces with a member's spans, sampled or kept, and the summary links to one",
+    async () => {
+      const system = { kind: 'processes', services: { api: { command: [process.execPath, TRACED_SERVICE] } } };
+      const loads = { calls: light('2s', { kind: 'http', url: '/invoices' }, 100) };
+      const path = folder.writeOwn(`system: ${JSON.stringify(system)}, warmupLimit: '0s', loads: ${JSON.stringify(loads)}`);
+      const flags = [
+        '--traces',
+        `jaeger=http://${jaeger.thrift}`,
+        '--sample',
+        '0.5',
+        '--trace-page',
+        `${jaeger.origin}/trace/{traceId}`,
+      ];
+      const { printed, traces } = await run(['run', path, ...flags], 'load-member');
+      expect(traces, printed).toMatchObject({ spansLost: 0, incomplete: 0 });
+      await expectWhole('load-member', (traces?.kept ?? 0) + 1);
+      const [, traceId] = new RegExp(`${jaeger.origin}/trace/(\\w{32})`).exec(printed) ?? [];
+      expect((await fetch(`${jaeger.origin}/api/traces/${traceId}`)).status).toBe(200);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    'of a service that already runs is read back, and gets the side of the load',
+    async () => {
+      const origin = await runningService({ JAEGER_URL: `http://${jaeger.thrift}/api/traces` });
+      const flags = [
+        '--rate',
+        '20',
+        '--duration',
+        '2s',
+        '--read-traces',
+        jaeger.origin,
+        '--traces',
+        `jaeger=http://${jaeger.thrift}`,
+      ];
+      const { printed, traces } = await run(['http', `${origin}/invoices`, ...flags], 'load-running');
+      expect(traces, printed).toMatchObject({ incomplete: 0, readFrom: jaeger.origin, page: `${jaeger.origin}/trace/{traceId}` });
+      const [file = ''] = globSync(join(folder.path, 'results', '*', traces?.file ?? ''));
+      expect(readFileSync(file, 'utf8').match(/"name":"pg\.query"/g)).toHaveLength(3 * (traces?.kept ?? Infinity));
+      expect(traces?.criticalPaths.at(-1)?.shares).toContainEqual(expect.objectContaining({ part: INVOICES, calls: 3 }));
+      await expectWhole('load-running', traces?.kept ?? Infinity);
+    },
+    TIMEOUT_MS,
+  );
+
+  const ways: [string, () => string][] = [
+    ['otlp', () => `otlp=http://${jaeger.otlp}`],
+    ['thrift', () => `jaeger=http://${jaeger.thrift}`],
+    ['udp', () => `jaeger=udp://${jaeger.udp}`],
+  ];
+  // Their outcome depends on how many requests the cluster serves, and which of them the pause meets.
+  if (!isNightly)
+    process.stderr.write("\n!!! SKIPPED: the reference cluster's traces were NOT read in Jaeger: that needs NIGHTLY=1\n\n");
+  test.each(ways.filter(([way]) => isNightly && (way !== 'otlp' || takesOtlp())))(
+    'has the traces of a run, over %s',
+    async (way, destination) => {
+      const load = (workload: string) => `{ executor: 'constant-vus', vus: 2, duration: '4s', workload: ${workload} }`;
+      const path = folder.writeOwn(`warmup: '1s', warmupLimit: '1s', recovery: '1s',
+        loads: { registers: ${load(`{ kind: 'registers', keys: 5 }`)}, elements: ${load(`{ kind: 'set' }`)} },
+        faults: [{ kind: 'pause', target: 'leader', at: '2s', duration: '500ms' }]`);
+      const results = join(folder.path, 'results');
+      const service = `load-${way}`;
+      const page = `${jaeger.origin}/trace/{traceId}`;
+      const running = folder.start(
+        ['run', path, '--results', results, '--traces', destination(), '--sample', '0.05', '--trace-page', page],
+        { env: { OTEL_SERVICE_NAME: service } },
+      );
+      const { code } = await running.ended;
+      const printed = running.out() + running.err();
+      expect([0, 96, 99], printed).toContain(code);
+      const [id = ''] = readdirSync(results);
+      const traces = (await readRun(join(results, id))).scenarios[0]?.traces;
+      expect(traces).toMatchObject({ spansLost: 0, incomplete: 0, page });
+      const kept = (traces?.list ?? []).map(({ traceId }) => traceId);
+      expect(kept.length).toBeGreaterThan(10);
+
+      // Jaeger stores spans from UDP with a delay.
+      const found = await vi.waitFor(
+        async () => {
+          const stored = await jaeger.traces(service);
+          expect(stored.map(({ traceId }) => traceId)).toEqual(expect.arrayContaining(kept));
+          expect(stored.flatMap(({ spans }) => spans.flatMap(({ warnings }) => warnings))).toEqual([]);
+          return stored;
+        },
+        { timeout: 20_000, interval: 200 },
+      );
+      expect(found.length).toBeGreaterThan(kept.length);
+      for (const { spans } of found) {
+        const ids = new Set(spans.map(({ spanId }) => spanId));
+        const [root, ...more] = spans.filter(({ parentSpanId }) => parentSpanId === undefined);
+        expect(more).toEqual([]);
+        expect(spans.filter(({ parentSpanId }) => parentSpanId !== undefined && !ids.has(parentSpanId))).toEqual([]);
+        expect(root).toMatchObject({
+          service,
+          name: expect.stringMatching(/^(read|write|cas|add) (registers|elements)$/),
+          tags: { 'windtunnel.run': id, 'windtunnel.scenario': folder.scenario, 'windtunnel.phase': expect.any(String) },
+        });
+        const onPath = jaegerPath(spans).reduce((sum, { fromUs, toUs }) => sum + toUs - fromUs, 0);
+        expect(onPath).toBe((root?.toUs ?? 0) - (root?.fromUs ?? 0));
+      }
+      const faults = found.flatMap(({ spans }) => spans.map(({ tags }) => tags['windtunnel.fault'] ?? 'none'));
+      expect(new Set(faults)).toEqual(new Set(['none', 'pause leader']));
+    },
+    TIMEOUT_MS,
+  );
+});

@@ -1,0 +1,53 @@
+// Thresholds on the counters of a service that uses prom-client. Its own log is the witness.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+
+const folder = scenarioFolder('member-metrics');
+
+/** Counts every request as an error, but only in its second life. It refuses one scrape. */
+const SERVICE = `
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { Counter, register } from '${import.meta.resolve('prom-client')}';
+const isRestarted = existsSync('errors.log');
+writeFileSync('errors.log', '');
+const errors = new Counter({ name: 'http_errors_total', help: 'Errors.', labelNames: ['code'] });
+let scrapes = 0;
+createServer(async (request, response) => {
+  if (request.url === '/metrics') return ++scrapes === 2 ? response.writeHead(429).end() : response.end(await register.metrics());
+  if (request.url === '/order' && isRestarted) {
+    errors.inc({ code: 500 });
+    appendFileSync('errors.log', 'x');
+  }
+  response.end();
+}).listen(process.env.PORT, '127.0.0.1');`;
+
+test('a counter that is born after a crash is counted to the last request, and the crash leaves a doubt', async () => {
+  writeFileSync(join(folder.path, 'service.mjs'), SERVICE);
+  const path = folder.writeOwn(`
+    system: { kind: 'processes', services: { api: { command: [process.execPath, 'service.mjs'], metrics: '/metrics' } } },
+    warmup: '0s', recovery: '500ms',
+    loads: { orders: { executor: 'constant-arrival-rate', rate: 20, duration: '10s', preAllocatedVUs: 100, workload: { kind: 'http', url: '/order' } } },
+    faults: [{ kind: 'crash', target: 'api', at: '1s', duration: '200ms' }],
+    thresholds: {
+      'metric{name:http_errors_total,code:500}': ['count==0', 'count<1000'],
+      'metric{name:http_errors_total,code:503,phase:after}': ['count==0'],
+    }`);
+  const results = join(folder.path, 'results');
+  const run = folder.start(['run', path, '--results', results]);
+  await run.ended;
+  const observed = readFileSync(join(folder.path, 'errors.log'), 'utf8').length;
+  const [broken, open, absent] = (await folder.resultOf(results)).scenarios[0]?.thresholds ?? [];
+  expect(observed).toBeGreaterThan(0);
+  expect(broken, run.out()).toMatchObject({ observed, bound: 'at least', passed: false });
+  expect(broken?.undecided).toBeUndefined();
+  expect(open).toMatchObject({
+    observed,
+    undecided: true,
+    note: expect.stringContaining('a process of api had ended at') as string,
+  });
+  expect(absent).toMatchObject({ observed: 0, passed: true });
+}, 120_000);

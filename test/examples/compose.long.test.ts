@@ -1,0 +1,85 @@
+// Runs examples/compose, and the scenario that `init --compose` writes for its file. Needs a Docker
+// engine, Docker Compose, and the images that .ci/base-image and .ci/example-images make.
+
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from 'vitest';
+import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
+import { uncomment } from '../../src/cli/testing/uncomment.ts';
+import { composeProgram } from '../../src/harness/systems/compose/compose-program.ts';
+
+const EXAMPLES = resolve(import.meta.dirname, '../../examples');
+const PACKAGES = join(EXAMPLES, 'node_modules');
+const TIMEOUT_MS = 300_000;
+
+function whatIsMissing(): string | undefined {
+  if (composeProgram() === undefined) return 'Docker Compose is not installed';
+  if (!existsSync(PACKAGES)) return 'its packages are missing: npm ci --prefix examples';
+  const { status } = spawnSync('docker', ['image', 'inspect', 'node:26-bookworm-slim', 'postgres:15']);
+  return status === 0 ? undefined : 'no Docker engine has its images: run .ci/base-image and .ci/example-images';
+}
+
+const missing = whatIsMissing();
+if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: the example compose was NOT run: ${missing}\n\n`);
+
+const folder = scenarioFolder('compose-example');
+
+/** A copy in which the API's packages are installed, because its build reaches no registry. */
+function copyOfExample(): string {
+  const copy = join(folder.path, 'shop');
+  cpSync(join(EXAMPLES, 'compose'), copy, { recursive: true });
+  symlinkSync(PACKAGES, join(folder.path, 'node_modules'));
+  for (const name of globSync('{pg*,postgres-*,split2,xtend}', { cwd: PACKAGES }))
+    cpSync(join(PACKAGES, name), join(copy, 'api/node_modules', name), { recursive: true });
+  return copy;
+}
+
+async function windtunnel(...args: string[]) {
+  const running = folder.start(args, { cwd: folder.path });
+  return { code: (await running.ended).code, output: running.out() + running.err() };
+}
+
+async function resultOf(scenario: string) {
+  const { code, output } = await windtunnel('run', scenario, '--results', 'results');
+  // A busy machine may make the run invalid (96) or slow (99). The proofs say whether that was a fault's doing.
+  expect([0, 96, 99], output).toContain(code);
+  const [result] = (await folder.resultOf(join(folder.path, 'results'))).scenarios;
+  const failed = result?.thresholds.filter(({ passed, metric }) => !passed && !metric.startsWith('response_time'));
+  if (code === 99) expect(failed, output).toEqual([]);
+  return { result, output, proven: result?.faults.filter(({ proof }) => proof.proven).map(({ kind }) => kind) };
+}
+
+test.skipIf(missing !== undefined)(
+  'PostgreSQL confirms the partition and the latency, and no order is lost',
+  async () => {
+    const { result, output, proven } = await resultOf(join(copyOfExample(), 'orders.scenario.ts'));
+    expect(proven?.toSorted(), output).toEqual(['count-orders', 'crash', 'latency', 'partition', 'time-transactions']);
+    expect(output).toMatch(/it got 0 from it, and [1-9]\d* from the others/);
+    expect(result?.verdicts.correct, output).toBe('valid');
+  },
+  TIMEOUT_MS,
+);
+
+test.skipIf(missing !== undefined)(
+  'init --compose writes a scenario that runs with its commented faults, from several files with a profile, and overwrites nothing',
+  async () => {
+    const extra =
+      "services: { api: { deploy: { replicas: 1 } }, mailer: { image: 'node:26-bookworm-slim', profiles: [mail], init: true, command: sleep 600 } }";
+    writeFileSync(join(copyOfExample(), "it's $more.yaml"), extra);
+    mkdirSync(join(folder.path, 'load'));
+    const args = ['init', 'load/shop.scenario.ts', '--compose', 'shop/compose.yaml', '--compose', "shop/it's $more.yaml"];
+    const written = await windtunnel(...args, '--compose-profile', 'mail');
+    expect(written).toEqual({ code: 0, output: expect.stringMatching(/for api, db, mailer\n.*asks api for \/healthz/) });
+    const source = readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8');
+    expect(await windtunnel(...args)).toEqual({ code: 1, output: expect.stringContaining('nothing is overwritten') });
+    expect(readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8')).toBe(source);
+    writeFileSync(join(folder.path, 'shop/compose.override.yaml'), extra);
+    const alone = await windtunnel('init', 'alone.scenario.ts', '--compose', 'shop/compose.yaml');
+    expect(alone.output).toContain('shop/compose.override.yaml is left out');
+    expect(uncomment(join(folder.path, 'load/shop.scenario.ts'))).toBe(3);
+    const { proven, output } = await resultOf('load/shop.scenario.ts');
+    expect(proven?.toSorted(), output).toEqual(['crash', 'latency', 'partition']);
+  },
+  TIMEOUT_MS,
+);

@@ -1,0 +1,245 @@
+// Holds every page, and every @example of the source, to the product. The marks of a code block:
+//
+//   ts             a whole module. It compiles. A scenario also loads, and a program with comments
+//                  `// prints: TEXT` runs and prints exactly these lines.
+//   ts fragment    does not compile alone. There are few.
+//   ts file=NAME   other blocks of the page may import it by that name.
+//   sh run         its commands run beside the page's files and two results, and exit with 0.
+//
+// All other commands are only parsed. package.long.test.ts follows the tutorial.
+
+import { execFile } from 'node:child_process';
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parseInvocation } from '../../src/cli/command.ts';
+import { publicCommands } from '../../src/cli/main.ts';
+import { anchorsOf, type Block, blocksOf, commandsIn, linksOf, PAGES, ROOT, readRepositoryFile } from './testing/pages.ts';
+import { windtunnelHere } from '../../src/cli/testing/windtunnel.ts';
+import { listScenarios, loadScenarios } from '../../src/harness/scenario/discover.ts';
+import { known } from '../../src/runtime/assert.ts';
+import { SPANS } from '../../src/telemetry/catalogue.ts';
+
+const SOURCES = globSync('src/**/*.ts', { cwd: ROOT }).filter((file) => /^ *(\/\*)?\* @example/m.test(readRepositoryFile(file)));
+const BLOCKS = [...PAGES, ...SOURCES].flatMap(blocksOf);
+const TYPESCRIPT = BLOCKS.filter(({ language }) => language === 'ts');
+const MODULES = TYPESCRIPT.filter(({ marks }) => !marks.includes('fragment'));
+const { exports } = JSON.parse(readRepositoryFile('package.json')) as { exports: Record<string, { source?: string }> };
+const ENTRIES = Object.values(exports).flatMap(({ source }) => (source === undefined ? [] : join(ROOT, source)));
+
+/** A project with a folder for each page. */
+let project: string;
+const pathOf = ({ file, name, place }: Block) => join(project, file, name ?? `line-${place.split(':')[1]}.ts`);
+
+beforeAll(() => {
+  project = mkdtempSync(join(tmpdir(), 'windtunnel-docs-'));
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+  symlinkSync(join(ROOT, 'node_modules'), join(project, 'node_modules'));
+  const toSource = (whole: string, subpath: string) => {
+    const source = exports[`.${subpath}`]?.source;
+    return source === undefined ? whole : join(ROOT, source);
+  };
+  for (const block of [...MODULES, ...BLOCKS.filter(({ name, language }) => name !== undefined && language !== 'diff')]) {
+    mkdirSync(dirname(pathOf(block)), { recursive: true });
+    writeFileSync(pathOf(block), block.text.replaceAll(/@windtunnel\/harness([a-z/]+)/g, toSource));
+  }
+});
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+/** Runs `work` as a reader of the page would: in the folder with its files. */
+async function inFolderOf<T>({ file }: Block, work: () => Promise<T>): Promise<T> {
+  const before = process.cwd();
+  mkdirSync(join(project, file), { recursive: true });
+  process.chdir(join(project, file));
+  try {
+    return await work();
+  } finally {
+    process.chdir(before);
+  }
+}
+
+describe('links', () => {
+  test.each(PAGES)('of %s lead to a file and a heading', (file) => {
+    const broken = linksOf(file).filter((link) => {
+      const [path = '', anchor] = link.split('#');
+      const target = path === '' ? file : join(dirname(file), path);
+      return !existsSync(join(ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+    });
+    expect(broken).toEqual([]);
+  });
+
+  test('of the index lead to every page', () => {
+    const listed = linksOf('docs/README.md').map((link) => join('docs', link));
+    expect(PAGES.filter((file) => file.startsWith('docs/') && !listed.includes(file))).toEqual(['docs/README.md']);
+  });
+});
+
+describe('examples', () => {
+  // Unlike tsc, the compiler's API need not check the sources that the examples import.
+  let api: API;
+  let compiled: Project;
+  beforeAll(() => {
+    const config = join(project, 'tsconfig.json');
+    const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false, incremental: false, composite: false };
+    const include = ['**/*.ts', ...ENTRIES];
+    writeFileSync(config, JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), compilerOptions, include }));
+    api = new API({ cwd: project });
+    compiled = known(api.updateSnapshot({ openProject: config }).getProjects()[0], 'the project of the examples');
+  });
+  afterAll(() => api.close());
+
+  test('compile', () => {
+    const { program } = compiled;
+    const errors = MODULES.flatMap((block) =>
+      [...program.getSyntacticDiagnostics(pathOf(block)), ...program.getSemanticDiagnostics(pathOf(block))].map(
+        ({ text }) => `${block.place}: ${text}`,
+      ),
+    );
+    expect(errors).toEqual([]);
+  });
+
+  test('are given for every exported function and class, except errors and what is deprecated', async () => {
+    const { program, checker } = compiled;
+    const tagsByName = new Map<string, string[]>();
+    for (const entry of ENTRIES) {
+      const values = (await import(entry)) as Record<string, unknown>;
+      const module = known(checker.getSymbolAtLocation(known(program.getSourceFile(entry), entry)), entry);
+      for (const exported of checker.getExportsOfModule(module)) {
+        const value = values[exported.name];
+        if (typeof value !== 'function' || value.prototype instanceof Error) continue;
+        const symbol = exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+        tagsByName.set(
+          exported.name,
+          checker.getJsDocTagsOfSymbol(symbol).map(({ name }) => name),
+        );
+      }
+    }
+    expect([...tagsByName.keys()]).toEqual(expect.arrayContaining(['processes', 'CircuitBreaker']));
+    const without = [...tagsByName].filter(([, tags]) => !tags.includes('example') && !tags.includes('deprecated'));
+    expect(without.map(([name]) => name)).toEqual([]);
+  });
+
+  test('are whole modules, but for one in five', () => {
+    expect(MODULES.length).toBeGreaterThanOrEqual(0.8 * TYPESCRIPT.length);
+  });
+
+  test.each(SOURCES)('of %s are fenced, so that they are compiled', (file) => {
+    expect(readRepositoryFile(file).match(/\* @example.*\n(?! *\* ```ts\n).*/g)).toBeNull();
+  });
+
+  test.each(MODULES.filter(({ text }) => text.includes('export default defineScenario(')))(
+    '$place is a valid scenario',
+    async (block) => {
+      expect(await inFolderOf(block, () => loadScenarios([pathOf(block)], project))).toHaveLength(1);
+    },
+  );
+
+  const printsOf = ({ text }: Block) => [...text.matchAll(/\/\/ prints: (.*)/g)].map(([, line = '']) => line);
+  const programs = MODULES.filter((block) => printsOf(block).length > 0);
+
+  test.each(programs)('$place prints what its comments say', async (block) => {
+    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined };
+    const { stdout } = await promisify(execFile)(process.execPath, [pathOf(block)], { cwd: project, env, timeout: 100_000 });
+    expect(stdout.trimEnd().split('\n')).toEqual(printsOf(block));
+  });
+
+  test('that run are on the page of every building block', () => {
+    const pages = PAGES.filter((file) => /^docs\/libraries\/[a-z]/.test(file));
+    expect(pages.filter((page) => !programs.some(({ file }) => file === page))).toEqual([]);
+  });
+});
+
+const commands = new Map((await publicCommands()).map((command) => [command.name, command]));
+
+describe('commands', () => {
+  const lines = [...PAGES, ...globSync('docs/**/*.yml', { cwd: ROOT })].flatMap((file) =>
+    commandsIn(readRepositoryFile(file)).map(([name = '', ...args]) => ({
+      file,
+      name,
+      args,
+      line: [name, ...args].join(' '),
+    })),
+  );
+
+  test.each(lines.filter(({ name }) => !/^(help|--help|--version)$/.test(name)))('$file: $line', async ({ name, args }) => {
+    const command = commands.get(name);
+    if (command === undefined) throw new Error(`there is no command '${name}'`);
+    const { positionals, options } = parseInvocation(
+      command,
+      args.filter((word) => word !== '--help'),
+    );
+    const shipped = await listScenarios(join(ROOT, 'scenarios'));
+    if (name === 'run') expect(shipped).toEqual(expect.arrayContaining(positionals.filter((word) => /^[a-z-]+$/.test(word))));
+    // Committed results must exist. An id, or `latest`, stands for one of the reader's.
+    const results = [...positionals, ...Object.values(options)]
+      .map(String)
+      .filter((word) => /^results\/(?!latest)[a-z][\w./-]+$/.test(word));
+    expect(results.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+  });
+
+  test('are all shown', () => {
+    expect([...commands.keys()].filter((name) => !lines.some((line) => line.name === name))).toEqual([]);
+  });
+
+  test.each(BLOCKS.filter(({ marks }) => marks.includes('run')))('of $place succeed', async (block) => {
+    for (const name of ['baseline', '20260101T000000Z-unversioned'])
+      cpSync(join(ROOT, 'results/baseline'), join(project, block.file, 'results', name), { recursive: true });
+    expect(commandsIn(block.text)).not.toEqual([]);
+    for (const args of commandsIn(block.text)) {
+      const { code, out, err } = await inFolderOf(block, () => windtunnelHere(...args));
+      expect(code, `${args.join(' ')}\n${out}${err}`).toBe(0);
+    }
+  });
+});
+
+/** No registry has the package, so these commands fail or fetch a stranger's. */
+const FETCHES = [
+  /\b(npx|npm exec|pnpx|bunx|dlx) +(?!--no-install )(-\S* +)*@?windtunnel/,
+  /\b(npm|pnpm|yarn|bun) +(install|i|add) +(-\S* +)*(windtunnel|@windtunnel\/harness)(?![\w@-])/,
+];
+
+test('no page, workflow or message gives a command that asks a registry for Windtunnel', () => {
+  const patterns = [
+    '{src,bench,scenarios,dashboards,bin,tools}/**/*.{ts,js,json,txt}',
+    '{docs/guides,.github/workflows}/*.yml',
+    'examples/*/*.ts',
+  ];
+  const lines = [...PAGES, ...globSync(patterns, { cwd: ROOT })].flatMap((file) =>
+    readRepositoryFile(file)
+      .split('\n')
+      .filter((line) => FETCHES.some((pattern) => pattern.test(line)))
+      .map((line) => `${file}: ${line}`),
+  );
+  expect(lines, 'write npx --no-install windtunnel, and see docs/guides/installing.md').toEqual([]);
+});
+
+describe('the page of the containers', () => {
+  const page = readRepositoryFile('docs/reference-cluster/containers.md');
+  const toLookAt = page.split('\n## What to look at\n')[1]?.split(/^#/m)[0] ?? '';
+
+  test('has every dashboard in its table, and nothing else', () => {
+    const titles = globSync('dashboards/grafana/dashboards/*', { cwd: ROOT }).map((file) =>
+      (JSON.parse(readRepositoryFile(file)) as { title: string }).title.replace('Windtunnel / ', ''),
+    );
+    const [, ...rows] = [...toLookAt.matchAll(/^\| ([A-Z][^|]+) \|/gm)].map(([, name]) => name);
+    expect(titles.length).toBe(7);
+    expect(new Set(rows)).toEqual(new Set(titles));
+  });
+
+  test('gives the stack only scenarios without faults', async () => {
+    const names = [...page.matchAll(/WINDTUNNEL_SCENARIO=([a-z-]+)/g)].map(([, name = '']) => name);
+    for (const name of names) {
+      const [scenario] = await loadScenarios([name], join(ROOT, 'scenarios'));
+      expect([...(scenario?.faults ?? []), ...(scenario?.nemesis?.mix ?? [])]).toEqual([]);
+    }
+  });
+
+  test('names spans that are made', () => {
+    const named = [...toLookAt.matchAll(/`((?:client|retry|rpc|raft)\.[a-z]+)`/g)].map(([, name = '']) => name);
+    expect(named.length).toBeGreaterThan(3);
+    for (const name of named) expect(SPANS).toHaveProperty([name]);
+  });
+});

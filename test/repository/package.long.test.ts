@@ -1,0 +1,336 @@
+// Installs the package into an empty TypeScript project and runs it on every Node version.
+
+import { execFile, execFileSync } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { freePortRow } from '../../src/cli/testing/free-port-row.ts';
+import { followTutorial } from './testing/tutorial.ts';
+import { BLOCKS, PROJECT, USE } from './testing/users-project.ts';
+import { start } from '../../src/cli/testing/windtunnel.ts';
+import { gateSchema } from '../../src/harness/result/gate.ts';
+import { atNight } from '../../src/runtime/testing/loud-skips.ts';
+import { nightly } from '../../src/runtime/testing/nightly.ts';
+
+const ROOT = resolve(import.meta.dirname, '../..');
+
+const INSTALLED = 'node_modules/@windtunnel/harness';
+
+/** Oldest supported release of each Node line, and the name under which it is installed here. */
+const OLDER = new Map([
+  ['22.19.0', 'node-22'],
+  ['24.15.0', 'node-24'],
+]);
+const VERSIONS = [...OLDER.keys(), process.versions.node];
+
+let folder: string;
+let project: string;
+let server: Server;
+let url: string;
+/** Output of npm during the installation. */
+let warnings: string;
+
+const run = promisify(execFile);
+const npm = (cwd: string, ...args: string[]) =>
+  run('npm', [...args, '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=warn'], { cwd });
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'windtunnel-package-'));
+  project = join(folder, 'shop');
+  server = createServer(({ url: path }, answer) => answer.end(JSON.stringify({ path })));
+  await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
+  url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  for (const [name, text] of Object.entries(PROJECT)) put(name, text);
+  put('src/service.ts', `export enum Service { Url = '${url}' }`);
+  const nodes = [...OLDER].map(([version, name]) => `${name}@npm:node-linux-${process.arch}@${version}`);
+  mkdirSync(join(folder, 'nodes'));
+  writeFileSync(join(folder, 'nodes', 'package.json'), '{}');
+  const installNodes = npm(join(folder, 'nodes'), 'install', ...nodes);
+  const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', folder], { cwd: ROOT, maxBuffer: 1 << 24 });
+  const [archive] = JSON.parse(stdout) as { filename: string }[];
+  ({ stderr: warnings } = await npm(project, 'install', '--save-dev', join(folder, archive?.filename ?? '')));
+  await installNodes;
+  git('init', '--quiet');
+  git('add', '--all');
+  git('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'first');
+}, 900_000);
+
+afterAll(() => {
+  server.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function put(name: string, text: string): void {
+  mkdirSync(dirname(join(project, name)), { recursive: true });
+  writeFileSync(join(project, name), text);
+}
+
+function git(...args: string[]): void {
+  execFileSync('git', args, { cwd: project });
+}
+
+/** @throws Error if the project does not compile */
+function checkTypes(...args: string[]): void {
+  execFileSync(join(ROOT, 'node_modules', '.bin', 'tsc'), ['-p', project, ...args], { stdio: ['ignore', 'inherit', 'inherit'] });
+}
+
+/** Runs an installed command in the project with the given version of Node. */
+async function windtunnel(version: string, ...args: readonly string[]) {
+  const node = nodeOf(version);
+  const running = start(args, {
+    node,
+    program: join(project, INSTALLED, 'bin', 'windtunnel.js'),
+    cwd: project,
+    env: { PATH: [dirname(node), process.env['PATH']].join(delimiter), TMPDIR: folder, NODE_COMPILE_CACHE: '' },
+  });
+  const { code } = await running.ended;
+  return { code, out: running.out(), err: running.err() };
+}
+
+function nodeOf(version: string): string {
+  const older = OLDER.get(version);
+  return older === undefined ? process.execPath : join(folder, 'nodes', 'node_modules', older, 'bin', 'node');
+}
+
+/** 96 means that this machine was too busy to measure. The requests were still made and judged. */
+const RAN = [0, 96];
+
+test('an install is small, has nothing that only some need, and npm finds no conflict in it', () => {
+  const modules = join(project, 'node_modules');
+  const files = readdirSync(modules, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
+  expect(bytes).toBeLessThan(100e6);
+  expect(
+    readdirSync(modules).filter((name) => /^(testcontainers|node-(linux|(bin-)?darwin)-.*|pinned-node)$/.test(name)),
+  ).toEqual([]);
+  expect(warnings).not.toMatch(/ERESOLVE|EBADENGINE|deprecated/);
+});
+
+/** Paths of the installed package's own files. */
+function shipped(pattern: string): string[] {
+  return globSync(pattern, { cwd: join(project, INSTALLED) }).filter((file) => !file.startsWith('node_modules'));
+}
+
+test('the package has no test, no test helper, no benchmark of peers and no packages of the examples', () => {
+  const files = shipped('**');
+  expect(files).toContain('dist/bench/raft.js');
+  const unwanted = /\.test(-d)?\.|\/(testing|testdata|node_modules)(\/|$)|bench\/(peers|agents)(\/|$)/;
+  // This example is a test.
+  expect(files.filter((file) => unwanted.test(file))).toEqual(['examples/vitest/items.test.ts']);
+});
+
+test('the package has every .proto and .css file of the sources', () => {
+  const sources = globSync('src/**/*.{proto,css}', { cwd: ROOT }).filter((file) => !/\/(testing|testdata)\//.test(file));
+  expect(sources).toContain('src/reference/rpc/query.proto');
+  expect(shipped('dist/**/*.{proto,css}').sort()).toEqual(sources.map((file) => `dist/${file}`).sort());
+});
+
+test('every relative link of the README, the docs and the examples works in the package', () => {
+  const links = shipped('{README.md,docs/**/*.md,examples/**/*.md}').flatMap((page) => {
+    const prose = readFileSync(join(project, INSTALLED, page), 'utf8').replaceAll(/^```[^]*?^```|`[^`\n]*`/gm, '');
+    return [...prose.matchAll(/\]\((?!\w+:)([^)#]+)/g)].map(([, path = '']) => ({ page, target: join(dirname(page), path) }));
+  });
+  expect(links.map(({ target }) => target)).toContain('docs/guides/faults.md');
+  expect(links.filter(({ target }) => !existsSync(join(project, INSTALLED, target)))).toEqual([]);
+});
+
+test('a strict project has the types of every subpath, their errors and options among them', () => {
+  checkTypes();
+  put('src/blocks.ts', BLOCKS);
+  const { exports } = JSON.parse(readFileSync(join(project, INSTALLED, 'package.json'), 'utf8')) as { exports: object };
+  const subpaths = Object.keys(exports).filter((subpath) => !subpath.endsWith('.json'));
+  const unused = subpaths.filter((subpath) => !BLOCKS.includes(`'@windtunnel/harness${subpath.slice(1)}'`));
+  expect(unused).toEqual([]);
+  checkTypes('--types', 'node');
+});
+
+test('the programs and scenarios of earlier releases compile against the package', () => {
+  const releases = join(project, 'releases');
+  cpSync(join(ROOT, 'releases'), releases, { recursive: true });
+  try {
+    expect(() => checkTypes('--types', 'node')).not.toThrow();
+  } finally {
+    rmSync(releases, { recursive: true });
+  }
+});
+
+test('an install from a git URL has the same files as the tarball, and runs', async () => {
+  // A commit of the working tree, so that uncommitted changes count.
+  const repository = join(folder, 'repository.git');
+  execFileSync('git', ['init', '--quiet', '--bare', repository]);
+  const ofRoot = (...args: string[]) =>
+    execFileSync('git', ['--git-dir', repository, '--work-tree', ROOT, ...args], { cwd: ROOT });
+  ofRoot('add', '--all', '.');
+  ofRoot('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'all');
+  const other = join(folder, 'other');
+  mkdirSync(other);
+  writeFileSync(join(other, 'package.json'), '{}');
+  await npm(other, 'install', '--save-dev', `git+file://${repository}`);
+  const filesIn = (project: string) => readdirSync(join(project, INSTALLED), { recursive: true, encoding: 'utf8' }).sort();
+  expect(filesIn(other)).toEqual(filesIn(project));
+  expect(filesIn(other)).toContain('CHANGELOG.md');
+  expect((await run('npx', ['--no-install', 'windtunnel', 'run', '--list'], { cwd: other })).stdout).toContain('leader-crash');
+}, 900_000);
+
+/** The program of each package manager, and the line of the guide that installs a tarball with it. */
+const MANAGERS = [
+  ['pnpm@12', 'pnpm/bin/pnpm.mjs', /`pnpm (add .* FILE)`/],
+  ['yarn@1', 'yarn/bin/yarn.js', /`yarn (add .*FILE)`/],
+  ['@yarnpkg/cli-dist@4', '@yarnpkg/cli-dist/bin/yarn.js', /`yarn (add .*FILE)`/],
+] as const;
+
+test.runIf(atNight('installs with pnpm and yarn')).each(MANAGERS)(
+  "%s installs the tarball with the guide's line",
+  async (manager, program, line) => {
+    const [tools, other] = ['tools-', 'project-'].map((name) => mkdtempSync(join(folder, name))) as [string, string];
+    for (const each of [tools, other]) writeFileSync(join(each, 'package.json'), '{ "name": "shop", "version": "1.0.0" }');
+    await npm(tools, 'install', manager);
+    const registry = (await npm(tools, 'config', 'get', 'registry')).stdout.trim();
+    const env = {
+      ...process.env,
+      CI: '',
+      YARN_NODE_LINKER: 'node-modules',
+      YARN_REGISTRY: registry,
+      YARN_NPM_REGISTRY_SERVER: registry,
+    };
+    if (manager !== 'yarn@1') Reflect.deleteProperty(env, 'YARN_REGISTRY');
+    const [archive = ''] = globSync(join(folder, '*.tgz'));
+    const args =
+      line
+        .exec(readFileSync(join(ROOT, 'docs/guides/installing.md'), 'utf8'))?.[1]
+        ?.replaceAll("'", '')
+        .split(' ') ?? [];
+    const manage = (...each: string[]) =>
+      run(process.execPath, [join(tools, 'node_modules', program), ...each], { cwd: other, env });
+    await manage(...args.map((arg) => arg.replace('FILE', archive)));
+    const command = [join(other, 'node_modules/.bin/windtunnel'), 'http', url, '--rate', '10', '--duration', '1s'];
+    const ended = await run('env', command, { cwd: other }).then(
+      ({ stdout }) => ({ code: 0, stdout }),
+      (error: { code: number; stdout: string }) => error,
+    );
+    expect(RAN, ended.stdout).toContain(ended.code);
+  },
+  900_000,
+);
+
+test('an install in a checkout builds nothing', async () => {
+  const checkout = join(folder, 'checkout');
+  cpSync(join(ROOT, 'tools'), join(checkout, 'tools'), { recursive: true });
+  const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { scripts: object };
+  writeFileSync(
+    join(checkout, 'package.json'),
+    JSON.stringify({ name: 'a', version: '1.0.0', type: 'module', scripts: { ...scripts, build: 'mkdir dist' } }),
+  );
+  await npm(checkout, 'install');
+  await npm(folder, 'ci', '--prefix', checkout);
+  expect(existsSync(join(checkout, 'dist'))).toBe(false);
+});
+
+test.each(VERSIONS)('the building blocks work on Node %s', (version) => {
+  put('use.mjs', USE);
+  expect(execFileSync(nodeOf(version), ['use.mjs'], { cwd: project, encoding: 'utf8' })).toBe('complete 42 2');
+});
+
+describe.each(['22.19.0', ...nightly(...VERSIONS.slice(1))])('on Node %s', (version) => {
+  test('http and init find a service, and run takes a scenario with enums and imports of ./x.js', async () => {
+    const http = await windtunnel(version, 'http', url, '--duration', '1s');
+    expect(RAN, http.out + http.err).toContain(http.code);
+    expect(http.out).toMatch(/✓ operations_failed +rate<0.01 +0%/);
+    rmSync(join(project, 'web.scenario.ts'));
+    expect(await windtunnel(version, 'init', 'web.scenario.ts', '--http', url)).toMatchObject({ code: 0, err: '' });
+    checkTypes();
+    const run = await windtunnel(version, 'run', './orders.scenario.ts');
+    expect(RAN, run.out + run.err).toContain(run.code);
+    expect(run.out).toMatch(/✓ operations_failed +rate<0.01 +0%/);
+  }, 120_000);
+
+  test('gate measures benchmarks with enums and imports of ./x.js, on that Node', async () => {
+    const { code, out, err } = await windtunnel(version, 'gate', '--base', 'HEAD', '--budget', '1s', '--format', 'json');
+    expect(RAN, err).toContain(code);
+    const { environment, subjects, broken } = gateSchema.parse(JSON.parse(out));
+    expect([environment.nodeVersion, broken]).toEqual([`v${version}`, []]);
+    expect(subjects.map(({ id }) => id)).toEqual(['shop/total']);
+    expect(subjects[0]?.first?.rounds.length).toBeGreaterThan(0);
+  }, 120_000);
+});
+
+test('a scenario with nodes of our own runs, with its workers, protocol files and page', async () => {
+  expect(await windtunnel('24.15.0', 'init', '--reference', 'store.scenario.ts')).toMatchObject({ code: 0, err: '' });
+  checkTypes();
+  const { code, out, err } = await windtunnel('24.15.0', 'run', './store.scenario.ts', '--duration', '9s');
+  // 99 means that a threshold failed because this machine is slow.
+  expect([...RAN, 99], out + err).toContain(code);
+  expect(out).toMatch(/linearizability of\s+registers,\s+acknowledged-writes\s+of\s+set;\s+all/);
+  // The page's assets are in other places here than in the repository.
+  const page = /^ *page +(\S+)$/m.exec(out)?.[1] ?? 'no page';
+  expect(readFileSync(join(project, page), 'utf8')).toMatch(/--surface: [^]*var uPlot=[^]*function createChart\(/);
+  // The next start uses the compile cache.
+  expect(readdirSync(join(folder, 'node-compile-cache'), { recursive: true }).length).toBeGreaterThan(0);
+  expect((await windtunnel('24.15.0', 'run', '--list')).out).toMatch(/steady[^]*leader-crash|leader-crash[^]*steady/);
+}, 120_000);
+
+test('the tutorial works word for word', () => {
+  const empty = join(folder, 'tickets');
+  mkdirSync(empty);
+  expect(followTutorial(empty, `ln -s '${join(project, 'node_modules')}' node_modules`)).toEqual([0, 99, 95, 95, 0]);
+}, 600_000);
+
+test('what is missing is named, and how to get it', async () => {
+  const on22 = await windtunnel('22.19.0', 'run', 'steady');
+  expect([on22.code, on22.out]).toEqual([1, expect.stringContaining("windtunnel's own store needs Node 24.15 or newer")]);
+  const inDocker = await windtunnel('24.15.0', 'run', 'steady', '--target', 'docker');
+  expect([inDocker.code, inDocker.out.replaceAll(/\s+/g, ' ')]).toEqual([
+    1,
+    expect.stringContaining('containers need the package testcontainers: npm install --save-dev testcontainers'),
+  ]);
+}, 120_000);
+
+test('cluster up --tls makes its certificates without a further install', async () => {
+  const data = join(folder, 'cluster');
+  const args = ['cluster', 'up', '--tls', '--nodes', '1', '--data', data, '--port', String(await freePortRow(2))];
+  const cluster = start(args, {
+    node: nodeOf('24.15.0'),
+    program: join(project, INSTALLED, 'bin', 'windtunnel.js'),
+    cwd: project,
+  });
+  try {
+    await cluster.printed(/Ctrl-C stops the cluster/);
+    expect(await windtunnel('24.15.0', 'query', '--data', data, 'select 42')).toMatchObject({ code: 0, err: '' });
+  } finally {
+    cluster.child.kill('SIGINT');
+    await cluster.ended;
+  }
+}, 120_000);
+
+test('the lock file carries no download addresses', () => {
+  const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')) as {
+    packages: Readonly<Record<string, { resolved?: string; link?: boolean }>>;
+  };
+  // Packages of this repository are linked by folder.
+  const addresses = Object.values(packages).flatMap(({ resolved = [], link }) => (link === true ? [] : resolved));
+  expect(addresses).toEqual([]);
+});
+
+test('no dependency may run an install script', () => {
+  const read = (name: string) => JSON.parse(readFileSync(join(ROOT, name), 'utf8')) as Record<string, Record<string, unknown>>;
+  const withScript = Object.entries(read('package-lock.json')['packages'] ?? {})
+    .filter(([, entry]) => (entry as { hasInstallScript?: boolean }).hasInstallScript === true)
+    .map(([path]) => path.slice(path.lastIndexOf('node_modules/') + 'node_modules/'.length));
+  expect(withScript).not.toEqual([]);
+  expect(read('package.json')['allowScripts']).toEqual(Object.fromEntries(withScript.map((name) => [name, false])));
+});

@@ -1,0 +1,23 @@
+// Checks the README's length and figures, and the committed run.
+
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { ROOT, readRepositoryFile } from './testing/pages.ts';
+import { readRun } from '../../src/harness/result/files.ts';
+
+const readme = readRepositoryFile('README.md');
+
+test('the README has at most 900 words', () => {
+  expect(readme.split(/\s+/).length).toBeLessThanOrEqual(900);
+});
+
+test('results/baseline has passed, and has no path of the machine that made it', async () => {
+  const baseline = await readRun(join(ROOT, 'results', 'baseline'));
+  expect(baseline.exit.code).toBe(0);
+  expect(JSON.stringify(baseline)).not.toMatch(/"\/[^"/]+\//);
+});
+
+test.each(['autocannon', 'wrk', 'vegeta'])('the README compares with %s as docs/performance.md does', (peer) => {
+  const [, ratio] = new RegExp(`\\| ${peer} \\|[^|]+\\| x([\\d.]+) `).exec(readRepositoryFile('docs/performance.md')) ?? [];
+  expect(readme).toMatch(new RegExp(`${ratio} times as many [a-z ]*as ${peer}`));
+});

@@ -1,0 +1,178 @@
+// Checks the promises to users of earlier releases, with the files in releases/.
+
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { allCommands } from '../../src/cli/main.ts';
+import { ADVICE, compareWithList, exportedValues, flagsOf, jsonFields } from './testing/public-names.ts';
+import { windtunnelHere } from '../../src/cli/testing/windtunnel.ts';
+import { loadOf } from '../../src/harness/benchmarks/compare/configurations.ts';
+import { readAccepted } from '../../src/harness/gate/accepted.ts';
+import { listGates, readGate } from '../../src/harness/gate/gate-files.ts';
+import { readRenamings } from '../../src/harness/gate/pairing.ts';
+import { readThresholds } from '../../src/harness/gate/thresholds.ts';
+import { readValidations } from '../../src/harness/gate/validation.ts';
+import { readRun } from '../../src/harness/result/files.ts';
+import { huntSchema } from '../../src/harness/result/hunt.ts';
+import { instructionsValidationSchema } from '../../src/harness/result/instructions-validation.ts';
+import type { ScenarioResult } from '../../src/harness/result/schema.ts';
+import { loadScenarios } from '../../src/harness/scenario/discover.ts';
+import { validateScenario } from '../../src/harness/scenario/validate.ts';
+
+const ROOT = resolve(import.meta.dirname, '../..');
+const RELEASES = globSync('*/program.ts', { cwd: join(ROOT, 'releases') }).map((file) => dirname(file));
+
+const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
+const manifest = readJson(join(ROOT, 'package.json')) as { version: string };
+
+test('the flags only grow', async () => {
+  expect(compareWithList('flags.txt', (await allCommands()).flatMap(flagsOf)), ADVICE).toEqual({ removed: [], unlisted: [] });
+});
+
+test('the JSON fields only grow', () => {
+  expect(compareWithList('json-fields.txt', jsonFields()), ADVICE).toEqual({ removed: [], unlisted: [] });
+});
+
+test('the exported values only grow', async () => {
+  expect(compareWithList('values.txt', await exportedValues()), ADVICE).toEqual({ removed: [], unlisted: [] });
+});
+
+test('the changelog begins with this version, which the lock file has too', () => {
+  expect(/^## (\S+)/m.exec(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'))?.[1]).toBe(manifest.version);
+  expect(readJson(join(ROOT, 'package-lock.json'))).toMatchObject({ version: manifest.version });
+});
+
+/** Paths of all fields, such as '.series[].points[].value'. */
+function fieldsOf(value: unknown, path = ''): string[] {
+  if (Array.isArray(value)) return value.flatMap((each) => fieldsOf(each, `${path}[]`));
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, each]) => [`${path}.${key}`, ...fieldsOf(each, `${path}.${key}`)]);
+}
+
+async function printed(...args: string[]): Promise<string> {
+  const { code, out, err } = await windtunnelHere(...args);
+  expect([code, err]).toEqual([0, '']);
+  return out;
+}
+
+/** The scenario of the stored runs. */
+const SMALL = {
+  name: 'small',
+  description: 'One node is paused under a light load.',
+  cluster: { nodes: 1 },
+  warmup: '0s',
+  recovery: '1s',
+  operationTimeout: '10s',
+  loads: {
+    registers: {
+      executor: 'constant-arrival-rate',
+      rate: 10,
+      duration: '4s',
+      preAllocatedVUs: 40,
+      workload: { kind: 'registers', keys: 2, mix: { write: 1 } },
+    },
+  },
+  faults: [{ kind: 'pause', target: 'n1', at: '1s', duration: '500ms' }],
+};
+
+describe.each(RELEASES)('the release %s', (release) => {
+  const kept = join(ROOT, 'releases', release);
+  let folder: string;
+  let results: string;
+  let run: string;
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), 'windtunnel-release-'));
+    cpSync(kept, folder, { recursive: true });
+    for (const file of globSync(join(folder, '**/*.gz'))) writeFileSync(file.slice(0, -3), gunzipSync(readFileSync(file)));
+    results = join(folder, 'results');
+    run = dirname(globSync(join(results, '*/run.json'))[0] ?? 'no run');
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test('its scenarios are valid', async () => {
+    const files = globSync(join(folder, 'scenarios', '*.ts'));
+    for (const file of files) {
+      const source = readFileSync(file, 'utf8');
+      writeFileSync(file, source.replace('@windtunnel/harness/scenario', join(ROOT, 'src/harness/scenario/scenario.ts')));
+    }
+    using _advice = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const scenarios = await loadScenarios(files, folder);
+    expect(scenarios.length).toBeGreaterThan(3);
+    expect(scenarios.map(({ name }) => name)).toEqual(files.map((file) => basename(file, '.ts')));
+  });
+
+  test.each(['utf8', 'utf16le'] as const)('its run opens whole, also as %s with a byte order mark', async (encoding) => {
+    const saved = join(folder, 'saved.json');
+    writeFileSync(saved, `\uFEFF${readFileSync(join(run, 'run.json'), 'utf8')}`, encoding);
+    expect(JSON.parse(await printed('report', saved, '--json'))).toEqual(readJson(join(run, 'run.json')));
+  });
+
+  test('its run has a summary, a page, metrics and a history that can be checked', async () => {
+    expect(await printed('report', run)).toMatch(/pause of n1/);
+    await printed('report', run, '--html');
+    const [, traceId = 'no trace'] = /"traceId":"(\w+)"/.exec(readFileSync(join(run, 'small', 'traces.jsonl'), 'utf8')) ?? [];
+    expect(readFileSync(join(run, 'report.html'), 'utf8')).toContain(traceId);
+    await printed('report', run, '--openmetrics');
+    expect(readFileSync(join(run, 'openmetrics.txt'), 'utf8')).toMatch(/^distributed_requests_total\{.*outcome="ok".*\} [1-9]/m);
+    expect(await printed('check', join(run, 'small', 'history-registers.jsonl'))).toMatch(/valid/);
+  });
+
+  test.each([
+    ['compare', ['latest', 'latest']],
+    ['history', []],
+  ])('%s reads its results, and prints every field that it printed', async (command, args) => {
+    const today = JSON.parse(await printed(command, ...args, '--results', results, '--format', 'json')) as { refused?: unknown };
+    expect(today.refused ?? []).toEqual([]);
+    const fields = new Set(fieldsOf(today));
+    expect(fieldsOf(readJson(join(kept, 'printed', `${command}.json`))).filter((field) => !fields.has(field))).toEqual([]);
+  });
+
+  test('its run has the same load as a run of its scenario today, so that they are compared', async () => {
+    const [stored] = (await readRun(run)).scenarios as [ScenarioResult];
+    const configuration = JSON.parse(JSON.stringify(validateScenario(SMALL, 'small'))) as ScenarioResult['configuration'];
+    expect(JSON.stringify(loadOf({ ...stored, configuration }))).toBe(JSON.stringify(loadOf(stored)));
+  });
+
+  test('its gates open whole', async () => {
+    const paths = await listGates(results);
+    expect(paths).toHaveLength(2);
+    for (const path of paths) {
+      const stored = JSON.parse(
+        readFileSync(path, 'utf8').replaceAll('"verdict": "inconclusive"', '"verdict": "undecided"'),
+      ) as object;
+      expect(await readGate(path)).toMatchObject({ ...stored, schemaVersion: 2 });
+    }
+  });
+
+  test('its validations of the gate are judged again', async () => {
+    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(1);
+    for (const path of globSync(join(results, 'gate-validation', '*'))) {
+      expect(await readValidations(path)).toEqual(readJson(path));
+      expect(await windtunnelHere('gate', '--validate', '--from', path)).toMatchObject({ code: 0 });
+    }
+    for (const path of globSync(join(results, 'instructions-validation', '*'))) {
+      expect(instructionsValidationSchema.parse(readJson(path))).toEqual(readJson(path));
+      expect(await printed('gate', '--validate', '--instructions', '--from', path)).toContain('1 of 1');
+    }
+  });
+
+  test('its lists for the gate and its hunt open whole', async () => {
+    expect(await readAccepted(join(results, 'accepted.json'))).toEqual(readJson(join(results, 'accepted.json')));
+    for (const path of globSync(join(results, 'thresholds.json'))) expect(await readThresholds(path)).toEqual(readJson(path));
+    for (const path of globSync(join(results, 'renamed.json'))) expect(await readRenamings(path)).toEqual(readJson(path));
+    for (const path of globSync(join(results, '*', 'hunt.json')))
+      expect(huntSchema.parse(readJson(path))).toEqual(readJson(path));
+  });
+});
+
+test.each([
+  ['passed', 'passed (exit code 0)'],
+  ['check-failed', 'thresholds not held (exit code 99)'],
+  ['route-never-recovered', 'passed (exit code 0)'],
+])('the run %s of 9e08637b opens whole, and keeps its recorded verdict', async (name, verdict) => {
+  const path = join(ROOT, 'releases', '9e08637b', 'verdicts', `${name}.json`);
+  expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
+  expect(await printed('report', path)).toContain(verdict);
+});

@@ -1,0 +1,264 @@
+// Generates the parts of all pages in docs/reference except cli.md. Each part is named like its marker in the page.
+
+import type { Type } from 'typescript/unstable/sync';
+import type { z } from 'zod';
+import { executors } from '../../../../src/harness/workloads/executors/registry.ts';
+import { faultKinds } from '../../../../src/harness/faults/registry.ts';
+import type { Descriptor } from '../../../../src/harness/result/options/options.ts';
+import { MEANINGS } from '../../../../src/harness/report/page/part-meanings.ts';
+import { REPORTERS } from '../../../../src/harness/report/formats/registry.ts';
+import { METRICS } from '../../../../src/harness/scenario/thresholds.ts';
+import { scenario } from '../../../../src/harness/scenario/validate.ts';
+import { systemKinds } from '../../../../src/harness/systems/registry.ts';
+import { workloadKinds } from '../../../../src/harness/workloads/registry.ts';
+import { known } from '../../../../src/runtime/assert.ts';
+import type { Declarations, Field } from './declarations.ts';
+import { faultSupport } from './fault-support.ts';
+import { blocks, code, linkTo, prose, sentence, table } from './markdown.ts';
+import { optionTable, OptionTables, type Row } from './option-tables.ts';
+import { innerOf, kindsOf, shapeOf } from './schemas.ts';
+
+const API = 'src/harness/scenario/scenario.ts';
+const THRESHOLDS = 'src/harness/scenario/thresholds.ts';
+
+type Parts = Record<string, string>;
+
+interface Section {
+  readonly name: string;
+  readonly text: string;
+  readonly rows: readonly Row[];
+}
+
+const SUBJECTS = { members: 'members', member: 'one member', links: 'traffic' };
+const VICTIMS: readonly string[] = ['target', 'links', 'between'];
+
+export class Pages {
+  readonly #source: Declarations;
+  readonly #tables: OptionTables;
+
+  constructor(source: Declarations) {
+    this.#source = source;
+    this.#tables = new OptionTables(source);
+  }
+
+  /** The problems with the options of the pages that were made so far. */
+  get problems(): string[] {
+    return [...this.#tables.problems];
+  }
+
+  scenario(): Parts {
+    const rows = this.#scenarioRows();
+    const below = (option: string): Row[] => rows.filter(({ path }) => path.startsWith(`${option}.`));
+    const part = (option: string, type: string): string => blocks(this.#commentOf(type), optionTable(below(option)));
+    return {
+      options: optionTable(rows.filter(({ path }) => !/^(nemesis|saturation|checks|thresholds)\./.test(path))),
+      nemesis: part('nemesis', 'Nemesis'),
+      saturation: part('saturation', 'Saturation'),
+      function: blocks(this.#commentOf('CheckFunction'), this.#commentOf('CheckAnswer')),
+      model: part('checks', 'SequentialModel'),
+      types: blocks(...this.#interfaces(this.#tables.usedBy(rows).values(), '###')),
+    };
+  }
+
+  thresholds(): Parts {
+    const metrics = this.#source.fieldsOf(this.#source.exported(THRESHOLDS, 'METRICS'));
+    const tags = this.#source.fieldsOf(this.#source.exported(THRESHOLDS, 'ThresholdTags'));
+    const written = new Set<string>(Object.values(METRICS).flatMap((metric) => metric.tags));
+    const meanings = (owner: string, fields: readonly Field[]): Row[] =>
+      this.#tables
+        .rows(
+          owner,
+          fields.map((field) => ({ ...field, isOptional: false })),
+          undefined,
+        )
+        .filter(({ path }) => !path.includes('.'));
+    return {
+      options: optionTable(
+        this.#scenarioRows()
+          .filter(({ path }) => path.startsWith('thresholds.'))
+          .map((row) => ({ ...row, path: row.path.replace(/.*\./, '') })),
+      ),
+      metrics: table(
+        ['metric', 'aggregations', 'tags', 'meaning'],
+        metrics.map(({ name, comment }) => {
+          if (comment === '') this.#tables.problems.add(`the metric ${name} has no meaning: give it a doc comment`);
+          const { aggregations, tags: own } = METRICS[name as keyof typeof METRICS];
+          return [
+            code(name),
+            aggregations.map((each) => code(each === 'p' ? 'p(N)' : each)).join(', '),
+            own.map(code).join(', '),
+            prose(comment),
+          ];
+        }),
+      ),
+      tags: table(
+        ['tag', 'value', 'meaning'],
+        meanings(
+          'tags',
+          tags.filter(({ name }) => written.has(name)),
+        ).map(({ path, type, meaning }) => [code(path), type.replaceAll("'", ''), meaning]),
+      ),
+    };
+  }
+
+  executors(): Parts {
+    const loads = this.#source.exported(API, 'Load');
+    const all = executors.all().map((kind) => {
+      const rows = this.#kindRows(
+        kind,
+        this.#source.variant(loads, 'executor', kind.kind),
+        innerOf(shapeOf(scenario)?.['loads']),
+      );
+      const isOwn = ({ path }: Row): boolean => outermost(path) in kind.options;
+      const only = kind.workloads === undefined ? '' : `It runs only the workload ${kind.workloads.map(code).join(', ')}.`;
+      const text = `${prose(sentence(kind.summary))} ${only}`.trim();
+      return { name: kind.kind, text, rows: rows.filter(isOwn), common: rows.filter((row) => !isOwn(row)) };
+    });
+    return {
+      overview: overview('executor', 'when operations start', executors.all()),
+      common: optionTable(all[0]?.common ?? []),
+      kinds: this.#sections(all),
+    };
+  }
+
+  workloads(): Parts {
+    const inputs = this.#source.exported(API, 'Workload');
+    const load = kindsOf(innerOf(shapeOf(scenario)?.['loads']))?.('constant-vus');
+    const sections = workloadKinds.all().map((kind): Section => {
+      const types = this.#source.variant(inputs, 'kind', kind.kind);
+      const text = this.#source.commentOf(types[0]?.getSymbol()) || sentence(kind.summary);
+      return { name: kind.kind, text: prose(text), rows: this.#kindRows(kind, types, shapeOf(load)?.['workload']) };
+    });
+    return { overview: overview('workload', 'what it does', workloadKinds.all()), kinds: this.#sections(sections) };
+  }
+
+  faults(): Parts {
+    const faults = this.#source.exported(API, 'Fault');
+    const all = faultKinds.all().map((kind) => {
+      const rows = this.#kindRows(kind, this.#source.variant(faults, 'kind', kind.kind), innerOf(shapeOf(scenario)?.['faults']));
+      const [own, shared] = [true, false].map((is) => rows.filter(({ path }) => outermost(path) in kind.options === is)) as [
+        Row[],
+        Row[],
+      ];
+      const victims = shared.filter(({ path }) => VICTIMS.includes(path));
+      return {
+        name: kind.kind,
+        text: `${prose(sentence(kind.summary))} Proven by ${prose(kind.provenBy)}.`,
+        rows: [...victims.map((row) => ({ ...row, meaning: 'See [Targets](#targets).' })), ...own],
+        times: shared.filter((row) => !victims.includes(row)),
+        victims,
+      };
+    });
+    const widest = all.toSorted((a, b) => b.victims.length - a.victims.length)[0];
+    const template = this.#source.variant(this.#source.exported(API, 'FaultTemplate'), 'kind', widest?.name ?? '');
+    const drawn = this.#kindRows(
+      faultKinds.named(widest?.name ?? ''),
+      template,
+      innerOf(shapeOf(shapeOf(scenario)?.['nemesis'])?.['mix']),
+    );
+    return {
+      overview: table(
+        ['fault', 'acts on', 'what happens'],
+        faultKinds.all().map(({ kind, befalls, needs, summary }) => {
+          const subject = befalls === undefined ? (needs.includes('network') ? SUBJECTS.links : 'the system') : SUBJECTS[befalls];
+          return [linkTo(kind), subject, prose(summary)];
+        }),
+      ),
+      common: optionTable(widest?.times ?? []),
+      drawn: optionTable(drawn.filter(({ path }) => ![...(widest?.rows ?? [])].some((row) => row.path === path))),
+      targets: table(
+        ['option', 'meaning'],
+        (widest?.victims ?? []).map(({ path, meaning }) => [code(path), meaning]),
+      ),
+      support: faultSupport(),
+      kinds: this.#sections(all),
+    };
+  }
+
+  systems(): Parts {
+    const source = this.#source;
+    const functions = [...source.exportsOf(API)].flatMap(([name, symbol]) => {
+      const signature = symbol.valueDeclaration && source.signatureOf(source.typeOf(symbol));
+      if (signature === undefined) return [];
+      return [{ name, symbol, signature, results: source.alternatives(source.checker.getReturnTypeOfSignature(signature)) }];
+    });
+    const sections = systemKinds.all().map((kind) => {
+      const { name, symbol, signature, results } = known(
+        functions.find((each) => source.variant(each.results, 'kind', kind.kind).length > 0),
+        `${API} exports a function that makes the system ${kind.kind}`,
+      );
+      // An option that is a parameter of its own has its meaning in the function's comment.
+      const parameters = new Map(signature.getParameters().map((each) => [each.name, source.commentOf(each)]));
+      const fields = source.fieldsOf(results).map((field) => ({
+        ...field,
+        comment: field.comment || (parameters.get(field.name) ? sentence(parameters.get(field.name) ?? '') : ''),
+      }));
+      const args = [...parameters.keys()].map((each) => (fields.some((field) => field.name === each) ? each : '{ ... }'));
+      const text = blocks(code(`${name}(${args.join(', ')})`), prose(source.commentOf(symbol) || sentence(kind.summary)));
+      return { name, kind, text, rows: this.#tables.rows(`system ${kind.kind}`, fields, kind.schema) };
+    });
+    return {
+      overview: table(
+        ['function', 'kind', 'what it is'],
+        sections.map(({ name, kind }) => [linkTo(name), code(kind.kind), prose(kind.summary)]),
+      ),
+      kinds: this.#sections(sections),
+    };
+  }
+
+  results(): Parts {
+    const rows = REPORTERS.map(({ name, makes, defaultFile }) => [
+      code(name),
+      makes,
+      defaultFile === undefined ? 'standard output' : `${code(defaultFile)} beside the result`,
+    ]);
+    return { reporters: table(['NAME', 'makes', 'without FILE'], rows) };
+  }
+
+  glossary(): Parts {
+    return { parts: table(['part', 'time spent'], Object.entries(MEANINGS)) };
+  }
+
+  #scenarioRows(): Row[] {
+    return this.#tables.rows('scenario', this.#source.fieldsOf(this.#source.exported(API, 'Scenario')), scenario);
+  }
+
+  /** @param schema accepts every kind of that registry */
+  #kindRows({ describes, kind }: Descriptor, types: readonly Type[], schema: z.ZodType | undefined): Row[] {
+    if (types.length === 0) this.#tables.problems.add(`${describes} ${kind} is missing from the types of ${API}`);
+    const schemaOf = known(kindsOf(schema), `the scenario's schema has a place for a ${describes}`);
+    return this.#tables.rows(`${describes} ${kind}`, this.#source.fieldsOf(types), schemaOf(kind));
+  }
+
+  #commentOf(type: string): string {
+    return prose(this.#source.commentOf(this.#source.exportsOf(API).get(type)));
+  }
+
+  #interfaces(types: Iterable<Type>, level: string): string[] {
+    return [...types].map((type) => this.#tables.interfaceSection(type, level));
+  }
+
+  /** An interface that one kind uses follows its options. Those that several use come last. */
+  #sections(sections: readonly Section[]): string {
+    const used = sections.map(({ rows }) => this.#tables.usedBy(rows));
+    const shared = new Map(used.flatMap((all) => [...all]).filter(([name]) => used.filter((all) => all.has(name)).length > 1));
+    return blocks(
+      ...sections.flatMap(({ name, text, rows }, at) => {
+        const own = [...(used[at] ?? [])].flatMap(([each, type]) => (shared.has(each) ? [] : [type]));
+        return [`## ${code(name)}`, text, optionTable(rows), ...this.#interfaces(own, '###')];
+      }),
+      ...(shared.size === 0 ? [] : ['## Shared types', ...this.#interfaces(shared.values(), '###')]),
+    );
+  }
+}
+
+function overview(what: string, says: string, kinds: readonly Descriptor[]): string {
+  return table(
+    [what, says],
+    kinds.map(({ kind, summary }) => [linkTo(kind), prose(summary)]),
+  );
+}
+
+function outermost(path: string): string {
+  return path.replace(/[.[].*/, '');
+}
