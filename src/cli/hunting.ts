@@ -35,7 +35,7 @@ import { variablesOf } from '../harness/scenario/variables.ts';
 import { packageFolder, shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { attempt } from './run-record.ts';
-import { asArgument, createFile } from './scenario-file.ts';
+import { asArgument, createFile } from './init/scenario-file.ts';
 import { wantsColour, widthOf } from './terminal.ts';
 
 export interface HuntOrder extends Wishes {

@@ -13,8 +13,8 @@ import { manifestsOf } from './options/kubernetes-options.ts';
 import { DEFAULT_DURATION, DEFAULT_RATE, DEFAULT_VUS, durationOf, loadOf } from './options/load-options.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
 import { metricsUrlsOf, CPU_PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
-import { asArgument, createFile, moduleFor, scenarioNameOf } from './scenario-file.ts';
-import { type PlainScenario, scenarioSource } from './scenario-source.ts';
+import { asArgument, createFile, moduleFor, scenarioNameOf } from './init/scenario-file.ts';
+import { type PlainScenario, scenarioSource } from './init/scenario-source.ts';
 
 const DEFAULT_TIMEOUT = '10s';
 

@@ -14,11 +14,17 @@ import type { ClusterEvent } from '../../harness/systems/reference/node-process.
 import type { AccessFiles } from '../../reference/rpc/access-files.ts';
 import type { MemberChange } from '../../reference/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
-import { prepareTls } from '../cluster-access.ts';
-import { bringBack } from '../cluster-restart.ts';
+import { prepareTls } from '../cluster/cluster-access.ts';
+import { bringBack } from '../cluster/cluster-restart.ts';
 import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
-import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER, ENDPOINTS_FILE, type RunningCluster } from '../running-cluster.ts';
+import {
+  ACCESS_OPTIONS,
+  clusterOf,
+  DEFAULT_DATA_FOLDER,
+  ENDPOINTS_FILE,
+  type RunningCluster,
+} from '../cluster/running-cluster.ts';
 
 const DEFAULT_NODES = 3;
 const DEFAULT_PORT = 7_401;

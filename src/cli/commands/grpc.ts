@@ -9,7 +9,7 @@ import type { GrpcMessage, GrpcWorkload } from '../../harness/scenario/scenario.
 import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
-import { asScenarioName } from '../scenario-file.ts';
+import { asScenarioName } from '../init/scenario-file.ts';
 
 export const grpc: CommandDefinition = {
   options: groupsFirst(REQUEST_GROUPS, {

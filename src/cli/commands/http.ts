@@ -10,7 +10,7 @@ import { CURL_OPTIONS, hostsOf, proxyOf, ROUTE_OPTIONS } from '../options/curl-o
 import { refuseAmbiguousFlags } from '../options/http-ambiguous-flags.ts';
 import { contentOf } from '../options/http-content.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
-import { asScenarioName } from '../scenario-file.ts';
+import { asScenarioName } from '../init/scenario-file.ts';
 
 export const http: CommandDefinition = {
   options: groupsFirst(REQUEST_GROUPS, {

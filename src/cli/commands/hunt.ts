@@ -7,7 +7,7 @@ import { freshSeed } from '../../runtime/random.ts';
 import { type CommandDefinition, flag, grouped, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder } from '../folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
-import { scenarioNameOf } from '../scenario-file.ts';
+import { scenarioNameOf } from '../init/scenario-file.ts';
 
 const DEFAULT_BUDGET_MS = 10 * 60_000;
 const DEFAULT_REPEATS = 5;

@@ -5,9 +5,9 @@ import { type CommandDefinition, flag, type Invocation, text, UsageError } from 
 import { grpcRequest } from './grpc.ts';
 import { httpRequest } from './http.ts';
 import { type Request, requestScenario, requestSource } from '../request-scenario.ts';
-import { asArgument, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../scenario-file.ts';
-import type { PlainScenario } from '../scenario-source.ts';
-import { referenceTemplate, serviceTemplate } from '../scenario-template.ts';
+import { asArgument, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../init/scenario-file.ts';
+import type { PlainScenario } from '../init/scenario-source.ts';
+import { referenceTemplate, serviceTemplate } from '../init/scenario-template.ts';
 
 export const init: CommandDefinition = {
   options: {
@@ -56,13 +56,13 @@ Examples:
       if (other !== undefined) throw new UsageError(`init takes --example or --${other}, not both`);
       const [name, ...others] = invocation.positionals;
       if (others.length > 0) throw new UsageError(`--example takes one name, not also '${others.join("', '")}'`);
-      return (await import('../init-example.ts')).initFromExample(name);
+      return (await import('../init/init-example.ts')).initFromExample(name);
     }
     if (invocation.options['compose'] !== undefined)
-      return (await import('../compose/init-compose.ts')).initFromCompose(invocation);
+      return (await import('../init/compose/init-compose.ts')).initFromCompose(invocation);
     if (invocation.options['compose-profile'] !== undefined) throw new UsageError('--compose-profile requires --compose');
     const har = text(invocation, 'har');
-    if (har !== undefined) return (await import('../har/init-har.ts')).initFromHar(har, invocation);
+    if (har !== undefined) return (await import('../init/har/init-har.ts')).initFromHar(har, invocation);
     const request = await requestOf(invocation);
     const files = invocation.positionals.filter((word) => word !== request?.method);
     const [file = `${request?.name ?? 'my'}.scenario.ts`, ...more] = files;

@@ -17,7 +17,7 @@ import { NODE_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
 import { parseTraceDestination } from '../../telemetry/trace-destination.ts';
 import { type TraceCounts, Tracing } from '../../telemetry/tracing.ts';
 import { type CommandDefinition, flag, type Invocation, readNamedFile, text, UsageError, wholeNumber } from '../command.ts';
-import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../node-trace-receiver.ts';
+import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../cluster/node-trace-receiver.ts';
 
 export const node: CommandDefinition = {
   options: {

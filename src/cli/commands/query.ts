@@ -7,7 +7,7 @@ import { createClient } from '../../reference/rpc/client.ts';
 import type { SqlValue } from '../../reference/store/bytes.ts';
 import type { ResultSet } from '../../reference/store/outcome.ts';
 import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
-import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from '../running-cluster.ts';
+import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from '../cluster/running-cluster.ts';
 
 const TIMEOUT = '5s';
 const MIN_CONNECT_MS = 1_000;

@@ -29,7 +29,7 @@ import { catchInterrupts } from '../interrupt.ts';
 import { appendToJobSummary } from '../job-summary.ts';
 import { isPrinted, type Report } from '../reports.ts';
 import { attempt } from '../run-record.ts';
-import { asArgument } from '../scenario-file.ts';
+import { asArgument } from '../init/scenario-file.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder } from './target.ts';
 

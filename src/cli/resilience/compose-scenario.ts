@@ -2,8 +2,8 @@
 
 import { basename, dirname, relative, resolve } from 'node:path';
 import { USUAL_RATE } from '../../harness/explore/resilience/variant.ts';
-import { asScenarioName, PACKAGE } from '../scenario-file.ts';
-import { quote } from '../scenario-source.ts';
+import { asScenarioName, PACKAGE } from '../init/scenario-file.ts';
+import { quote } from '../init/scenario-source.ts';
 
 export interface ComposeLoad {
   readonly urls: readonly string[];

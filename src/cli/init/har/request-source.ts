@@ -1,9 +1,9 @@
 // Generates the source code that repeats one recorded request with the flow's `http` client.
 
-import { parseJsonWithBigInts } from '../../harness/workloads/clients/big-json.ts';
-import { findGraphqlError, findOperationName } from '../../harness/workloads/clients/graphql.ts';
-import { defaultName, withoutIds } from '../../harness/workloads/clients/request-parts.ts';
-import { attempt } from '../../runtime/attempt.ts';
+import { parseJsonWithBigInts } from '../../../harness/workloads/clients/big-json.ts';
+import { findGraphqlError, findOperationName } from '../../../harness/workloads/clients/graphql.ts';
+import { defaultName, withoutIds } from '../../../harness/workloads/clients/request-parts.ts';
+import { attempt } from '../../../runtime/attempt.ts';
 import { quote } from '../scenario-source.ts';
 import { expectationsOf, maskPath } from './expectations.ts';
 import { findRecordedForm, type SentField, submitSource } from './form-source.ts';

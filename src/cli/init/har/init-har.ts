@@ -2,10 +2,10 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { errorMessage } from '../../runtime/error-message.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
-import { decodeSavedText } from '../../runtime/saved-text.ts';
-import { type Invocation, UsageError } from '../command.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { EXIT } from '../../../runtime/exit-code.ts';
+import { decodeSavedText } from '../../../runtime/saved-text.ts';
+import { type Invocation, UsageError } from '../../command.ts';
 import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
 import { flowSource } from './flow-source.ts';
 import { readRecording } from './recording.ts';

@@ -6,9 +6,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { isThereChromium, startChromium } from '../../harness/report/page/testing/chromium.ts';
-import { httpServer } from '../../harness/workloads/testing/servers.ts';
-import { scenarioFolder } from '../testing/scenario-folder.ts';
+import { isThereChromium, startChromium } from '../../../harness/report/page/testing/chromium.ts';
+import { httpServer } from '../../../harness/workloads/testing/servers.ts';
+import { scenarioFolder } from '../../testing/scenario-folder.ts';
 
 const folder = scenarioFolder('har');
 const [EMAIL, PASSWORD] = ['ann@shop.example', 'correct horse'];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { settle, VirtualClock } from '../runtime/virtual-clock.ts';
+import { settle, VirtualClock } from '../../runtime/virtual-clock.ts';
 import { bringBack } from './cluster-restart.ts';
 
 /** Each start fails for the next reason, until there is none left. */

@@ -1,7 +1,7 @@
 // Restarts a node of `cluster up` that has exited.
 
-import { type Clock, sleep } from '../runtime/clock.ts';
-import { errorMessage } from '../runtime/error-message.ts';
+import { type Clock, sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 5_000;

@@ -1,10 +1,10 @@
 import { existsSync, globSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { makeTemporaryFolder } from '../runtime/temporary-folder.ts';
-import { windtunnelHere } from './testing/windtunnel.ts';
+import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { windtunnelHere } from '../testing/windtunnel.ts';
 
-const EXAMPLES = resolve(import.meta.dirname, '../../examples');
+const EXAMPLES = resolve(import.meta.dirname, '../../../examples');
 const NAMES = globSync('*/README.md', { cwd: EXAMPLES }).map((path) => dirname(path));
 
 let folder: string;

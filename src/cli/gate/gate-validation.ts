@@ -4,21 +4,21 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { systemClock } from '../runtime/clock.ts';
-import { parseDuration } from '../runtime/duration.ts';
-import { freshSeed } from '../runtime/random.ts';
-import { RULE, summariseValidation } from '../harness/benchmarks/compare/gate-validation.ts';
-import { readValidations, validateGate } from '../harness/gate/validation.ts';
-import { EXIT } from '../runtime/exit-code.ts';
-import { renderValidation } from '../harness/report/text/validation-text.ts';
-import { git } from '../harness/result/environment.ts';
-import { resultId } from '../harness/result/files.ts';
-import type { Validation } from '../harness/result/gate-validation.ts';
-import { writeWhole } from '../harness/result/whole-file.ts';
-import { flag, type Invocation, text, UsageError, wholeNumber } from './command.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { parseDuration } from '../../runtime/duration.ts';
+import { freshSeed } from '../../runtime/random.ts';
+import { RULE, summariseValidation } from '../../harness/benchmarks/compare/gate-validation.ts';
+import { readValidations, validateGate } from '../../harness/gate/validation.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { renderValidation } from '../../harness/report/text/validation-text.ts';
+import { git } from '../../harness/result/environment.ts';
+import { resultId } from '../../harness/result/files.ts';
+import type { Validation } from '../../harness/result/gate-validation.ts';
+import { writeWhole } from '../../harness/result/whole-file.ts';
+import { flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { runInstructionsValidation } from './instructions-validation.ts';
-import { catchInterrupts } from './interrupt.ts';
-import { resultsFolder, shortPath } from './folders.ts';
+import { catchInterrupts } from '../interrupt.ts';
+import { resultsFolder, shortPath } from '../folders.ts';
 
 export const DEFAULT_GATES = 10;
 

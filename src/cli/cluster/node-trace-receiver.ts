@@ -1,11 +1,11 @@
 // The deprecated `node --trace-receiver`: a line `{"want": [TRACE_ID, ...], "answer": true}` on
 // standard input sends the spans of those traces to an OTLP receiver.
 
-import { jsonObjectIn } from '../runtime/attempt.ts';
-import type { ResourceAttributes } from '../telemetry/readable-span.ts';
-import { type ExportCounts, SpanExport } from '../telemetry/span-export.ts';
-import { createExporter } from '../telemetry/trace-destination.ts';
-import type { Tracing } from '../telemetry/tracing.ts';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
+import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
+import { type ExportCounts, SpanExport } from '../../telemetry/span-export.ts';
+import { createExporter } from '../../telemetry/trace-destination.ts';
+import type { Tracing } from '../../telemetry/tracing.ts';
 
 /** Number of requested trace ids to remember, so that their spans are also sent if they end later. */
 const MAX_WANTED = 16_384;

@@ -2,10 +2,10 @@
 
 import { getPublicSuffix } from 'tough-cookie';
 import { z } from 'zod';
-import { type HtmlElement, parseElements } from '../../harness/workloads/clients/html/elements.ts';
-import { REDIRECTS } from '../../harness/workloads/http/redirect-rules.ts';
-import { attempt } from '../../runtime/attempt.ts';
-import { UsageError } from '../command.ts';
+import { type HtmlElement, parseElements } from '../../../harness/workloads/clients/html/elements.ts';
+import { REDIRECTS } from '../../../harness/workloads/http/redirect-rules.ts';
+import { attempt } from '../../../runtime/attempt.ts';
+import { UsageError } from '../../command.ts';
 
 const text = z
   .string()

@@ -1,7 +1,7 @@
 // Writes a scenario as the commented source of a module.
 
 import { dirname, isAbsolute, relative } from 'node:path';
-import type { External, Scenario } from '../harness/scenario/scenario.ts';
+import type { External, Scenario } from '../../harness/scenario/scenario.ts';
 
 const LINE = 100;
 

@@ -1,7 +1,7 @@
 // Generates the options with which a request checks what the recording showed: its status, and where it was redirected.
 
-import { withoutIds } from '../../harness/workloads/clients/request-parts.ts';
-import { attempt } from '../../runtime/attempt.ts';
+import { withoutIds } from '../../../harness/workloads/clients/request-parts.ts';
+import { attempt } from '../../../runtime/attempt.ts';
 import { quote } from '../scenario-source.ts';
 import type { Field } from './literals.ts';
 import { type Entry, isRedirect, type Visit } from './recording.ts';

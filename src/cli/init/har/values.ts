@@ -1,12 +1,12 @@
 // Decides how the flow gets each recorded value: from an earlier response, from an environment variable if it may be a secret, or
 // as a literal.
 
-import { parseJsonWithBigInts } from '../../harness/workloads/clients/big-json.ts';
-import { attributeOf, fieldsOf, findField, type HtmlElement } from '../../harness/workloads/clients/html/elements.ts';
-import { controlType } from '../../harness/workloads/clients/html/forms.ts';
-import { attempt } from '../../runtime/attempt.ts';
-import { isSecretName } from '../../runtime/hidden-values.ts';
-import { hideSecrets } from '../../runtime/secrets.ts';
+import { parseJsonWithBigInts } from '../../../harness/workloads/clients/big-json.ts';
+import { attributeOf, fieldsOf, findField, type HtmlElement } from '../../../harness/workloads/clients/html/elements.ts';
+import { controlType } from '../../../harness/workloads/clients/html/forms.ts';
+import { attempt } from '../../../runtime/attempt.ts';
+import { isSecretName } from '../../../runtime/hidden-values.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
 import { quote } from '../scenario-source.ts';
 import { type Entry, headerOf, type Visit } from './recording.ts';
 

@@ -1,7 +1,7 @@
 // Recognises a recorded request as a form of an earlier page, and generates the call of `submitForm` that repeats it. The call names
 // only what the user changed, so tokens and other hidden fields come from the page that each iteration gets.
 
-import { attributeOf, type HtmlElement } from '../../harness/workloads/clients/html/elements.ts';
+import { attributeOf, type HtmlElement } from '../../../harness/workloads/clients/html/elements.ts';
 import {
   controlType,
   fieldNamesOf,
@@ -12,8 +12,8 @@ import {
   requestOf,
   submitButtonsOf,
   withFormLineBreaks,
-} from '../../harness/workloads/clients/html/forms.ts';
-import { chooseButton, chooseForm, isShownAgain } from '../../harness/workloads/clients/html/submit-form.ts';
+} from '../../../harness/workloads/clients/html/forms.ts';
+import { chooseButton, chooseForm, isShownAgain } from '../../../harness/workloads/clients/html/submit-form.ts';
 import { quote } from '../scenario-source.ts';
 import { type Field, grouped, objectOf } from './literals.ts';
 import { type Entry, headerOf, type Visit } from './recording.ts';

@@ -3,10 +3,10 @@
 import { X509Certificate } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock } from '../runtime/clock.ts';
-import { readOrMakeSecret } from '../runtime/shared-secret.ts';
-import type { AccessFiles } from '../reference/rpc/access-files.ts';
-import { makeCertificates } from '../reference/rpc/certificates.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { readOrMakeSecret } from '../../runtime/shared-secret.ts';
+import type { AccessFiles } from '../../reference/rpc/access-files.ts';
+import { makeCertificates } from '../../reference/rpc/certificates.ts';
 
 const DAY_MS = 86_400_000;
 

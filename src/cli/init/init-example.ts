@@ -2,10 +2,10 @@
 
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { ourFolder } from '../harness/systems/packaging/image-content.ts';
-import { errorMessage } from '../runtime/error-message.ts';
-import { EXIT } from '../runtime/exit-code.ts';
-import { UsageError } from './command.ts';
+import { ourFolder } from '../../harness/systems/packaging/image-content.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { UsageError } from '../command.ts';
 
 /** An entry of examples/needs.json. */
 interface Needs {

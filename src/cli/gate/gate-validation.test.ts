@@ -4,11 +4,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { RULE } from '../harness/benchmarks/compare/gate-validation.ts';
-import type { Validation } from '../harness/result/gate-validation.ts';
-import { windtunnelHere } from './testing/windtunnel.ts';
+import { RULE } from '../../harness/benchmarks/compare/gate-validation.ts';
+import type { Validation } from '../../harness/result/gate-validation.ts';
+import { windtunnelHere } from '../testing/windtunnel.ts';
 
-const RECORDED = resolve(import.meta.dirname, '../../results/gate-validation');
+const RECORDED = resolve(import.meta.dirname, '../../../results/gate-validation');
 
 describe('gate --validate --from', () => {
   let folder: string;

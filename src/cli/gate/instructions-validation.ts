@@ -3,21 +3,21 @@
 
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { systemClock } from '../runtime/clock.ts';
-import { parseDuration } from '../runtime/duration.ts';
-import { EXIT } from '../runtime/exit-code.ts';
-import { freshSeed } from '../runtime/random.ts';
-import { judgeInstructions } from '../harness/benchmarks/compare/instructions.ts';
-import { CORPUS_NAMES, validateInstructions } from '../harness/gate/instructions-validation.ts';
-import { renderCountingTries } from '../harness/report/text/instructions-validation-text.ts';
-import { plainDeep } from '../harness/report/text/text.ts';
-import { readChecked } from '../harness/result/checked-json.ts';
-import { resultId } from '../harness/result/files.ts';
-import { type InstructionsValidation, instructionsValidationSchema } from '../harness/result/instructions-validation.ts';
-import { writeWhole } from '../harness/result/whole-file.ts';
-import { type Invocation, text, UsageError, wholeNumber } from './command.ts';
-import { resultsFolder, shortPath } from './folders.ts';
-import { catchInterrupts } from './interrupt.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { parseDuration } from '../../runtime/duration.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { freshSeed } from '../../runtime/random.ts';
+import { judgeInstructions } from '../../harness/benchmarks/compare/instructions.ts';
+import { CORPUS_NAMES, validateInstructions } from '../../harness/gate/instructions-validation.ts';
+import { renderCountingTries } from '../../harness/report/text/instructions-validation-text.ts';
+import { plainDeep } from '../../harness/report/text/text.ts';
+import { readChecked } from '../../harness/result/checked-json.ts';
+import { resultId } from '../../harness/result/files.ts';
+import { type InstructionsValidation, instructionsValidationSchema } from '../../harness/result/instructions-validation.ts';
+import { writeWhole } from '../../harness/result/whole-file.ts';
+import { type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { resultsFolder, shortPath } from '../folders.ts';
+import { catchInterrupts } from '../interrupt.ts';
 
 /**
  * Default number of turns (repetitions over all benchmarks) of the validation. With ten benchmarks, two turns give 20 comparisons
