@@ -8,7 +8,7 @@ import { parseDuration } from '../../runtime/duration.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { judgeInstructions } from '../../harness/benchmarks/compare/instructions.ts';
-import { CORPUS_NAMES, validateInstructions } from '../../harness/gate/instructions-validation.ts';
+import { CORPUS_NAMES, validateInstructions } from '../../harness/gate/validation/instructions-validation.ts';
 import { renderCountingTries } from '../../harness/report/text/instructions-validation-text.ts';
 import { plainDeep } from '../../harness/report/text/text.ts';
 import { readChecked } from '../../harness/result/checked-json.ts';

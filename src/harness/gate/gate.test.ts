@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { GateSubject } from '../result/gate.ts';
-import type { Contest } from './contest.ts';
+import type { Contest } from './rounds/contest.ts';
 import { budgetFor, doubtIfDiluted, gateExit, subjectsOf } from './gate.ts';
-import type { Series } from './play-rounds.ts';
+import type { Series } from './rounds/play-rounds.ts';
 
 /** Ten rounds, all close to a ratio of HEAD to BASE. */
 const rounds = (ratio: number) => Array.from({ length: 10 }, (_, at) => Math.log(ratio) + (at - 4.5) / 1_000);

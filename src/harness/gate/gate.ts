@@ -9,7 +9,7 @@ import { hideSecrets } from '../../runtime/secrets.ts';
 import { conclude, type CutShort, isHarmless, type Judgement, LOOKS } from '../benchmarks/compare/gate-rule.ts';
 import { known } from '../../runtime/assert.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import { ContestError, isMemory, type Metric, type Surroundings } from './contest.ts';
+import { ContestError, isMemory, type Metric, type Surroundings } from './rounds/contest.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
 import { perOperation } from '../result/comparison.ts';
@@ -17,25 +17,25 @@ import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/files.ts';
 import { type Gate, GATE_VERSION, type GateRatios, type GateSubject } from '../result/gate.ts';
 import { commandWithoutSecrets } from '../result/secrets.ts';
-import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';
-import { findUnaffected } from './affected.ts';
-import { listCommands } from './command-contest.ts';
-import { pinnableCores } from './cores.ts';
-import { SIDES } from './duet.ts';
-import { BenchmarkContest } from './benchmark-contest.ts';
-import { DuetError } from './duet-process.ts';
-import { noBenchmarkText, requireBenchmarkFiles } from './missing-benchmarks.ts';
+import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './lists/accepted.ts';
+import { findUnaffected } from './trees/affected.ts';
+import { listCommands } from './subjects/commands/command-contest.ts';
+import { pinnableCores } from './rounds/cores.ts';
+import { SIDES } from './subjects/benchmarks/duet.ts';
+import { BenchmarkContest } from './subjects/benchmarks/benchmark-contest.ts';
+import { DuetError } from './subjects/benchmarks/duet-process.ts';
+import { noBenchmarkText, requireBenchmarkFiles } from './subjects/benchmarks/missing-benchmarks.ts';
 import { serveVitest } from '../benchmarks/micro/runners/vitest-servers.ts';
-import { listBenchmarks } from './benchmarks.ts';
-import { countSubjects } from './counted-subjects.ts';
+import { listBenchmarks } from './subjects/benchmarks/benchmarks.ts';
+import { countSubjects } from './subjects/benchmarks/counted-subjects.ts';
 import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
 import { isInShard, type Shard } from './shard.ts';
-import { explainSlower } from './explain-slower.ts';
+import { explainSlower } from './subjects/scenarios/explain-slower.ts';
 import { makeGateFolder } from './gate-folder.ts';
-import { shareHeadSuites } from './head-suites.ts';
-import type { Injection } from './injection.ts';
-import { withListedIds } from './listed-ids.ts';
-import { readRenamings } from './pairing.ts';
+import { shareHeadSuites } from './subjects/benchmarks/head-suites.ts';
+import type { Injection } from './subjects/benchmarks/injection.ts';
+import { withListedIds } from './lists/listed-ids.ts';
+import { readRenamings } from './subjects/benchmarks/pairing.ts';
 import {
   judgeAlone,
   judgeMetrics,
@@ -45,11 +45,11 @@ import {
   RERUN_SHARE,
   type Series,
   worseningsOf,
-} from './play-rounds.ts';
-import { ScenarioContest } from './scenario-contest.ts';
-import { sidesOf } from './scenario-sides.ts';
-import { leastChangeFor, readThresholds } from './thresholds.ts';
-import { prepareTrees, type Tree, type Trees } from './trees.ts';
+} from './rounds/play-rounds.ts';
+import { ScenarioContest } from './subjects/scenarios/scenario-contest.ts';
+import { sidesOf } from './subjects/scenarios/scenario-sides.ts';
+import { leastChangeFor, readThresholds } from './lists/thresholds.ts';
+import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
 
 /**
  * Assumed time of one round of a benchmark, for the default budget. The measured mean was 830 ms on two cores, but some suites

@@ -1,0 +1,89 @@
+// results/accepted.json lists intended slowdowns, reviewed like code. Each entry names a commit. The entry applies to a gate if
+// HEAD contains that commit and BASE does not.
+
+import { z } from 'zod';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { MIN_CHANGE } from '../../benchmarks/compare/gate-rule.ts';
+import { MIN_COUNTED_CHANGE } from '../../benchmarks/compare/instructions.ts';
+import { readChecked } from '../../result/checked-json.ts';
+import { git } from '../../result/environment.ts';
+import { ResultError } from '../../result/error.ts';
+import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/gate.ts';
+import type { Tree } from '../trees/trees.ts';
+
+/** The gate cannot determine whether an accepted slowdown applies. */
+class AcceptanceError extends ExpectedError {
+  override readonly name = 'AcceptanceError';
+}
+
+/** Reads accepted.json. A missing file is an empty list, unless the user named it. @throws ResultError */
+export function readAccepted(path: string, isNamed = false): Promise<Acceptance[]> {
+  return isNamed ? readChecked(path, z.array(acceptanceSchema), 'list') : readReviewed(path, acceptanceSchema);
+}
+
+/** Reads a hand-written JSON list. A missing file is an empty list. @throws ResultError */
+export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promise<T[]> {
+  try {
+    return await readChecked(path, z.array(schema), 'list');
+  } catch (error) {
+    if (error instanceof ResultError && error.code === 'missing') return [];
+    throw error;
+  }
+}
+
+/**
+ * Returns the accepted slowdowns whose commit is in HEAD but not in BASE.
+ * @throws AcceptanceError if a shallow clone lacks the history to decide that
+ */
+export async function acceptancesBetween(
+  accepted: readonly Acceptance[],
+  base: Tree,
+  head: Tree,
+  clock: Clock,
+): Promise<Acceptance[]> {
+  const isIn = async (commit: string, tree: Tree) =>
+    (await git(head.folder, clock, 'merge-base', '--is-ancestor', commit, tree.commit)) !== undefined;
+  const isShallow = accepted.length > 0 && (await git(head.folder, clock, 'rev-parse', '--is-shallow-repository')) === 'true';
+  const holding: Acceptance[] = [];
+  for (const each of accepted) {
+    const [isOfHead, isOfBase] = [await isIn(each.commit, head), await isIn(each.commit, base)];
+    if (isShallow && !isOfHead && !isOfBase)
+      throw new AcceptanceError(
+        `the accepted slowdown of ${each.benchmark} refers to commit ${each.commit}, which this shallow clone does not have: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)`,
+      );
+    if (isOfHead && !isOfBase) holding.push(each);
+  }
+  return holding;
+}
+
+/** Returns the accepted slowdowns whose commit is not an ancestor of HEAD, as after a rebase or a squash. */
+export async function lapsedAcceptances(accepted: readonly Acceptance[], head: Tree, clock: Clock): Promise<Acceptance[]> {
+  const lapsed: Acceptance[] = [];
+  for (const each of accepted)
+    if ((await git(head.folder, clock, 'merge-base', '--is-ancestor', each.commit, head.commit)) === undefined) lapsed.push(each);
+  return lapsed;
+}
+
+/**
+ * Marks a slower metric as accepted if accepted.json lists its slowdown. The measured ratio may exceed the listed ratio by 3 %
+ * (0.5 % for instruction counts), because no two runs agree exactly. The confidence interval is ignored; otherwise noisier
+ * measurements would pass more easily.
+ */
+export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
+  const { verdict, better, first, id } = subject;
+  if (verdict !== 'slower' || first.ratio === undefined) return subject;
+  const slowdown = slowdownOf(first.ratio, better);
+  const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
+  const acceptance = acceptances.find(
+    ({ benchmark, ratio }) => benchmark === id && slowdown <= slowdownOf(ratio, better) + margin,
+  );
+  return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
+}
+
+/**
+ * Returns the natural logarithm of the slowdown. It is above 0 if HEAD is worse, whichever direction is better for the metric.
+ */
+function slowdownOf(ratio: number, better: GateSubject['better']): number {
+  return better === 'lower' ? Math.log(ratio) : -Math.log(ratio);
+}

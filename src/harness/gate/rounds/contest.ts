@@ -1,0 +1,70 @@
+// A contest is something that the gate measures on both sides, round by round: a microbenchmark, a scenario or a command.
+
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { Random } from '../../../runtime/random.ts';
+import type { GateSubject } from '../../result/gate.ts';
+
+export interface Contest {
+  readonly kind: GateSubject['kind'];
+  /** 'suite/name' of a benchmark, or the name of a scenario. */
+  readonly id: string;
+  readonly metrics: readonly Metric[];
+  /** Whether a round runs only on its assigned core, so that other benchmarks can use the remaining cores. */
+  readonly needsOneCore?: boolean;
+  /**
+   * Plays one round. Resolves with a pair for each metric.
+   * @throws ContestError when this contest cannot be measured and must be dropped; DisturbedError
+   * when only this round is unusable; the signal's reason when aborted
+   */
+  play(which: RoundKind, surroundings: Surroundings): Promise<readonly Pair[]>;
+}
+
+export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure'> {
+  /** Name that the gate prints: 'suite/name', or scenario and metric. */
+  readonly id: string;
+  /** ln of the smallest ratio that counts as a change. Default: `MIN_CHANGE`. */
+  readonly leastChange?: number;
+}
+
+/** Whether a metric measures memory. Memory hardly varies between processes, so a change in it needs no rerun. */
+export function isMemory({ measure }: Pick<Metric, 'measure'>): boolean {
+  return measure === 'allocated' || measure === 'prepared' || measure === 'retained';
+}
+
+/** Measurements of one round, in the metric's unit, at least 0. */
+export interface Pair {
+  readonly base: number;
+  readonly head: number;
+}
+
+export interface Surroundings {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly random: Random;
+  /** Core for both sides; undefined where processes cannot be pinned. */
+  readonly core: number | undefined;
+  /** Another core, on which one side can prepare meanwhile. Without a spare core, the sides prepare one after the other. */
+  readonly spareCore?: number | undefined;
+}
+
+/** 'first' rounds lead to a verdict. 'rerun' rounds are measured afterwards, to confirm a slowdown. */
+export type RoundKind = 'first' | 'rerun';
+
+/** One side cannot be measured. The message says which, and why. */
+export class ContestError extends ExpectedError {
+  override readonly name: string = 'ContestError';
+}
+
+export class DisturbedError extends Error {
+  override readonly name = 'DisturbedError';
+}
+
+/** Neither side does anything that takes time, so there is nothing to compare. */
+export class IdleError extends ContestError {
+  override readonly name = 'IdleError';
+}
+
+export class ViolationError extends ContestError {
+  override readonly name = 'ViolationError';
+}

@@ -1,0 +1,229 @@
+import { availableParallelism } from 'node:os';
+import { expect, test } from 'vitest';
+import { Random } from '../../../runtime/random.ts';
+import { VirtualClock } from '../../../runtime/virtual-clock.ts';
+import { type Contest, ContestError, DisturbedError, type Metric, type Pair, type RoundKind, ViolationError } from './contest.ts';
+import { judgeMetrics, playRounds, type PlayOptions } from './play-rounds.ts';
+import { needing } from '../../../runtime/testing/loud-skips.ts';
+
+const clock = () => new VirtualClock();
+
+function options(over: Partial<PlayOptions> = {}): PlayOptions {
+  return {
+    budgetMs: 3_600_000,
+    cores: [0, 1],
+    random: new Random(1),
+    clock: clock(),
+    signal: new AbortController().signal,
+    onProgress: () => {},
+    ...over,
+  };
+}
+
+type Play = (which: RoundKind, round: number) => readonly Pair[];
+
+/** A contest whose rounds take `tookMs`. */
+class FakeContest implements Contest {
+  readonly kind = 'scenario';
+  readonly id: string;
+  readonly metrics: readonly Metric[];
+  readonly played: RoundKind[] = [];
+  readonly #play: Play;
+  readonly #clock: VirtualClock | undefined;
+
+  constructor(id: string, play: Play, better: readonly Metric['better'][] = ['lower'], onClock?: VirtualClock) {
+    this.id = id;
+    this.metrics = better.map((each, at) => ({ id: `${id} ${at}`, measure: 'time', unit: 'ms', better: each }));
+    this.#play = play;
+    this.#clock = onClock;
+  }
+
+  async play(which: RoundKind): Promise<readonly Pair[]> {
+    this.played.push(which);
+    this.#clock?.advance(1_000);
+    return Promise.resolve(this.#play(which, this.played.length));
+  }
+}
+
+/** Noise of about 1 %, the same in every run. */
+const noise = new Random(7);
+const about = (value: number) => value * (1 + 0.01 * (noise.float() - 0.5));
+const times =
+  (factor: number): Play =>
+  () => [{ base: about(10), head: about(10 * factor) }];
+
+test('what is the same needs seven rounds, what is slower among two twenty, and ten fresh ones to confirm it', async () => {
+  const [same, slower] = [new FakeContest('same', times(1)), new FakeContest('slower', times(1.2))];
+  const series = await playRounds([same, slower], options());
+  expect(series.map(({ metric, first, rerun }) => [metric.id, first.length, rerun.length])).toEqual([
+    ['same 0', 7, 0],
+    ['slower 0', 20, 10],
+  ]);
+  expect(series[1]?.base).toHaveLength(30);
+});
+
+test('where more is better, less is slower: it is confirmed, and more is not', async () => {
+  const of = (factor: number) => new FakeContest(`times ${factor}`, times(factor), ['higher']);
+  const series = await playRounds([of(0.8), of(1.2)], options());
+  expect(series.map(({ rerun }) => rerun.length)).toEqual([10, 0]);
+  // Recorded as HEAD / BASE.
+  expect(Math.exp(series[0]?.first[0] ?? 0)).toBeCloseTo(0.8, 1);
+});
+
+test('all metrics of a contest have the same rounds, until something can be said of each', async () => {
+  let side = 1;
+  const noisy = () => {
+    side = -side;
+    return { base: 10, head: 10 * (1 + 0.3 * side) };
+  };
+  const contest = new FakeContest('two', () => [{ base: about(10), head: about(10) }, noisy()], ['lower', 'lower']);
+  const series = await playRounds([contest], options());
+  expect(series.map(({ first }) => first.length)).toEqual([30, 30]);
+});
+
+test('a contest that fails is out, and the others are not; a wrong answer is told from a failure', async () => {
+  const failing = new FakeContest('failing', (_, round) => {
+    if (round === 3) throw new ContestError('BASE: no such thing');
+    return [{ base: 1, head: 1 }];
+  });
+  const wrong = new FakeContest('wrong', () => {
+    throw new ViolationError('HEAD gave wrong responses');
+  });
+  const series = await playRounds([failing, wrong, new FakeContest('same', times(1))], options());
+  expect(series.map(({ first, error, violated }) => [first.length, error, violated])).toEqual([
+    [2, 'BASE: no such thing', false],
+    [0, 'HEAD gave wrong responses', true],
+    [7, undefined, false],
+  ]);
+});
+
+test('a round that was disturbed is played again, and a contest that only is disturbed is given up', async () => {
+  const once = new FakeContest('once', (which, round) => {
+    if (round === 4) throw new DisturbedError('BASE: the generator was late');
+    return times(1)(which, round);
+  });
+  const always = new FakeContest('always', () => {
+    throw new DisturbedError('HEAD: the generator was late');
+  });
+  const [first, second] = await playRounds([once, always], options());
+  expect([once.played.length, first?.first.length, first?.disturbed]).toEqual([8, 7, undefined]);
+  expect([always.played.length, second?.error, second?.disturbed]).toEqual([5, undefined, 'HEAD: the generator was late']);
+});
+
+test('disturbances count in a row: a round between them begins anew', async () => {
+  const often = new FakeContest('often', (which, round) => {
+    if (round % 5 !== 0) throw new DisturbedError('BASE: the generator was late');
+    return times(1)(which, round);
+  });
+  const [series] = await playRounds([often], options());
+  expect([series?.first.length, often.played.length, series?.disturbed]).toEqual([7, 35, undefined]);
+});
+
+test('an error that is none of a contest ends all', async () => {
+  const broken = new FakeContest('broken', () => {
+    throw new TypeError('a mistake of ours');
+  });
+  await expect(playRounds([broken], options())).rejects.toThrow('a mistake of ours');
+});
+
+test('when the budget is over, what was measured is the result; a share of it is kept for what is to be confirmed', async () => {
+  const time = clock();
+  const contests = ['a', 'b'].map((id) => new FakeContest(id, times(1.2), ['lower'], time));
+  const series = await playRounds(contests, options({ clock: time, budgetMs: 10_000 }));
+  expect(series.map(({ first }) => first.length).toSorted((a, b) => a - b)).toEqual([4, 5]);
+});
+
+test('when it is aborted, the round under way does not count, whatever it threw', async () => {
+  const controller = new AbortController();
+  const contest = new FakeContest('aborted', (which, round) => {
+    if (round < 3) return times(1)(which, round);
+    controller.abort(new Error('Ctrl-C'));
+    throw new ContestError('the cluster was stopped');
+  });
+  const [series] = await playRounds([contest], options({ signal: controller.signal }));
+  expect([contest.played.length, series?.first.length, series?.error]).toEqual([3, 2, undefined]);
+});
+
+test('what is left is told from how long each took', async () => {
+  const time = clock();
+  const left: (number | undefined)[] = [];
+  const contest = new FakeContest('timed', times(0.8), ['lower'], time);
+  await playRounds([contest], options({ clock: time, onProgress: ({ remainingMs }) => left.push(remainingMs) }));
+  expect(left).toEqual([undefined, ...[3, 2, 1, 6, 5, 4, 3, 2, 1].map((rounds) => rounds * 1_000)]);
+});
+
+test('what is huge needs four rounds and four fresh ones, beside what needs more', async () => {
+  const contests = [new FakeContest('huge', times(20)), new FakeContest('half', times(0.4)), new FakeContest('same', times(1))];
+  const series = await playRounds(contests, options());
+  expect(series.map(({ first, rerun }) => [first.length, rerun.length])).toEqual([
+    [4, 4],
+    [4, 0],
+    [7, 0],
+  ]);
+});
+
+test('without anything to confirm, the whole budget is for first rounds', async () => {
+  const time = clock();
+  const series = await playRounds(
+    [new FakeContest('faster', times(0.8), ['lower'], time)],
+    options({ clock: time, budgetMs: 8_500 }),
+  );
+  expect(series[0]?.first).toHaveLength(9);
+});
+
+test('a contest whose time agrees early stays while its memory is suspect', async () => {
+  const contest = (id: string, factor: number): Contest => ({
+    kind: 'microbenchmark',
+    id,
+    metrics: [
+      { id, measure: 'time', unit: 'ns', better: 'lower' },
+      { id: `${id} memory`, measure: 'retained', unit: 'bytes', better: 'lower', leastChange: Math.log(1.1) },
+    ],
+    play: async () => [...times(1)('first', 0), ...times(factor)('first', 0)],
+  });
+  const series = await playRounds([contest('grown', 1.2), contest('same', 1)], options());
+  expect(series.map(({ first }) => first.length)).toEqual([10, 10, 7, 7]);
+});
+
+test.runIf(needing('two cores', availableParallelism() >= 2, 'sharing the machine among rounds'))(
+  'first rounds share the machine, never a core; reruns and scenarios are alone',
+  async () => {
+    const running = new Set<number | undefined>();
+    const seen: { id: string; which: string; round: number; beside: number; isOnBusyCore: boolean }[] = [];
+    const contest = (id: string, factor: number, needsOneCore: boolean): Contest => ({
+      kind: 'microbenchmark',
+      id,
+      needsOneCore,
+      metrics: [{ id, measure: 'time', unit: 'ns', better: 'lower' }],
+      async play(which, { core, spareCore }) {
+        const round = seen.filter((each) => each.id === id).length + 1;
+        const isOnBusyCore = running.has(core) || (spareCore !== undefined && running.size > 0);
+        const entry = { id, which, round, beside: running.size, isOnBusyCore };
+        seen.push(entry);
+        running.add(core);
+        await Promise.resolve();
+        entry.beside = Math.max(entry.beside, running.size - 1);
+        running.delete(core);
+        return times(factor)(which, round);
+      },
+    });
+    await playRounds([...['a', 'b', 'c', 'd'].map((id) => contest(id, 1.2, true)), contest('wide', 1.2, false)], options());
+    const shared = seen.filter(({ beside }) => beside > 0);
+    expect(new Set(shared.map(({ id }) => id))).toEqual(new Set(['a', 'b', 'c', 'd']));
+    expect(Math.max(...shared.map(({ round }) => round))).toBe(20);
+    expect(new Set(shared.map(({ which }) => which))).toEqual(new Set(['first']));
+    expect(seen.filter(({ isOnBusyCore }) => isOnBusyCore)).toEqual([]);
+  },
+);
+
+test('memory that grew in each of ten rounds is judged then, among however many benchmarks; a time is not', () => {
+  const grown = Array.from({ length: 10 }, () => Math.log(about(1.3)));
+  const verdicts = (measure: Metric['measure']) => {
+    const all = Array.from({ length: 100 }, (_, at) => ({
+      metric: { id: `${at}`, measure, unit: 'bytes', better: 'lower', leastChange: Math.log(1.1) } as const,
+      worsenings: at === 0 ? grown : Array.from({ length: 10 }, () => Math.log(about(1))),
+    }));
+    return [...judgeMetrics(all).values()].filter(({ verdict }) => verdict === 'slower').length;
+  };
+  expect([verdicts('prepared'), verdicts('time')]).toEqual([1, 0]);
+});

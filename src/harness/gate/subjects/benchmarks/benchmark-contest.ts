@@ -1,0 +1,163 @@
+// Adapts a microbenchmark to the gate's `Contest` interface. In each round, a process of BASE and a process of HEAD take samples
+// in turn (see duet.ts).
+
+import { assert } from '../../../../runtime/assert.ts';
+import { medianOf } from '../../../../runtime/median.ts';
+import type { CountedBenchmark } from '../../../benchmarks/micro/instructions/protocol.ts';
+import type { CountComparison } from '../../../result/comparison.ts';
+import { compareCounts } from '../../../benchmarks/compare/microbenchmarks.ts';
+import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
+import type { Contest, Metric, Pair, RoundKind, Surroundings } from '../../rounds/contest.ts';
+import { type DuetRound, type DuetSamples, meanOf, playDuet, type Projects, type Side } from './duet.ts';
+import type { Injection } from './injection.ts';
+import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
+
+export interface BenchmarkContestOptions {
+  readonly projects: Projects;
+  readonly injection: Injection | undefined;
+  /** ln of the smallest time ratio that counts as a change. Default: `MIN_CHANGE`. */
+  readonly leastChange?: number | undefined;
+  /** Receives the samples of every round, so that they can be judged in other ways. */
+  readonly onRound?: (which: RoundKind, samples: DuetSamples) => void;
+}
+
+interface Figure extends Metric {
+  readonly of: (round: DuetRound, side: 'base' | 'head') => number;
+}
+
+/**
+ * Returns a benchmark's metrics, the median time first. The mean reveals rare slow calls, and memory shows what a speedup may
+ * have cost. Noisier metrics need a larger change to count.
+ */
+function figuresOf(id: string, leastChange: number | undefined): readonly Figure[] {
+  const lower = { better: 'lower' } as const;
+  return [
+    {
+      id,
+      measure: 'time',
+      unit: 'ns',
+      ...lower,
+      ...(leastChange !== undefined && { leastChange }),
+      of: ({ samples }, side) => medianOf(samples[side]),
+    },
+    {
+      id: `${id} mean`,
+      measure: 'mean',
+      unit: 'ns',
+      ...lower,
+      leastChange: Math.max(Math.log(1.15), leastChange ?? 0),
+      of: ({ samples }, side) => meanOf(samples[side]),
+    },
+    {
+      id: `${id} allocated`,
+      measure: 'allocated',
+      unit: 'bytes',
+      ...lower,
+      leastChange: Math.log(1.1),
+      of: ({ memory }, side) => memory[side].allocatedBytes,
+    },
+    {
+      id: `${id} memory once prepared`,
+      measure: 'prepared',
+      unit: 'bytes',
+      ...lower,
+      leastChange: Math.log(1.1),
+      of: ({ memory }, side) => memory[side].preparedBytes,
+    },
+    {
+      id: `${id} memory after the run`,
+      measure: 'retained',
+      unit: 'bytes',
+      ...lower,
+      leastChange: Math.log(1.1),
+      of: ({ memory }, side) => memory[side].finalBytes,
+    },
+  ];
+}
+
+export class BenchmarkContest implements Contest {
+  readonly kind = 'microbenchmark';
+  readonly needsOneCore = true;
+  readonly id: string;
+  readonly metrics: readonly Metric[];
+  readonly edited: boolean;
+  readonly leastChange: number | undefined;
+  readonly #figures: readonly Figure[];
+  readonly #benchmark: CommonBenchmark;
+  readonly #options: BenchmarkContestOptions;
+  #prepared: PreparedBenchmark | undefined;
+
+  constructor(benchmark: CommonBenchmark, options: BenchmarkContestOptions) {
+    this.id = benchmark.id;
+    this.edited = benchmark.edited;
+    this.leastChange = options.leastChange;
+    this.#figures = figuresOf(benchmark.id, options.leastChange);
+    this.metrics = this.#figures;
+    this.#benchmark = benchmark;
+    this.#options = options;
+  }
+
+  /** Number of calls in each sample of HEAD. Undefined before the first round. */
+  get calls(): number | undefined {
+    return this.#prepared?.duet.head.calls;
+  }
+
+  /** See `PreparedBenchmark`. 0 before the first round. */
+  get importShare(): number {
+    return this.#prepared?.importShare ?? 0;
+  }
+
+  /** The benchmark's deterministic counts on both sides. Empty if it has none, or before the first round. */
+  get counts(): CountComparison[] {
+    const { base, head } = this.#prepared?.counts ?? {};
+    if (base === undefined || head === undefined) return [];
+    const mutable = ({ operations, counted }: typeof base) => ({ operations, counted: { ...counted } });
+    return compareCounts([
+      { id: this.id, counts: mutable(base) },
+      { id: this.id, counts: mutable(head) },
+    ]);
+  }
+
+  /**
+   * Profiles both sides. Resolves with undefined before the first round.
+   * @throws DuetError, or the signal's reason
+   */
+  async profile(
+    medians: Readonly<Record<'base' | 'head', number>>,
+    surroundings: Surroundings,
+  ): Promise<ProfiledBenchmark | undefined> {
+    return this.#prepared && profileBenchmark(this.#prepared.duet, medians, surroundings);
+  }
+
+  /**
+   * Returns each side's benchmark for instruction counting, or undefined if a side is asynchronous.
+   * @throws as `play` does
+   */
+  async countable(surroundings: Surroundings): Promise<Record<Side, CountedBenchmark> | undefined> {
+    const { projects, injection } = this.#options;
+    const { id, files, names } = this.#benchmark;
+    const prepared = await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
+    // An asynchronous benchmark is timed later. Discard this calibration, which ran while valgrind loaded the machine.
+    if (prepared.isAsync) return undefined;
+    this.#prepared = prepared;
+    const of = (side: Side) => ({
+      project: projects[side],
+      file: files[side],
+      name: names?.[side] ?? id.slice(id.indexOf('/') + 1),
+      checkout: projects.checkout,
+    });
+    return { base: of('base'), head: { ...of('head'), extraShare: injection?.share } };
+  }
+
+  async play(which: RoundKind, surroundings: Surroundings): Promise<readonly Pair[]> {
+    const { projects, injection, onRound } = this.#options;
+    this.#prepared ??= await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
+    const round = await playDuet(this.#prepared.duet, surroundings);
+    onRound?.(which, round.samples);
+    return this.#figures.map(({ id, of }) => {
+      const pair = { base: of(round, 'base'), head: of(round, 'head') };
+      assert(Math.min(pair.base, pair.head) > 0, `${id} was nothing`);
+      return pair;
+    });
+  }
+}

@@ -1,0 +1,109 @@
+// Judges benchmarks by their CPU instruction counts instead of their times.
+
+import { known } from '../../../../runtime/assert.ts';
+import { inLanes } from '../../../../runtime/lanes.ts';
+import { hideSecrets } from '../../../../runtime/secrets.ts';
+import { HARMLESS } from '../../../benchmarks/compare/gate-rule.ts';
+import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../benchmarks/compare/instructions.ts';
+import { countingLanes, countInstructions } from '../../../benchmarks/micro/instructions/count.ts';
+import type { InstructionCount } from '../../../benchmarks/micro/instructions/protocol.ts';
+import type { GateSubject } from '../../../result/gate.ts';
+import type { BenchmarkContest } from './benchmark-contest.ts';
+import { ContestError, IdleError } from '../../rounds/contest.ts';
+import { type Side, SIDES } from './duet.ts';
+import type { PlayOptions } from '../../rounds/play-rounds.ts';
+
+export interface CountedSides extends Readonly<Record<Side, readonly number[]>> {
+  readonly judgement: CountJudgement;
+}
+
+/**
+ * Counts the instructions of BASE and HEAD with the first seed. Uses the other seeds only if the counts differ or were not
+ * steady.
+ * @throws the error of `count`, after both sides have ended
+ */
+export async function countSides(
+  count: (side: Side, seed: number) => Promise<InstructionCount>,
+  leastChange: number | undefined,
+): Promise<CountedSides> {
+  const sides: Record<Side, number[]> = { base: [], head: [] };
+  const judge = () => judgeInstructions(sides.base, sides.head, leastChange);
+  for (const seed of COUNT_SEEDS) {
+    const counts = await inLanes(SIDES, SIDES.length, (side) => count(side, seed));
+    for (const [at, side] of SIDES.entries()) sides[side].push(known(counts[at], 'each is counted').perOperation);
+    if (sides.base.length === 1 && counts.every(({ isSteady }) => isSteady) && judge().verdict === 'same') break;
+  }
+  return { ...sides, judgement: judge() };
+}
+
+type Options = Pick<PlayOptions, 'budgetMs' | 'random' | 'clock' | 'signal' | 'onProgress'>;
+
+/**
+ * Counts and judges each synchronous benchmark. A benchmark is 'undecided' if the budget ends or the gate is aborted before it
+ * has been counted.
+ */
+export async function countSubjects(benchmarks: readonly BenchmarkContest[], options: Options): Promise<GateSubject[]> {
+  const { clock, onProgress } = options;
+  const startMs = clock.now();
+  const over = new AbortController();
+  const cancel = clock.schedule(options.budgetMs, () => over.abort(new Error('the time budget is used up')));
+  const signal = AbortSignal.any([options.signal, over.signal]);
+  try {
+    const subjects = await inLanes(benchmarks, Math.ceil(countingLanes() / SIDES.length), async (benchmark) => {
+      const fromMs = clock.now();
+      const step = `counting ${benchmark.id}, ${benchmarks.indexOf(benchmark) + 1} of ${benchmarks.length}`;
+      if (!signal.aborted) onProgress({ step, elapsedMs: fromMs - startMs, remainingMs: undefined });
+      const found = await countBenchmark(benchmark, { ...options, signal }).catch((error: unknown): Found => {
+        const by = options.signal.aborted ? 'the interruption' : 'the budget';
+        if (signal.aborted) return { verdict: 'undecided', reason: `cut short by ${by} before it was counted`, first: NOTHING };
+        if (!(error instanceof ContestError)) throw error;
+        return { verdict: error instanceof IdleError ? 'same' : 'failed', reason: hideSecrets(error.message), first: NOTHING };
+      });
+      if (found === undefined) return [];
+      const { id, kind, edited } = benchmark;
+      const what = { kind, id, measure: 'instructions', unit: 'instructions', better: 'lower' } as const;
+      return [{ ...what, ...found, ...(edited && { edited }), seconds: (clock.now() - fromMs) / 1_000 }];
+    });
+    return subjects.flat();
+  } finally {
+    cancel();
+  }
+}
+
+type Found = Pick<GateSubject, 'verdict' | 'reason' | 'harmless' | 'base' | 'head' | 'first'>;
+
+const NOTHING: GateSubject['first'] = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
+
+const WORDS = { more: 'slower', fewer: 'faster', same: 'same', undecided: 'undecided' } as const;
+
+/**
+ * Counts and judges one benchmark. Returns undefined if a side is asynchronous.
+ * @throws ContestError, or the signal's reason
+ */
+async function countBenchmark(benchmark: BenchmarkContest, { clock, signal, random }: Options): Promise<Found | undefined> {
+  signal.throwIfAborted();
+  const sides = await benchmark.countable({ clock, signal, random, core: undefined });
+  if (sides === undefined) return undefined;
+  const { base, head, judgement } = await countSides(async (side, seed) => {
+    const answer = await countInstructions(sides[side], { seed, clock, signal });
+    if (answer.is === 'counted') return answer;
+    throw new ContestError(
+      `in ${side}: ${answer.is === 'failed' ? answer.error : 'the benchmark is sometimes synchronous and sometimes asynchronous'}`,
+    );
+  }, benchmark.leastChange);
+  const { verdict, ratios, change, reason } = judgement;
+  return {
+    verdict: WORDS[verdict],
+    ...(reason !== undefined && { reason }),
+    ...(verdict === 'undecided' && Math.max(...ratios) <= HARMLESS && { harmless: true }),
+    base: base[0],
+    head: head[0],
+    first: {
+      rounds: [...ratios],
+      judged: ratios.length,
+      ratio: Math.exp(change),
+      pSlower: verdict === 'more' ? 0 : 1,
+      pFaster: verdict === 'fewer' ? 0 : 1,
+    },
+  };
+}

@@ -1,0 +1,126 @@
+// Starts and controls a child process that runs benchmarks (duet-program.ts).
+
+import { fileURLToPath } from 'node:url';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { describeEnd, type Program, startProgram } from '../../../../runtime/program.ts';
+import { NODE_FLAGS } from '../../../benchmarks/micro/load.ts';
+import { moveToCore, pinned } from '../../rounds/cores.ts';
+import { ContestError } from '../../rounds/contest.ts';
+import type { DuetAnswer, DuetCommand } from './duet-protocol.ts';
+
+/** A benchmark threw, or its process exited or stopped responding. The message names the side. */
+export class DuetError extends ContestError {
+  override readonly name = 'DuetError';
+}
+
+export interface DuetProcessOptions {
+  readonly side: string;
+  readonly folder: string;
+  /** Root of the user's checkout. The process refuses to load modules from there, because they may not match the commit. */
+  readonly checkout?: string | undefined;
+  readonly core: number | undefined;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** Time limit for the reply to a command. Preparing a suite may take seconds; all other commands take much less. */
+const ANSWER_LIMIT_MS = 60_000;
+
+/** Time to close the suite before the process is killed. */
+const CLOSE_LIMIT_MS = 5_000;
+
+export class DuetProcess {
+  readonly #options: DuetProcessOptions;
+  readonly #child: Program['child'];
+  readonly #exited: Promise<void>;
+  #pending: PromiseWithResolvers<DuetAnswer> | undefined;
+  #end: DuetError | undefined;
+
+  constructor(options: DuetProcessOptions) {
+    this.#options = options;
+    const source = fileURLToPath(entryPoint(new URL('./duet-program.ts', import.meta.url), import.meta.url));
+    const command = pinned(options.core, [
+      process.execPath,
+      ...NODE_FLAGS,
+      source,
+      options.folder,
+      ...(options.checkout === undefined ? [] : [options.checkout]),
+    ]);
+    const program = startProgram(command, {
+      cwd: options.folder,
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      // Use a separate process group, so that Ctrl-C in a terminal does not kill the child before it has closed the suite.
+      detached: true,
+    });
+    this.#child = program.child;
+    this.#child.on('message', (answer) => this.#settle((pending) => pending.resolve(answer as DuetAnswer)));
+    this.#exited = program.ended.then((end) => {
+      const how = end.startError === undefined ? `ended (${describeEnd(end)})` : describeEnd(end);
+      const stderr = program.stderrTail();
+      this.#end = new DuetError(`the process of ${options.side} ${how}${stderr && `: ${stderr}`}`);
+      this.#settle((pending) => pending.reject(this.#end));
+    });
+  }
+
+  /** Whether the process can take a command. False after it has exited, or while a command has no reply. */
+  get isAlive(): boolean {
+    return this.#end === undefined && this.#pending === undefined;
+  }
+
+  /**
+   * Sends a command and waits for the reply. Calls must not overlap.
+   * @throws DuetError, or the signal's reason
+   */
+  async ask<T extends DuetAnswer['is']>(command: DuetCommand, ...expected: T[]): Promise<Extract<DuetAnswer, { is: T }>> {
+    const { signal, side } = this.#options;
+    signal.throwIfAborted();
+    const answer = await this.#exchange(command, ANSWER_LIMIT_MS * (command.do === 'exercise' ? command.names.length : 1));
+    if (expected.includes(answer.is as T)) return answer as Extract<DuetAnswer, { is: T }>;
+    throw new DuetError(
+      answer.is === 'failed' ? `in ${side}: ${answer.error}` : `the process of ${side} replied '${answer.is}' to '${command.do}'`,
+    );
+  }
+
+  async moveTo(core: number): Promise<void> {
+    const { pid } = this.#child;
+    if (this.#end !== undefined || pid === undefined) return;
+    const problem = await moveToCore(pid, core);
+    if (problem !== undefined && this.#end === undefined)
+      throw new DuetError(`the process of ${this.#options.side} could not be moved to core ${core}: ${problem}`);
+  }
+
+  /** Closes the suite if possible. Resolves when the process is gone, killed if necessary. */
+  async close(): Promise<void> {
+    const idle = this.isAlive;
+    if (idle) await this.#exchange({ do: 'close' }, CLOSE_LIMIT_MS).catch(() => {});
+    const cancel = this.#options.clock.schedule(idle ? CLOSE_LIMIT_MS : 0, () => this.#child.kill('SIGKILL'));
+    await this.#exited;
+    cancel();
+  }
+
+  async #exchange(command: DuetCommand, limitMs: number): Promise<DuetAnswer> {
+    if (this.#end) throw this.#end;
+    const { signal, clock, side } = this.#options;
+    const pending = Promise.withResolvers<DuetAnswer>();
+    this.#pending = pending;
+    const cancel = clock.schedule(limitMs, () =>
+      pending.reject(new DuetError(`the process of ${side} did not respond to '${command.do}' within ${limitMs} ms`)),
+    );
+    const onAbort = () => pending.reject(signal.reason);
+    if (command.do !== 'close') signal.addEventListener('abort', onAbort, { once: true });
+    try {
+      this.#child.send(command);
+      return await pending.promise;
+    } finally {
+      cancel();
+      signal.removeEventListener('abort', onAbort);
+    }
+  }
+
+  #settle(how: (pending: PromiseWithResolvers<DuetAnswer>) => void): void {
+    const pending = this.#pending;
+    this.#pending = undefined;
+    if (pending) how(pending);
+  }
+}

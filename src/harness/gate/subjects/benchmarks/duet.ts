@@ -1,0 +1,150 @@
+// A duet is one round of a benchmark: a fresh process for each side (BASE and HEAD), on the same core, with alternating samples.
+// Other load on the machine then affects both sides equally.
+
+import { known } from '../../../../runtime/assert.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { Surroundings } from '../../rounds/contest.ts';
+import { DuetProcess } from './duet-process.ts';
+import type { Injected, Sample } from './duet-protocol.ts';
+
+export const SIDES = ['base', 'head'] as const;
+export type Side = (typeof SIDES)[number];
+
+const SAMPLES = 24;
+
+/** Sampling time limit per side. Slow calls get fewer samples, but at least three. */
+const MAX_SAMPLING_MS = 250;
+const MIN_SAMPLES = 3;
+
+/**
+ * Samples that another process disturbed are repeated. The total number of samples is limited to this multiple of the wanted
+ * number.
+ */
+const MAX_TIMES_AS_MANY = 3;
+
+/** Disturbed samples are dropped only if at least this share of the wanted number of samples remains. */
+const MIN_UNDISTURBED = 1 / 3;
+
+/** Allocation is measured over one batch that has as many calls as this many samples. */
+const ALLOCATION_SAMPLES = 8;
+
+/**
+ * Retained memory is measured after a fixed number of calls: as many calls as the slower side (BASE or HEAD) makes in this time.
+ */
+const RETAINING_MS = 90;
+
+export interface Projects extends Readonly<Record<Side, string>> {
+  /** The checkout in which the gate was started. Neither side may load modules from it. */
+  readonly checkout?: string | undefined;
+}
+
+export interface DuetSide {
+  /** Benchmark file, relative to the project. */
+  readonly file: string;
+  /** The benchmark's key in that file. Default: `Duet.name`. */
+  readonly name?: string | undefined;
+  readonly calls: number;
+  readonly sampleMs: number;
+  readonly injected?: Injected | undefined;
+}
+
+export interface Duet extends Readonly<Record<Side, DuetSide>> {
+  readonly projects: Projects;
+  readonly name: string;
+}
+
+/** Each side's samples in nanoseconds per operation, in the order in which they were taken. */
+export type DuetSamples = Readonly<Record<Side, readonly number[]>>;
+
+export interface DuetRound {
+  readonly samples: DuetSamples;
+  readonly memory: Readonly<Record<Side, MemoryUse>>;
+}
+
+interface MemoryUse {
+  /** Bytes allocated per operation, or the noise floor if that is higher. */
+  readonly allocatedBytes: number;
+  /** Memory in use once the suite is prepared, Node included. */
+  readonly preparedBytes: number;
+  /** Memory in use after the same number of operations on both sides, Node included. */
+  readonly finalBytes: number;
+}
+
+/**
+ * Measures one round. Both processes have exited when the promise settles.
+ * @throws DuetError, or the signal's reason
+ */
+export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<DuetRound> {
+  const { random, signal, clock, core, spareCore } = surroundings;
+  const { projects, name } = duet;
+  const processes = new Map<Side, DuetProcess>();
+  const held = new Map<Side, Omit<MemoryUse, 'allocatedBytes'>>();
+  const memoryAfter = Math.ceil(Math.min(...SIDES.map((side) => (duet[side].calls * RETAINING_MS) / duet[side].sampleMs)));
+  const commandFor = (side: Side) => {
+    const { calls, injected } = duet[side];
+    return { calls, ...(injected !== undefined && { injected }) };
+  };
+  await using cleanup = new AsyncDisposableStack();
+  const ready = async (side: Side, on: number | undefined) => {
+    const process = new DuetProcess({ side, folder: projects[side], checkout: projects.checkout, core: on, clock, signal });
+    cleanup.defer(() => process.close());
+    processes.set(side, process);
+    await process.ask({ do: 'prepare', file: duet[side].file, name: duet[side].name ?? name }, 'prepared');
+    const before = await process.ask({ do: 'measure-memory' }, 'memory');
+    const after = await process.ask({ do: 'warm', ...commandFor(side), memoryAfter }, 'warm');
+    held.set(side, { preparedBytes: before.usedBytes, finalBytes: known(after.usedBytes, 'it was asked for') });
+    return process;
+  };
+  const processOf = (side: Side) => known(processes.get(side), 'one of each side was started');
+  const sample = async (side: Side) => (await processOf(side).ask({ do: 'sample', ...commandFor(side) }, 'sampled')).sample;
+  const [first, second] = random.shuffle(SIDES) as [Side, Side];
+  if (core === undefined || spareCore === undefined) {
+    await ready(first, core);
+    await ready(second, core);
+  } else {
+    // Both sides prepare in parallel, which halves the time. A randomly chosen side then moves to the other's core. One discarded
+    // sample of each side refills the CPU caches.
+    const [, moved] = await Promise.all([ready(first, core), ready(second, spareCore)]);
+    await moved.moveTo(core);
+    for (const side of [second, first]) await sample(side);
+  }
+  const samples: Record<Side, Sample[]> = { base: [], head: [] };
+  const wanted = Math.min(samplesFor(duet.base), samplesFor(duet.head));
+  const isEnough = (side: Side) => undisturbed(samples[side]).length >= wanted;
+  // Always take one sample of each side. Sampling the same side twice in a row would favour it, because its CPU caches are still
+  // warm.
+  while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
+    for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
+  // Use the same number of calls on both sides, because the noise floor depends on it.
+  const calls = ALLOCATION_SAMPLES * Math.min(duet.base.calls, duet.head.calls);
+  const memoryUse = async (side: Side): Promise<MemoryUse> => {
+    const allocated = await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated');
+    return { allocatedBytes: allocated.bytes, ...known(held.get(side), 'it is ready') };
+  };
+  return {
+    samples: countedOf(samples, wanted),
+    memory: { base: await memoryUse('base'), head: await memoryUse('head') },
+  };
+}
+
+function samplesFor({ sampleMs }: DuetSide): number {
+  return Math.min(SAMPLES, Math.max(MIN_SAMPLES, Math.floor(MAX_SAMPLING_MS / sampleMs)));
+}
+
+function undisturbed(samples: readonly Sample[]): Sample[] {
+  return samples.filter(({ preempted }) => !preempted);
+}
+
+/**
+ * Drops the samples that another process or thread interrupted. Keeps them if too few samples would remain, as when a benchmark's
+ * own threads compete for its single core.
+ */
+function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: number): DuetSamples {
+  const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < MIN_UNDISTURBED * wanted);
+  const of = (side: Side) => (keepsAll ? samples[side] : undisturbed(samples[side])).map(({ nanoseconds }) => nanoseconds);
+  return { base: of('base'), head: of('head') };
+}
+
+export function meanOf(samples: readonly number[]): number {
+  return sum(samples) / samples.length;
+}

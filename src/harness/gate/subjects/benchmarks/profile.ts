@@ -1,0 +1,79 @@
+// Profiles a benchmark on both sides, to name the functions that take more time in HEAD.
+
+import { isAbsolute, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Profiler } from 'node:inspector';
+import { sum } from '../../../../runtime/sum.ts';
+import type { GrownFunction } from '../../../result/gate.ts';
+import type { Surroundings } from '../../rounds/contest.ts';
+import type { Duet, Side } from './duet.ts';
+import { DuetProcess } from './duet-process.ts';
+
+/** Functions that grew by less than this share of an operation's time are left out. */
+const MIN_GROWTH = 0.01;
+const MAX_FUNCTIONS = 5;
+
+export interface ProfiledBenchmark {
+  /** Functions whose time per operation grew, the largest growth first. */
+  readonly grown: readonly GrownFunction[];
+  /** Contents of .cpuprofile files. */
+  readonly profiles: Readonly<Record<Side, Profiler.Profile>>;
+}
+
+/**
+ * Profiles both sides and compares their functions.
+ * @param medians nanoseconds per operation without the profiler, which slows operations down; profiles are scaled to them
+ * @throws DuetError, or the signal's reason
+ */
+export async function profileBenchmark(
+  duet: Duet,
+  medians: Readonly<Record<Side, number>>,
+  surroundings: Surroundings,
+): Promise<ProfiledBenchmark> {
+  const on = async (side: Side) => {
+    await using cleanup = new AsyncDisposableStack();
+    const process = new DuetProcess({
+      ...surroundings,
+      side,
+      folder: duet.projects[side],
+      checkout: duet.projects.checkout,
+    });
+    cleanup.defer(() => process.close());
+    const { file, name = duet.name, calls } = duet[side];
+    await process.ask({ do: 'prepare', file, name }, 'prepared');
+    await process.ask({ do: 'warm', calls }, 'warm');
+    return await process.ask({ do: 'profile', calls }, 'profiled');
+  };
+  const [base, head] = [await on('base'), await on('head')];
+  const before = timesOf(base.profile, medians.base, duet.projects.base);
+  const after = timesOf(head.profile, medians.head, duet.projects.head);
+  const grown = [...after]
+    .map(([name, nanoseconds]) => ({ name, base: before.get(name) ?? 0, head: nanoseconds }))
+    .filter((each) => each.head - each.base >= MIN_GROWTH * medians.head)
+    .sort((a, b) => b.head - b.base - (a.head - a.base))
+    .slice(0, MAX_FUNCTIONS);
+  return { grown, profiles: { base: base.profile, head: head.profile } };
+}
+
+/** Self time of each function, in nanoseconds per operation. Excludes harness functions. */
+function timesOf({ nodes, samples = [], timeDeltas = [] }: Profiler.Profile, median: number, project: string) {
+  const names = new Map(nodes.map(({ id, callFrame }) => [id, nameOf(callFrame, project)]));
+  const times = new Map<string, number>();
+  for (const [at, node] of samples.entries()) {
+    const name = names.get(node);
+    if (name === undefined) continue;
+    times.set(name, (times.get(name) ?? 0) + (timeDeltas[at] ?? 0));
+  }
+  const whole = sum(times.values());
+  return new Map([...times].map(([name, time]) => [name, (median * time) / whole]));
+}
+
+function nameOf({ functionName, url }: Profiler.Profile['nodes'][number]['callFrame'], project: string): string | undefined {
+  if (functionName === '(garbage collector)') return functionName;
+  if (/^node:(inspector|internal\/process)/.test(url)) return undefined;
+  if (url === '' || url.startsWith('node:')) return functionName.startsWith('(') ? undefined : `${functionName} ${url}`.trim();
+  // vitest names its modules by their paths.
+  const named = url.startsWith('file:') ? fileURLToPath(url) : url;
+  const path = isAbsolute(named) ? relative(project, named) : named;
+  return path.startsWith('..') ? undefined : `${functionName || '(anonymous)'} ${path}`;
+}

@@ -1,0 +1,135 @@
+// Runs the command of another benchmark runner in one tree, and reads its figures.
+
+import { existsSync, realpathSync } from 'node:fs';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
+import { attempt } from '../../../../runtime/attempt.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { describeEnd, startProgram } from '../../../../runtime/program.ts';
+import { readSavedText } from '../../../../runtime/saved-text.ts';
+import { type Figures, formatAdvice, MAX_OUTPUT_BYTES, readFigures } from '../../../benchmarks/formats/figures.ts';
+import { ResultError } from '../../../result/error.ts';
+import { ContestError } from '../../rounds/contest.ts';
+import type { Tree } from '../../trees/trees.ts';
+
+/** Placeholder for the file that a command writes its figures to. */
+const OUTPUT = '{output}';
+const OUTPUT_TAIL_LENGTH = 2_000;
+const NOT_FOUND = 127;
+
+/**
+ * Shell script that runs "$1" and watches the pipe on descriptor 3. When the gate exits for any reason, the pipe closes and the
+ * watcher kills the process group.
+ */
+const WATCHED = '{ read -r _ <&3; kill -KILL 0; } >/dev/null 2>&1 & exec sh -c "$1" 3<&-';
+
+export interface CommandOptions {
+  readonly tree: Pick<Tree, 'folder' | 'project'>;
+  /** Folder for temporary files. */
+  readonly folder: string;
+  /** The command is killed after this time. */
+  readonly limitMs: number;
+  /** Whether standard error is read too, in its order with the standard output. */
+  readonly withStderr: boolean;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** The command succeeded but reported no benchmark. */
+export class NoFiguresError extends ContestError {
+  override readonly name = 'NoFiguresError';
+}
+
+/**
+ * Runs the command once. Resolves with at least one figure.
+ * @throws ContestError, NoFiguresError, or the signal's reason
+ */
+export async function runCommand(command: string, options: CommandOptions): Promise<Figures> {
+  // Each run has a new path, so that it cannot report the file of an earlier one.
+  const scratch = await mkdtemp(join(options.folder, 'output-'));
+  const path = join(scratch, 'figures.json');
+  const { folder } = options.tree;
+  // Replace the tree's path with '.', so that benchmark names are equal on both sides.
+  const anywhere = (text: string) => text.replaceAll(realpathSync(folder), '.').replaceAll(folder, '.');
+  try {
+    const line = command.replaceAll(/(["']?)\{output\}\1/g, '"$WINDTUNNEL_OUTPUT"');
+    const merge = options.withStderr ? 'exec 2>&1; ' : '';
+    const printed = await execute(merge + line, { ...environmentOf(options.tree.project), WINDTUNNEL_OUTPUT: path }, options);
+    const text = anywhere(command.includes(OUTPUT) ? await written(path) : printed);
+    const read = readFigures(text, 'its output');
+    if (read !== undefined && read.figures.length > 0) return read;
+    if (text.trim() === '')
+      throw new NoFiguresError(
+        command.includes(OUTPUT) ? `the command wrote nothing to ${OUTPUT}` : 'the command printed nothing',
+      );
+    throw new NoFiguresError(
+      `the command's output has no benchmark (${formatAdvice(text)}). It ends with: ${text.trim().slice(-200)}`,
+    );
+  } catch (error) {
+    if (error instanceof ResultError) throw new ContestError(error.message, { cause: error });
+    throw error;
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+async function written(path: string): Promise<string> {
+  const file = await stat(path).catch(() => undefined);
+  if (file === undefined) return '';
+  if (file.size > MAX_OUTPUT_BYTES) throw new ContestError(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
+  return readSavedText(path);
+}
+
+/** Returns the command's environment, changed so that Rust and Python benchmarks of BASE and HEAD each run their own code. */
+function environmentOf(project: string): NodeJS.ProcessEnv {
+  // With a shared target folder, cargo would reuse the build of one side for the other.
+  const { CARGO_TARGET_DIR: _, CARGO_BUILD_TARGET_DIR: __, ...environment } = process.env;
+  if (!['pyproject.toml', 'setup.py', 'setup.cfg'].some((file) => existsSync(join(project, file)))) return environment;
+  // After `pip install -e .`, Python would import the checkout.
+  const paths = [join(project, 'src'), project, environment['PYTHONPATH'] ?? ''];
+  return { ...environment, PYTHONPATH: paths.filter((each) => each !== '').join(delimiter) };
+}
+
+/** Runs a shell command and resolves with its standard output. Kills its whole process group at the end. */
+async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, clock, signal }: CommandOptions): Promise<string> {
+  signal.throwIfAborted();
+  const program = startProgram(['sh', '-c', WATCHED, 'sh', line], {
+    cwd: tree.project,
+    env,
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    detached: true,
+  });
+  const { child } = program;
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  let problem: string | undefined;
+  const kill = () => void attempt(() => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL'));
+  const stop = (why: string) => {
+    problem ??= why;
+    kill();
+    // Close the pipes, because a process that left the process group survives the kill and may keep them open.
+    for (const stream of child.stdio) stream?.destroy();
+  };
+  child.stdout?.on('data', (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (bytes > MAX_OUTPUT_BYTES) stop(`printed more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
+    else chunks.push(chunk);
+  });
+  child.once('exit', kill);
+  const onAbort = () => stop('was interrupted');
+  signal.addEventListener('abort', onAbort, { once: true });
+  const cancel = clock.schedule(limitMs, () => stop(`did not end within ${formatDuration(limitMs)}, which --budget sets`));
+  const end = await program.ended;
+  if (end.startError !== undefined) problem ??= `could not be started (${end.startError.message})`;
+  cancel();
+  signal.removeEventListener('abort', onAbort);
+  signal.throwIfAborted();
+  const printed = Buffer.concat(chunks).toString();
+  if (problem === undefined && end.code === 0) return printed;
+  const outputTail = `${printed.slice(-OUTPUT_TAIL_LENGTH).trim()}\n${program.stderrTail()}`.trim().slice(-OUTPUT_TAIL_LENGTH);
+  const advice =
+    end.code === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
+  const how = problem ?? `ended with ${describeEnd(end)}${advice}`;
+  throw new ContestError(`the command ${how}${outputTail && `: ${outputTail}`}`);
+}

@@ -1,0 +1,46 @@
+// Runs a scenario in a child process if the scenario needs Linux namespaces. The gate itself stays outside the namespaces,
+// because it installs packages and may run other scenarios.
+
+import { fileURLToPath } from 'node:url';
+import { known } from '../../../../runtime/assert.ts';
+import { entryPoint } from '../../../../runtime/entry-point.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { startChildRun } from '../../../run/child-run.ts';
+import { type RunScenarioOptions, runScenario } from '../../../run/run.ts';
+import { namespaceNeeds } from '../../../scenario/namespace-needs.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { inNamespaces, isInside } from '../../../systems/namespaces/namespaces.ts';
+import { LaunchError } from '../../../systems/running-system.ts';
+import type { SideOrder } from './scenario-program.ts';
+
+export interface SideOptions extends RunScenarioOptions {
+  /** Path of the module that defines the system. Default: the scenario's module. */
+  readonly systemFile?: string | undefined;
+}
+
+/** Like `runScenario`. A scenario in namespaces reports no progress. @throws LaunchError */
+export async function runWhereNeeded(scenario: ValidScenario, options: SideOptions): Promise<ScenarioResult> {
+  const needs = namespaceNeeds(scenario);
+  if (needs.every(isInside)) return runScenario(scenario, options);
+  const { folder, seed, signal, systemFolder, systemFile, traces } = options;
+  const { loads, warmupMs, totalDurationMs, generators } = scenario;
+  const module = known(scenario.module, 'the gate plays only scenarios that are modules');
+  const source = fileURLToPath(entryPoint(new URL('./scenario-program.ts', import.meta.url), import.meta.url));
+  const order: SideOrder = {
+    changed: { loads, warmupMs, totalDurationMs, generators },
+    systemFile: systemFile ?? module,
+    options: { folder, seed, systemFolder, traces },
+  };
+  const run = await startChildRun<ScenarioResult>({
+    // The module is an argument, so that `inNamespaces` can see whether it lies in /dev/shm.
+    command: inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]),
+    order,
+    stdout: 'inherit',
+    stderr: 'inherit',
+    detached: true,
+    signal,
+    killOnExit: true,
+  }).outcome;
+  if (run.problem !== undefined) throw new LaunchError(run.problem);
+  return run.result;
+}

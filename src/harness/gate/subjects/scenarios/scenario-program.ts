@@ -1,0 +1,25 @@
+// Runs one side of a scenario for the gate, inside namespaces. The first argument is the scenario's module.
+
+import '../../../../runtime/node-22.ts';
+import { dirname } from 'node:path';
+import { known } from '../../../../runtime/assert.ts';
+import { systemClock } from '../../../../runtime/clock.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { type RunScenarioOptions, runScenario } from '../../../run/run.ts';
+import { serveOrder } from '../../../run/serve-order.ts';
+import { loadScenarios, systemIn } from '../../../scenario/discover.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+
+export interface SideOrder {
+  /** The options that the gate's flags may have changed. The rest is loaded again, because functions cannot be sent. */
+  readonly changed: Pick<ValidScenario, 'loads' | 'warmupMs' | 'totalDurationMs' | 'generators'>;
+  readonly systemFile: string;
+  readonly options: Pick<RunScenarioOptions, 'folder' | 'seed' | 'systemFolder' | 'traces'>;
+}
+
+await serveOrder(async ({ changed, systemFile, options }: SideOrder, signal): Promise<ScenarioResult> => {
+  const module = known(process.argv[2], 'a module');
+  const [loaded] = await loadScenarios([module], dirname(module));
+  const scenario = { ...known(loaded, 'a scenario'), ...changed, system: await systemIn(systemFile) };
+  return runScenario(scenario, { ...options, clock: systemClock, signal, onStep: () => {}, onProgress: () => {} });
+});

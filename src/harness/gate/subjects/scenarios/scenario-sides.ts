@@ -1,0 +1,51 @@
+// Chooses the system that a scenario starts on each side: the service as defined in BASE, and as defined in HEAD.
+
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { systemIn } from '../../../scenario/discover.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { factsOf } from '../../../systems/registry.ts';
+import type { SystemData } from '../../../systems/system-kind.ts';
+import type { Side } from '../benchmarks/duet.ts';
+import { DuetError } from '../benchmarks/duet-process.ts';
+import type { Tree, Trees } from '../../trees/trees.ts';
+
+export interface ScenarioSide {
+  readonly system: SystemData;
+  /** Path of the module that defines the system. Default: the scenario's module. */
+  readonly systemFile?: string | undefined;
+  /** Folder against which the system's relative paths are resolved. */
+  readonly systemFolder?: string | undefined;
+  /** Path of the bin/windtunnel.js that starts the nodes of the reference cluster. */
+  readonly program?: string | undefined;
+}
+
+/**
+ * Returns the system to start for BASE and for HEAD. Both use the checkout's load, faults and thresholds; only the system comes
+ * from each commit. If BASE lacks the scenario, BASE starts the system that the checkout defines.
+ * @throws DuetError when the system does not come from the commits, so that both sides would be the same; ScenarioError when a
+ * commit's scenario is invalid
+ */
+export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Readonly<Record<Side, ScenarioSide>>> {
+  const { comesFrom, name } = factsOf(scenario.system);
+  const program = (tree: Tree) => join(tree.folder, 'bin', 'windtunnel.js');
+  if (comesFrom === 'windtunnel' && existsSync(program(trees.head)))
+    return {
+      base: { system: scenario.system, program: program(trees.base) },
+      head: { system: scenario.system, program: program(trees.head) },
+    };
+  const module = scenario.basedOn ?? scenario.module;
+  if (comesFrom !== 'folder' || module === undefined)
+    throw new DuetError(
+      `the scenario ${scenario.name} cannot be gated: its system (${name}) is the same for both commits; processes({...}) and compose(FILE, ...) start what each commit has`,
+    );
+  const path = relative(trees.checkout, module);
+  if (path.startsWith('..'))
+    throw new DuetError(`the scenario ${scenario.name} cannot be gated: ${module} is outside the repository`);
+  const side = async (tree: Tree): Promise<ScenarioSide> => {
+    const file = join(tree.folder, path);
+    const own = existsSync(file) ? { system: await systemIn(file), systemFile: file } : { system: scenario.system };
+    return { ...own, systemFolder: dirname(file) };
+  };
+  return { base: await side(trees.base), head: await side(trees.head) };
+}

@@ -1,0 +1,113 @@
+// Every way in which a benchmark can depend on a changed file must make it affected.
+
+import { expect, test } from 'vitest';
+import { systemClock } from '../../../runtime/clock.ts';
+import { isNightly } from '../../../runtime/testing/nightly.ts';
+import { Project } from '../../benchmarks/micro/testing/project.ts';
+import { findUnaffected } from './affected.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+const suite = (benchmark: string, head = '') => `import fs from 'node:fs'; ${head}
+  export default { prepare: () => ({ benchmarks: [{ name: 'a', ${benchmark} }] }) };`;
+
+/** Returns the files of `common` in the folder bench that are not affected, and the notes. */
+async function unaffected(common: Files, before: Files, after: Files, key = 'a') {
+  using base = new Project({ ...common, ...before });
+  using head = new Project({ ...common, ...after });
+  if (key !== 'a') for (const project of [base, head]) project.link('vitest');
+  const benchmarks = Object.keys(common)
+    .filter((file) => file.startsWith('bench/'))
+    .map((file) => ({ id: file, files: { base: file, head: file }, names: { base: key, head: key }, edited: false }));
+  const notes: string[] = [];
+  const found = await findUnaffected(benchmarks, {
+    trees: { base: { folder: base.folder, project: base.folder }, head: { folder: head.folder, project: head.folder } },
+    clock: systemClock,
+    signal: new AbortController().signal,
+    onStep() {},
+    onNote: (note) => notes.push(note),
+  });
+  return { files: found.map(({ id }) => id), notes };
+}
+
+test('only a benchmark that uses no changed path is not affected', { timeout: 180_000 }, async () => {
+  const changing = (text: string) => ({
+    'late.js': `export default ${text};`,
+    'child.txt': text,
+    'thread.js': `${text};`,
+    'copied/a.txt': text,
+    'unused.js': text,
+  });
+  const { files, notes } = await unaffected(
+    {
+      'same.txt': 'same',
+      'listed/a.txt': '',
+      'bench/quiet.js': suite("operation: () => fs.readFileSync('same.txt') + fs.existsSync('listed')"),
+      'bench/late.js': suite("operation: async () => ++calls > 10 && import('../late.js')", 'let calls = 0;'),
+      'bench/child.js': suite(
+        "operation() {}, setUp: () => execSync('cat child.txt')",
+        "import { execSync } from 'node:child_process';",
+      ),
+      'bench/thread.js': suite(
+        "operation() {}, setUp: () => new Promise((done) => new Worker('./thread.js').on('exit', done))",
+        "import { Worker } from 'node:worker_threads';",
+      ),
+      'bench/flag.js': suite("operation: () => fs.existsSync('flag')"),
+      'bench/list.js': suite("operation: () => fs.readdirSync('listed')"),
+      'bench/move.js': suite("operation() {}, setUp() { fs.renameSync('copied', 'moved'); fs.renameSync('moved', 'copied'); }"),
+      'bench/process.js': suite("kind: 'process', command: ['true']"),
+      'bench/throws.js': suite("operation() { throw new Error('broken'); }"),
+    },
+    { ...changing('1'), flag: '' },
+    { ...changing('2'), 'listed/b.txt': '' },
+  );
+  expect(files).toEqual(['bench/quiet.js']);
+  expect(notes).toEqual([
+    'bench/late.js is measured, because it uses late.js.',
+    'bench/child.js is measured, because it uses child.txt.',
+    'bench/thread.js is measured, because it uses thread.js.',
+    'bench/flag.js is measured, because it uses flag.',
+    'bench/list.js is measured, because it uses listed.',
+    'bench/move.js is measured, because it uses copied/a.txt.',
+    'bench/throws.js is measured, because a trial run failed.',
+  ]);
+});
+
+test('a file that an earlier benchmark built from a changed one counts as changed', { timeout: 180_000 }, async () => {
+  const built = suite(
+    "operation() {}, setUp: () => fs.existsSync('built') ? fs.readFileSync('built') : fs.copyFileSync('source', 'built')",
+  );
+  const { files, notes } = await unaffected({ 'bench/a.js': built, 'bench/b.js': built }, { source: '1' }, { source: '2' });
+  expect([files, notes.at(-1)]).toEqual([[], 'bench/b.js is measured, because it uses built.']);
+});
+
+test(
+  'with vitest, modules that Vite reads and the configuration count, and a new file does not',
+  { timeout: 180_000 },
+  async () => {
+    const file = (module: string) => `import { test } from 'vitest'; import value from '../../${module}';
+    test('t', ({ bench }) => bench('b', () => value).run());`;
+    const common = {
+      'bench/a.bench.js': file('work.js'),
+      'bench/b.bench.js': file('work.js'),
+      'bench/c.bench.js': file('same.js'),
+      'same.js': 'export default 0;',
+    };
+    const changed = await unaffected(
+      common,
+      { 'work.js': 'export default 1;' },
+      { 'work.js': 'export default 2;', 'new.md': '' },
+      't > b',
+    );
+    expect(changed.files).toEqual(['bench/c.bench.js']);
+    if (!isNightly) return;
+    const configured = (size: number) => ({ 'vitest.config.js': `export default { define: { SIZE: ${size} } };` });
+    const { notes } = await unaffected(
+      { 'bench/c.bench.js': file('same.js'), 'same.js': 'export default 0;' },
+      configured(1),
+      configured(2),
+      't > b',
+    );
+    expect(notes).toEqual(['bench/c.bench.js is measured, because it uses vitest.config.js.']);
+  },
+);

@@ -1,0 +1,232 @@
+// Provides node_modules for the temporary checkout (tree) of a commit. Copies the user's installed packages if they are certain
+// to be the packages that the commit needs. Otherwise the project's package manager installs the packages, and the gate keeps them for the next time.
+
+import { existsSync } from 'node:fs';
+import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
+import { delimiter, dirname, join, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { ProgramError } from '../../../runtime/program.ts';
+import { copyFolder, isWithin } from './copy-folder.ts';
+import { keepInstall, keptInstallPath, useKeptInstall } from './kept-installs.ts';
+import { type Manifest, manifestOf, manifestsBelow, readOptionalFile } from './manifests.ts';
+import { npmHasInstalled } from './npm-installed.ts';
+import { runInTree, TreeError } from './run-in-tree.ts';
+
+interface Manager {
+  readonly name: string;
+  readonly lockFiles: readonly string[];
+  /** Arguments of the install command. They must accept an outdated lock file, which cannot be fixed in an old commit. */
+  readonly install: readonly string[];
+}
+
+const NPM: Manager = {
+  name: 'npm',
+  lockFiles: ['package-lock.json', 'npm-shrinkwrap.json'],
+  install: ['install', '--no-audit', '--no-fund', '--prefer-offline', '--include=dev'],
+};
+
+const MANAGERS: readonly Manager[] = [
+  NPM,
+  { name: 'pnpm', lockFiles: ['pnpm-lock.yaml'], install: ['install', '--no-frozen-lockfile', '--prefer-offline'] },
+  { name: 'yarn', lockFiles: ['yarn.lock'], install: ['install'] },
+  { name: 'bun', lockFiles: ['bun.lock', 'bun.lockb'], install: ['install'] },
+];
+
+const SETTINGS = ['.npmrc', '.yarnrc', '.yarnrc.yml', 'pnpm-workspace.yaml', 'bunfig.toml'];
+
+const DEPENDENCIES = ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'] as const;
+
+const DECISIVE = [...DEPENDENCIES, 'bundleDependencies', 'overrides', 'resolutions', 'pnpm', 'workspaces'];
+
+/**
+ * Scripts that npm runs when it installs a project. They may write outside node_modules, so a copy of node_modules would miss
+ * their output.
+ */
+const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'prepare', 'postprepare'];
+
+export interface DependencyOptions {
+  readonly tree: string;
+  readonly checkout: string;
+  /** Folder of the project, relative to the root of the checkout or of the tree; '' for the root itself. */
+  readonly project: string;
+  /** Whether something, such as a build, will write into the tree later. */
+  readonly isWritten: boolean;
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+}
+
+interface Declared {
+  /** Folder of the package.json, relative to the package root. */
+  readonly place: string;
+  readonly manifest: Manifest;
+}
+
+/** @throws TreeError naming what cannot be installed, and why */
+export async function provideDependencies(options: DependencyOptions): Promise<void> {
+  const { tree, checkout, signal, onStep, isWritten } = options;
+  const place = await packageRoot(tree, options.project);
+  if (place === undefined) return;
+  const [folder, installed] = [join(tree, place), join(checkout, place)];
+  const manifests = await manifestsBelow(folder, signal);
+  const declared = await declarationsOf(folder, manifests);
+  if (!declared.some(({ manifest }) => DECISIVE.some((field) => field in manifest))) return;
+  const { manager, isLocked } = await managerOf(folder);
+  await unlinkPackages(folder, manifests);
+  const copy = (shareFiles: boolean) => copyInstalled({ folder, installed, manifests, shareFiles, signal });
+  if (manager === NPM && isLocked) {
+    const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
+    if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return copy(!isWritten);
+  }
+  const inputs = isLocked ? await reusableInputs(folder, declared) : undefined;
+  const kept = inputs === undefined ? undefined : await keptInstallPath(checkout, [manager.name, place, inputs], signal);
+  const sharing = { manifests, shareFiles: !isWritten, signal };
+  if (kept !== undefined && (await useKeptInstall(kept))) {
+    onStep(`copying the dependencies of ${folder} from an earlier install`);
+    return copyInstalled({ ...sharing, folder, installed: kept });
+  }
+  // Without a lock file, copy the checkout's packages first, so that npm keeps their versions where they fit package.json.
+  if (manager === NPM && !isLocked) await copy(false);
+  onStep(`installing the dependencies of ${folder} with ${manager.name}`);
+  await install(manager, folder, installed, signal);
+  if (existsSync(join(folder, '.pnp.cjs')))
+    throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: set nodeLinker to node-modules in .yarnrc.yml`);
+  await linkOutside(declared, options, place);
+  if (kept !== undefined) await keepInstall(kept, (to) => copyInstalled({ ...sharing, folder: to, installed: folder }));
+}
+
+/** Matches settings with which an install takes content from files that no lock file describes. */
+const LOCAL_CONTENT = /\b(file|link|portal|patch|exec):|"\.{1,2}\/|patchedDependencies|inject|install-links/;
+
+/** Returns all that decides an install. Undefined if other files of the commit decide it too, or if it runs their scripts. */
+async function reusableInputs(folder: string, declared: readonly Declared[]): Promise<unknown> {
+  const settings = await Promise.all(SETTINGS.map((file) => readOptionalFile(join(folder, file))));
+  const fields = declared.map(({ manifest }) =>
+    [...DEPENDENCIES, 'overrides', 'resolutions', 'pnpm', 'dependenciesMeta'].map((field) => manifest[field]),
+  );
+  const hasHooks = ['.pnpmfile.cjs', 'patches'].some((name) => existsSync(join(folder, name)));
+  if (hasHooks || declared.some(hasInstallScript) || LOCAL_CONTENT.test(JSON.stringify([settings, fields]))) return undefined;
+  const packages = declared.map(({ place, manifest }) => [
+    place,
+    manifest['name'],
+    manifest['bin'],
+    manifest['packageManager'],
+    manifest['allowScripts'],
+  ]);
+  return [
+    packages,
+    await inputsOf(
+      folder,
+      declared.map(({ place }) => place),
+    ),
+  ];
+}
+
+/**
+ * Removes node_modules symlinks, or the install would write into their targets. The tree can have such a link, because git's
+ * ignore pattern 'node_modules/' matches only folders.
+ */
+async function unlinkPackages(folder: string, manifests: readonly string[]): Promise<void> {
+  for (const path of manifests.map((place) => join(folder, place, 'node_modules')))
+    if ((await lstat(path).catch(() => undefined))?.isSymbolicLink() === true) await rm(path);
+}
+
+/** Returns the nearest folder upwards that has a lock file, or else a package.json. The path is relative to the tree. */
+async function packageRoot(tree: string, project: string): Promise<string | undefined> {
+  const places = [project];
+  for (let place = project; place !== '' && place !== '.';) {
+    place = dirname(place);
+    places.push(place === '.' ? '' : place);
+  }
+  const lockFiles = MANAGERS.flatMap((manager) => manager.lockFiles);
+  for (const files of [lockFiles, ['package.json']])
+    for (const place of places) for (const file of files) if (existsSync(join(tree, place, file))) return place;
+  return undefined;
+}
+
+async function declarationsOf(folder: string, manifests: readonly string[]): Promise<Declared[]> {
+  return Promise.all(manifests.map(async (place) => ({ place, manifest: await manifestOf(join(folder, place)) })));
+}
+
+async function inputsOf(folder: string, manifests: readonly string[]): Promise<unknown> {
+  const files = [...SETTINGS, ...MANAGERS.flatMap(({ lockFiles }) => lockFiles)];
+  const declared = await declarationsOf(folder, manifests);
+  return [
+    declared.map(({ manifest }) => DECISIVE.map((field) => manifest[field])),
+    await Promise.all(files.map((file) => readOptionalFile(join(folder, file)))),
+  ];
+}
+
+/** Whether a package has an install script. Scripts that only install git hooks are ignored, as the tree gets no commits. */
+function hasInstallScript({ manifest }: Declared): boolean {
+  const { gateSkipsInstallScripts } = (manifest['windtunnel'] ?? {}) as Manifest;
+  if (gateSkipsInstallScripts === true) return false;
+  const scripts = (manifest['scripts'] ?? {}) as Readonly<Record<string, string>>;
+  return INSTALL_SCRIPTS.some(
+    (name) => name in scripts && !/^(husky( install)?|simple-git-hooks|lefthook install)$/.test(scripts[name] ?? ''),
+  );
+}
+
+/** Chooses the package manager: the one whose lock file exists, else the one that package.json names, else npm. */
+async function managerOf(folder: string): Promise<{ readonly manager: Manager; readonly isLocked: boolean }> {
+  const { packageManager } = await manifestOf(folder);
+  const named = MANAGERS.find(({ name }) => String(packageManager).startsWith(`${name}@`));
+  for (const manager of [...(named ? [named] : []), ...MANAGERS])
+    for (const file of manager.lockFiles) if (existsSync(join(folder, file))) return { manager, isLocked: true };
+  return { manager: named ?? NPM, isLocked: false };
+}
+
+async function copyInstalled(what: {
+  readonly folder: string;
+  readonly installed: string;
+  readonly manifests: readonly string[];
+  readonly shareFiles: boolean;
+  readonly signal: AbortSignal;
+}): Promise<void> {
+  for (const place of what.manifests) {
+    const from = join(what.installed, place, 'node_modules');
+    if (!existsSync(from)) continue;
+    const to = join(what.folder, place, 'node_modules');
+    await copyFolder({ from, to, root: what.installed, toRoot: what.folder, shareFiles: what.shareFiles }, what.signal);
+  }
+}
+
+async function install({ name, install: args }: Manager, folder: string, installed: string, signal: AbortSignal): Promise<void> {
+  const environment = {
+    // Put node_modules/.bin first, as a package script does, because the project may bring its own Node.
+    PATH: [join(installed, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
+    // Benchmarks need development dependencies.
+    NODE_ENV: 'development',
+    CI: 'true',
+    // In CI, yarn would refuse an outdated lock file.
+    YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
+    HUSKY: '0',
+    SKIP_INSTALL_SIMPLE_GIT_HOOKS: '1',
+  };
+  try {
+    await runInTree(name, args, { cwd: folder, signal, environment });
+  } catch (error) {
+    const { cause } = error as Error;
+    if (!(cause instanceof ProgramError) || cause.end.startError?.code !== 'ENOENT') throw error;
+    throw new TreeError(
+      `the dependencies of a commit must be installed with ${name}, and there is no ${name} on the PATH: install it first`,
+      { cause: error },
+    );
+  }
+}
+
+/**
+ * Creates links for dependencies outside the repository ('file:../shared'), pointing to the packages that the user's checkout
+ * uses. Such packages belong to no commit, and their relative paths lead nowhere from the temporary tree.
+ */
+async function linkOutside(declared: readonly Declared[], { tree, checkout }: DependencyOptions, root: string): Promise<void> {
+  for (const { place, manifest } of declared)
+    for (const [name, version] of DEPENDENCIES.flatMap((field) => Object.entries(manifest[field] ?? {}))) {
+      const [, path] = /^(?:file|link|portal):(.*)$/.exec(String(version)) ?? [];
+      const target = path === undefined ? tree : resolve(tree, root, place, path);
+      if (isWithin(tree, target) || existsSync(target)) continue;
+      const link = join(tree, root, place, 'node_modules', name);
+      await rm(link, { recursive: true, force: true });
+      await mkdir(dirname(link), { recursive: true });
+      await symlink(join(checkout, relative(tree, target)), link);
+    }
+}

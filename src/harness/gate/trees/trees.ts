@@ -1,0 +1,107 @@
+// Prepares the two commits of a gate, each in its own folder with its own dependencies. The user's checkout is never measured
+// directly, because it may contain files that the commit lacks.
+
+import { join } from 'node:path';
+import type { Clock } from '../../../runtime/clock.ts';
+import { git } from '../../result/environment.ts';
+import { checkOut } from './check-out.ts';
+import { provideDependencies } from './dependencies.ts';
+import { runInTree, TreeError } from './run-in-tree.ts';
+
+export interface Tree {
+  readonly folder: string;
+  /** Folder in the temporary tree that corresponds to the folder in which the gate was started. */
+  readonly project: string;
+  readonly commit: string;
+  readonly dirty: boolean;
+}
+
+export interface TreeOptions {
+  readonly checkout: string;
+  readonly base: string;
+  /** The commit to judge. Undefined means the working tree, with uncommitted changes. */
+  readonly head: string | undefined;
+  /** Shell command that runs in both projects, such as a build. */
+  readonly prepare: string | undefined;
+  /** Runs when both commits are checked out, before anything is installed. May throw to stop there. */
+  readonly beforeInstall?: (trees: Trees) => Promise<void>;
+  readonly folder: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+}
+
+export interface Trees {
+  readonly base: Tree;
+  readonly head: Tree;
+  readonly checkout: string;
+}
+
+/**
+ * Checks out, installs and builds both trees. `cleanup` removes them, also after a failure.
+ * @throws TreeError, or the signal's reason
+ */
+export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposableStack): Promise<Trees> {
+  const { clock, signal, onStep, checkout, folder } = options;
+  const root = await git(checkout, clock, 'rev-parse', '--show-toplevel');
+  if (root === undefined) throw new TreeError(`${checkout} is not a git checkout: run the gate inside a repository`);
+  const project = (await git(checkout, clock, 'rev-parse', '--show-prefix')) ?? '';
+  const commits = {
+    base: await commitOf(root, options.base, '--base', clock),
+    head: await commitOf(root, options.head ?? 'HEAD', '--head', clock),
+  };
+  const makeTree = async (name: 'base' | 'head', withChanges: boolean): Promise<Tree> => {
+    const commit = commits[name];
+    signal.throwIfAborted();
+    onStep(`checking out ${commit.slice(0, 7)}${withChanges ? ' and what is not committed yet' : ''}`);
+    const tree = join(folder, name);
+    const dirty = await checkOut({ repository: root, tree, commit, withChanges, signal }, cleanup);
+    return { folder: tree, project: join(tree, project), commit, dirty };
+  };
+  const trees = { base: await makeTree('base', false), head: await makeTree('head', options.head === undefined), checkout: root };
+  await options.beforeInstall?.(trees);
+  for (const side of ['base', 'head'] as const) {
+    const where = { tree: trees[side].folder, checkout: root, project, isWritten: options.prepare !== undefined };
+    await provideDependencies({ ...where, signal, onStep });
+    if (options.prepare !== undefined) await build(options.prepare, side, trees[side], options);
+  }
+  return trees;
+}
+
+async function build(command: string, side: string, { project, commit }: Tree, options: TreeOptions): Promise<void> {
+  const { signal, onStep } = options;
+  const where = `${side} (${commit.slice(0, 7)})`;
+  onStep(`${command}, in ${where}`);
+  const [shell, flag] = process.platform === 'win32' ? ['cmd', '/c'] : ['sh', '-c'];
+  await runInTree(shell, [flag, command], { cwd: project, signal }).catch((error: unknown) => {
+    signal.throwIfAborted();
+    throw new TreeError(`--prepare failed in ${where}: ${(error as Error).message}`, { cause: error });
+  });
+}
+
+async function commitOf(root: string, ref: string, option: string, clock: Clock): Promise<string> {
+  // Git would read a leading '-' as an option.
+  const find = (name: string) => git(root, clock, 'rev-parse', '--verify', '--quiet', `${name}^{commit}`);
+  const commit = ref.startsWith('-') ? undefined : await find(ref);
+  if (commit !== undefined) return commit;
+  throw new TreeError(`${option} '${ref}' is not a commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
+}
+
+/** Returns advice on how to fetch the commit. Clones in CI often have one branch and one commit. */
+async function adviceFor(
+  root: string,
+  ref: string,
+  option: string,
+  find: (ref: string) => Promise<string | undefined>,
+  clock: Clock,
+): Promise<string> {
+  if ((await find(`origin/${ref}`)) !== undefined) return `; there is ${option} origin/${ref}`;
+  if (ref === 'main' && (await find('master')) !== undefined) return `; there is ${option} master`;
+  if ((await git(root, clock, 'rev-parse', '--is-shallow-repository')) !== 'true') return '';
+  if (/^[0-9a-f]{40}$/.test(ref)) return `, which is a shallow clone: run 'git fetch --depth 1 origin ${ref}' first`;
+  const branch = /^(?:origin\/)?([\w./-]+)$/.exec(ref)?.[1];
+  const isBranch = branch !== undefined && !/^([0-9a-f]{7,40}|HEAD)$/.test(branch);
+  return isBranch
+    ? `, which is a shallow clone: run 'git fetch --depth 1 origin ${branch}:refs/remotes/origin/${branch}', and use ${option} origin/${branch}`
+    : `, which is a shallow clone: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)`;
+}
