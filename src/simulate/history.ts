@@ -1,8 +1,8 @@
 import type { Clock } from '../runtime/clock.ts';
-import { checkAppendLists } from '../harness/check/append-lists.ts';
+import { checkAppendLists } from '../harness/check/invariants/append-lists.ts';
 import type { Operation } from '../harness/check/operation.ts';
-import { listOf } from '../harness/check/read-lists.ts';
-import { explain } from '../harness/check/render.ts';
+import { listOf } from '../harness/check/invariants/read-lists.ts';
+import { explain } from '../harness/check/output/render.ts';
 import { fail } from './violation.ts';
 
 export interface Ending {

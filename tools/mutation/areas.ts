@@ -21,10 +21,12 @@ export const AREAS: Readonly<Record<string, Area>> = {
     tests: ['check/**/*.test.ts'],
     exclude: [
       // These files describe a verdict that is already decided.
-      'check/{anomaly,explanation,operation-line,render,report,stored-pictures,violation-files,violation-page}.ts',
+      'check/linearizability/{anomaly,explanation}.ts',
+      'check/output/{operation-line,render,report,stored-pictures,violation-files,violation-page}.ts',
       // These files start threads or programs, in which no mutant is active.
-      'check/{check-histories,judge-files,judge-worker,share-worker,shares}.ts',
-      'check/{reading-limits,scale,shares}.test.ts',
+      'check/{check-histories,judge-files,judge-worker}.ts',
+      'check/linearizability/{share-worker,shares,shares.test}.ts',
+      'check/{reading-limits,scale}.test.ts',
     ],
   },
   proofs: {

@@ -15,17 +15,17 @@ import { REPLICA } from '../history/replica-reads.ts';
 import type { HistorySource } from '../history/source.ts';
 import { sourceOf } from '../history/source.ts';
 import { MisfitError } from '../history/translate.ts';
-import { AcknowledgedAppends } from './acknowledged-appends.ts';
+import { AcknowledgedAppends } from './invariants/acknowledged-appends.ts';
 import type { CheckerResult, Examination, Question } from './checkers/checker.ts';
 import { canShareKeys, examine } from './examination.ts';
 import { InitialState } from './initial-state.ts';
-import type { LinearizabilityProgress, LinearizabilityResult } from './linearizability.ts';
-import { describeValue } from './model.ts';
+import type { LinearizabilityProgress, LinearizabilityResult } from './linearizability/linearizability.ts';
+import { describeValue } from './models/model.ts';
 import type { Evidence } from './operation.ts';
 import { OperationList, Pairing } from './operation.ts';
-import { explain, explainAcknowledgedWrites, explainVerdict } from './render.ts';
-import type { Share } from './operation-store.ts';
-import { Replicas } from './replicas.ts';
+import { explain, explainAcknowledgedWrites, explainVerdict } from './output/render.ts';
+import type { Share } from './linearizability/operation-store.ts';
+import { Replicas } from './invariants/replicas.ts';
 
 /** Options that say what to check in a history. They are plain values, so that they can be sent to another thread. */
 export interface AskedOfFile {

@@ -16,7 +16,7 @@ import { type CheckedFile, checkFile, countsOf, MIN_SUCCESSES, summaryOf, worstO
 import { HistoryStructureError } from './operation.ts';
 import { type Limits, readOperations, runOwnCheck } from './own-checks.ts';
 import { withDoubtedFailures, withoutEchoesOfLosses } from './second-checks.ts';
-import { storedPictures } from './stored-pictures.ts';
+import { storedPictures } from './output/stored-pictures.ts';
 import { promiseOf } from './strongest.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 

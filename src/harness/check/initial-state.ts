@@ -5,7 +5,7 @@ import type { HistoryEvent, HistoryModel } from '../history/event.ts';
 import { INITIAL } from '../history/initial-reads.ts';
 import { elementsRead } from '../history/replica-reads.ts';
 import { elementsOf, nameOf } from '../history/value.ts';
-import { keyOf } from './model.ts';
+import { keyOf } from './models/model.ts';
 import { withoutElements } from './without-elements.ts';
 
 /** Process number of the operations that stand for the initial state. No client has it. */

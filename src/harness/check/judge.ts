@@ -5,7 +5,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import type { CheckedHistory } from '../result/checked-history.ts';
 import type { CheckedFile, CheckFileOptions } from './check-file.ts';
 import { checkFile } from './check-file.ts';
-import { refusalOf, reportOf } from './report.ts';
+import { refusalOf, reportOf } from './output/report.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { formatCount, plural } from '../../runtime/numbers.ts';
 

@@ -7,11 +7,11 @@ import { withTimeout } from '../../runtime/wait.ts';
 import { openHistory } from '../history/open.ts';
 import type { Check, CheckAnswer, CheckedOperation, CheckFunction, SequentialModel } from '../workloads/checks.ts';
 import type { CheckerResult } from './checkers/checker.ts';
-import { checkLinearizability } from './linearizability.ts';
-import { describeValue } from './model.ts';
-import { objectModel, roleOfChange } from './object-model.ts';
+import { checkLinearizability } from './linearizability/linearizability.ts';
+import { describeValue } from './models/model.ts';
+import { objectModel, roleOfChange } from './models/object-model.ts';
 import { type Operation, pairOperations } from './operation.ts';
-import { lineOf } from './operation-line.ts';
+import { lineOf } from './output/operation-line.ts';
 import type { CheckerVerdict } from './verdict.ts';
 
 export interface Limits {

@@ -9,9 +9,9 @@ import { Random } from '../../runtime/random.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import { openHistory } from '../history/open.ts';
 import { checkFile } from './check-file.ts';
-import { checkLinearizability } from './linearizability.ts';
+import { checkLinearizability } from './linearizability/linearizability.ts';
 import { pairOperations } from './operation.ts';
-import { registerModel } from './register.ts';
+import { registerModel } from './models/register.ts';
 
 const FOLDER = process.env['CHECK_HISTORIES'] ?? resolve(import.meta.dirname, '../../../../shared/histories');
 const skipped =

@@ -1,9 +1,9 @@
 // Defines the result of a checker.
 
 import type { ViolationPicture } from '../result/checked-history.ts';
-import { describeValue } from './model.ts';
+import { describeValue } from './models/model.ts';
 import type { Operation } from './operation.ts';
-import { lineOf } from './operation-line.ts';
+import { lineOf } from './output/operation-line.ts';
 
 /** Operations that contradict one another, for a drawing. */
 export interface Contradiction {

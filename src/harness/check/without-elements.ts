@@ -2,7 +2,7 @@
 
 import type { HistoryEvent } from '../history/event.ts';
 import { elementsOf, nameOf } from '../history/value.ts';
-import { keyOf } from './model.ts';
+import { keyOf } from './models/model.ts';
 
 /** Elements by the key of their set or list. The key of the only set is ''. Each element is in the form of `keyOf`. */
 export type ElementsByKey = ReadonlyMap<string, ReadonlySet<unknown>>;

@@ -7,7 +7,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
-import { writeViolations } from '../check/violation-files.ts';
+import { writeViolations } from '../check/output/violation-files.ts';
 import { casualtiesOf } from '../faults/casualties.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/on-packets.ts';
 import { faultKind } from '../faults/registry.ts';

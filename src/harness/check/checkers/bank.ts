@@ -1,6 +1,6 @@
 import { WHOLE_SNAPSHOTS } from '../../history/promises.ts';
-import { bankStartOf, checkBank } from '../bank.ts';
-import { checkByKey } from '../by-key.ts';
+import { bankStartOf, checkBank } from '../invariants/bank.ts';
+import { checkByKey } from '../linearizability/by-key.ts';
 import { type Checker, type Examination, isAnswered, listed, type Question } from './checker.ts';
 
 export const bank: Checker = { model: 'bank', examine, examineWeaker: examine, weaker: WHOLE_SNAPSHOTS };

@@ -2,13 +2,13 @@
 
 import type { HistoryModel } from '../../history/event.ts';
 import type { Consistency, ConsistencyModel } from '../../history/promises.ts';
-import type { AcknowledgedWritesResult } from '../acknowledged-writes.ts';
-import type { LinearizabilityOptions, LinearizabilityResult } from '../linearizability.ts';
-import { checkLinearizability } from '../linearizability.ts';
-import type { Model } from '../model.ts';
+import type { AcknowledgedWritesResult } from '../invariants/acknowledged-writes.ts';
+import type { LinearizabilityOptions, LinearizabilityResult } from '../linearizability/linearizability.ts';
+import { checkLinearizability } from '../linearizability/linearizability.ts';
+import type { Model } from '../models/model.ts';
 import type { Operation, OperationSink } from '../operation.ts';
 import { OperationList } from '../operation.ts';
-import type { OperationStore, Share } from '../operation-store.ts';
+import type { OperationStore, Share } from '../linearizability/operation-store.ts';
 import type { CheckerVerdict } from '../verdict.ts';
 
 export type CheckerResult = LinearizabilityResult | AcknowledgedWritesResult | CheckerVerdict;

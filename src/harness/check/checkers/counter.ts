@@ -1,6 +1,6 @@
-import { findImpossibleRead } from '../counter.ts';
-import { counterModel } from '../objects.ts';
-import { OperationStore } from '../operation-store.ts';
+import { findImpossibleRead } from '../invariants/counter.ts';
+import { counterModel } from '../models/objects.ts';
+import { OperationStore } from '../linearizability/operation-store.ts';
 import { type Checker, linearizable } from './checker.ts';
 
 export const counter: Checker = {

@@ -1,7 +1,7 @@
-import { checkAppendLists } from '../append-lists.ts';
-import { checkMonotonicAppend, checkMonotonicReads } from '../monotonic-reads.ts';
+import { checkAppendLists } from '../invariants/append-lists.ts';
+import { checkMonotonicAppend, checkMonotonicReads } from '../invariants/monotonic-reads.ts';
 import { OperationList } from '../operation.ts';
-import { ReadLists } from '../read-lists.ts';
+import { ReadLists } from '../invariants/read-lists.ts';
 import { checkTransactions } from '../transactions/check-transactions.ts';
 import type { ConsistencyModel } from '../../history/promises.ts';
 import { ListTransactions } from '../transactions/lists.ts';

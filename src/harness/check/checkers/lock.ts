@@ -1,6 +1,6 @@
 import { type Exclusion, EXCLUSIONS } from '../../history/promises.ts';
-import { checkLock } from '../lock.ts';
-import { OperationStore } from '../operation-store.ts';
+import { checkLock } from '../invariants/lock.ts';
+import { OperationStore } from '../linearizability/operation-store.ts';
 import type { Checker, Examination } from './checker.ts';
 
 export const lock: Checker<Exclusion> = {

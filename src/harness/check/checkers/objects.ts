@@ -1,8 +1,8 @@
 // Checkers for small objects. They search for a valid order of the operations.
 
-import { kvModel } from '../kv.ts';
-import { semaphoreModel, versionedRegisterModel } from '../objects.ts';
-import { OperationStore } from '../operation-store.ts';
+import { kvModel } from '../models/kv.ts';
+import { semaphoreModel, versionedRegisterModel } from '../models/objects.ts';
+import { OperationStore } from '../linearizability/operation-store.ts';
 import { type Checker, linearizable, undecidable } from './checker.ts';
 
 export const versionedRegister: Checker = {

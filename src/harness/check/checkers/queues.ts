@@ -1,7 +1,7 @@
 import { DELIVERIES, type Delivery } from '../../history/promises.ts';
-import { checkByKey } from '../by-key.ts';
-import { checkFifoQueue } from '../fifo-queue.ts';
-import { checkQueue } from '../queue.ts';
+import { checkByKey } from '../linearizability/by-key.ts';
+import { checkFifoQueue } from '../invariants/fifo-queue.ts';
+import { checkQueue } from '../invariants/queue.ts';
 import { type Checker, listed } from './checker.ts';
 
 export const queue: Checker<Delivery> = {

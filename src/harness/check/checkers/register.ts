@@ -1,5 +1,5 @@
-import { OperationStore } from '../operation-store.ts';
-import { registerModel } from '../register.ts';
+import { OperationStore } from '../linearizability/operation-store.ts';
+import { registerModel } from '../models/register.ts';
 import { checkRegisterTransactions } from '../transactions/register-order.ts';
 import type { CheckerVerdict } from '../verdict.ts';
 import { type Checker, type Examination, linearizable, listed, type Question } from './checker.ts';

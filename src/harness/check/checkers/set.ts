@@ -1,4 +1,4 @@
-import { checkAcknowledgedWrites } from '../acknowledged-writes.ts';
+import { checkAcknowledgedWrites } from '../invariants/acknowledged-writes.ts';
 import { checkTransactions } from '../transactions/check-transactions.ts';
 import { SetTransactions } from '../transactions/sets.ts';
 import { TransactionSink } from '../transactions/sink.ts';

@@ -1,8 +1,8 @@
 // Checks timestamps, sequence numbers and fencing tokens: a later request must get a higher number.
 
-import { checkByKey } from '../by-key.ts';
+import { checkByKey } from '../linearizability/by-key.ts';
 import { largeNumberIn } from '../../history/value.ts';
-import { describeValue } from '../model.ts';
+import { describeValue } from '../models/model.ts';
 import { HistoryStructureError, type Operation } from '../operation.ts';
 import { type CheckerVerdict, contradicted } from '../verdict.ts';
 import { type Checker, listed } from './checker.ts';

@@ -1,5 +1,5 @@
-import { checkByKey } from '../by-key.ts';
-import { checkUniqueIds } from '../unique-ids.ts';
+import { checkByKey } from '../linearizability/by-key.ts';
+import { checkUniqueIds } from '../invariants/unique-ids.ts';
 import { type Checker, listed } from './checker.ts';
 
 export const uniqueIds: Checker = {

@@ -6,9 +6,9 @@ import { plural } from '../../../runtime/numbers.ts';
 import { isAfter, type Offset, sortKeyOf } from '../../history/offsets.ts';
 import { DELIVERIES, type Delivery } from '../../history/promises.ts';
 import { showName } from '../../history/value.ts';
-import { describeValue } from '../model.ts';
+import { describeValue } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
-import type { OperationStore } from '../operation-store.ts';
+import type { OperationStore } from '../linearizability/operation-store.ts';
 import { type CheckerVerdict, type Finding, judged } from '../verdict.ts';
 import type { Log, LogRecord, LogSink } from './log-sink.ts';
 

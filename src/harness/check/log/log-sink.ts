@@ -3,9 +3,9 @@
 
 import { isOffset, type Offset } from '../../history/offsets.ts';
 import { IntList } from '../int-list.ts';
-import { describeValue, keyOf } from '../model.ts';
+import { describeValue, keyOf } from '../models/model.ts';
 import { HistoryStructureError, type Operation, type OperationSink } from '../operation.ts';
-import { OperationStore } from '../operation-store.ts';
+import { OperationStore } from '../linearizability/operation-store.ts';
 
 /** A value at an offset, as an append or a poll has shown it. Operations are rows of the store. */
 export interface LogRecord {

@@ -7,7 +7,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { breathe } from '../../../runtime/breathe.ts';
 import { CONSISTENCY_MODELS, type ConsistencyModel } from '../../history/promises.ts';
 import type { Operation } from '../operation.ts';
-import { lineOf } from '../operation-line.ts';
+import { lineOf } from '../output/operation-line.ts';
 import { type CheckerVerdict, type Contradiction, culpritOf } from '../verdict.ts';
 import { FORBIDDEN } from './consistency.ts';
 import type { Anomaly, TransactionData } from './data.ts';

@@ -7,10 +7,10 @@
 
 import { AssertionError } from '../../../runtime/assert.ts';
 import { nameOf, showName } from '../../history/value.ts';
-import { describeValue } from '../model.ts';
+import { describeValue } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
-import { agreement, describeList } from '../read-lists.ts';
+import { agreement, describeList } from '../invariants/read-lists.ts';
 import type { Anomaly, Reason, TransactionData } from './data.ts';
 import { ONWARD, RW, WR, WW, type DependencyGraph } from './dependency-graph.ts';
 import { StepTable } from './step-table.ts';

@@ -2,11 +2,11 @@
 // verdict comes from a search for one order of all transactions.
 
 import { nameOf } from '../../history/value.ts';
-import { checkLinearizability } from '../linearizability.ts';
-import { describeValue, keyOf, type Model } from '../model.ts';
-import { objectModel, roleOfChange } from '../object-model.ts';
+import { checkLinearizability } from '../linearizability/linearizability.ts';
+import { describeValue, keyOf, type Model } from '../models/model.ts';
+import { objectModel, roleOfChange } from '../models/object-model.ts';
 import type { Operation } from '../operation.ts';
-import { lineOf } from '../operation-line.ts';
+import { lineOf } from '../output/operation-line.ts';
 import type { CheckerVerdict } from '../verdict.ts';
 import type { TransactionOptions } from './check-transactions.ts';
 import { checkTransactions } from './check-transactions.ts';

@@ -4,7 +4,7 @@
 
 import { AssertionError } from '../../../runtime/assert.ts';
 import { nameOf, showName } from '../../history/value.ts';
-import { describeValue, keyOf } from '../model.ts';
+import { describeValue, keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import type { Anomaly, Reason, TransactionData } from './data.ts';

@@ -3,12 +3,12 @@
 
 import { AssertionError } from '../../../runtime/assert.ts';
 import { elementsOf, showName } from '../../history/value.ts';
-import { describeValue, keyOf } from '../model.ts';
+import { describeValue, keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import type { Anomaly, Reason, TransactionData } from './data.ts';
 import { ONWARD, RW, WR, type DependencyGraph } from './dependency-graph.ts';
-import { describeList } from '../read-lists.ts';
+import { describeList } from '../invariants/read-lists.ts';
 
 interface Element {
   readonly value: unknown;

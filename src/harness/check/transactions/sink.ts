@@ -1,7 +1,7 @@
 // Receives transactions. Stores times and outcomes in columns, and values in `data`.
 
 import type { Operation, OperationSink } from '../operation.ts';
-import { OperationStore } from '../operation-store.ts';
+import { OperationStore } from '../linearizability/operation-store.ts';
 import type { TransactionData } from './data.ts';
 
 export class TransactionSink implements OperationSink {

@@ -1,7 +1,7 @@
 // Reads steps in the notation of Jepsen and Elle: [f key value], with f append, r or w. Other
 // operations count as transactions of one or two steps.
 
-import { describeValue } from '../model.ts';
+import { describeValue } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 

@@ -2,7 +2,7 @@
 // file finds a tangle's anomalies, and the consistency models that it rules out.
 
 import type { Operation } from '../operation.ts';
-import { spanOf } from '../operation-line.ts';
+import { spanOf } from '../output/operation-line.ts';
 import type { ConsistencyModel } from '../../history/promises.ts';
 import type { Forbidden, SessionOrder } from './consistency.ts';
 import { FORBIDDEN } from './consistency.ts';

@@ -1,7 +1,7 @@
 // Draws what the checkers found wrong, as `check --html` does.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { pictureOf } from '../../check/violation-page.ts';
+import { pictureOf } from '../../check/output/violation-page.ts';
 import { nameOfCheck } from '../../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../../result/schema.ts';
 import type { FileLink } from './file-link.ts';

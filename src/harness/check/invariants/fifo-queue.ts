@@ -1,0 +1,100 @@
+// Checks a first-in, first-out queue. If values are unique and all outcomes known, it is enough to run the checks of queue.ts and
+// to check that no value overtakes another (T. Henzinger, A. Sezgin, V. Vafeiadis: Aspect-oriented linearizability proofs, CONCUR
+// 2013). Other histories are decided by a search, if they are small.
+
+import { checkLinearizability } from '../linearizability/linearizability.ts';
+import type { LinearizabilityOptions } from '../linearizability/linearizability.ts';
+import { keyOf, type Model } from '../models/model.ts';
+import { objectModel, roleOfChange } from '../models/object-model.ts';
+import type { Operation } from '../operation.ts';
+import { checkQueue, describeQueueOperation } from './queue.ts';
+import { type CheckerVerdict, contradicted } from '../verdict.ts';
+
+/** Maximum operations to search. The search copies the queue for every step. */
+const MAX_SEARCHED = 2_000;
+const MAX_STEPS = 200_000;
+
+/**
+ * Checks `enqueue` and `dequeue`, which returns nil if the queue was empty.
+ * @throws HistoryStructureError for other functions
+ */
+export async function checkFifoQueue(
+  operations: readonly Operation[],
+  limits: Pick<LinearizabilityOptions, 'signal'> = {},
+): Promise<CheckerVerdict> {
+  const unordered = checkQueue(operations);
+  const { counts } = unordered;
+  if (unordered.verdict === 'violated') return { ...unordered, checker: 'fifo-queue' };
+  const violated = (reason: string, involved: readonly Operation[]): CheckerVerdict => ({
+    checker: 'fifo-queue',
+    counts,
+    ...contradicted(reason, involved, describeQueueOperation),
+  });
+  const overtaken = findOvertaken(operations);
+  if (overtaken !== undefined) return violated('a value that went in later came out first', overtaken);
+  if (operations.length <= MAX_SEARCHED) {
+    const result = await checkLinearizability(operations, { ...limits, model: FIFO_QUEUE, maxSteps: MAX_STEPS });
+    if (result.verdict === 'violated') {
+      const witness = result.explanation.witness.map(({ operation }) => operation);
+      return violated('these operations cannot be put in any order', witness);
+    }
+  }
+  return { ...unordered, checker: 'fifo-queue' };
+}
+
+interface Passage {
+  readonly enqueue: Operation;
+  /** The dequeue that returned the value. Undefined if the value stayed in the queue. */
+  readonly dequeue: Operation | undefined;
+}
+
+/** Finds a value that left the queue before a value that was enqueued earlier. The earlier value may still be in the queue. */
+function findOvertaken(operations: readonly Operation[]): Operation[] | undefined {
+  const passages = passagesOf(operations);
+  const byReturn = passages.toSorted((a, b) => a.enqueue.returnedAt - b.enqueue.returnedAt);
+  let returned = 0;
+  /** Among the values enqueued earlier, the one whose dequeue was called last. */
+  let latest: Passage | undefined;
+  const calledAt = ({ dequeue }: Passage) => dequeue?.calledAt ?? Number.POSITIVE_INFINITY;
+  for (const passage of passages) {
+    for (; (byReturn[returned]?.enqueue.returnedAt ?? Number.POSITIVE_INFINITY) < passage.enqueue.calledAt; returned++) {
+      const earlier = byReturn[returned] as Passage;
+      if (latest === undefined || calledAt(earlier) > calledAt(latest)) latest = earlier;
+    }
+    if (latest === undefined || passage.dequeue === undefined || calledAt(latest) < passage.dequeue.returnedAt) continue;
+    return [latest.enqueue, passage.enqueue, passage.dequeue, ...(latest.dequeue === undefined ? [] : [latest.dequeue])];
+  }
+  return undefined;
+}
+
+/** Returns values that were enqueued once, except those that a dequeue with an unknown outcome may have taken. */
+function passagesOf(operations: readonly Operation[]): Passage[] {
+  const enqueues = Map.groupBy(
+    operations.filter(({ f, outcome }) => f === 'enqueue' && outcome !== 'fail'),
+    ({ input }) => keyOf(input),
+  );
+  const dequeues = new Map(
+    operations
+      .filter(({ f, outcome, output }) => f === 'dequeue' && outcome === 'ok' && output !== null)
+      .map((operation) => [keyOf(operation.output), operation]),
+  );
+  const mayBeGone = operations.some(({ f, outcome }) => f === 'dequeue' && outcome === 'unknown');
+  return [...enqueues]
+    .filter(([, [, second]]) => second === undefined)
+    .map(([value, [enqueue]]) => ({ enqueue: enqueue as Operation, dequeue: dequeues.get(value) }))
+    .filter(({ dequeue }) => dequeue !== undefined || !mayBeGone);
+}
+
+const FIFO_QUEUE: Model = objectModel<readonly unknown[]>({
+  name: 'fifo-queue',
+  initial: [],
+  role: roleOfChange,
+  observes: ({ f, outcome, output }) => f === 'dequeue' && outcome === 'ok' && output === null,
+  step: (items, { f, input, output, outcome }) => {
+    if (f === 'enqueue') return [...items, input];
+    if (outcome !== 'ok') return items.slice(1);
+    if (output === null) return items.length === 0 ? items : undefined;
+    return items.length > 0 && keyOf(items[0]) === keyOf(output) ? items.slice(1) : undefined;
+  },
+  describe: describeQueueOperation,
+});

@@ -1,0 +1,36 @@
+// Checks that no id was given out twice.
+
+import { describeValue, keyOf } from '../models/model.ts';
+import type { Operation } from '../operation.ts';
+import { HistoryStructureError } from '../operation.ts';
+import { type CheckerVerdict, contradicted } from '../verdict.ts';
+
+/** Checks `generate` operations. @throws HistoryStructureError for other functions */
+export function checkUniqueIds(operations: readonly Operation[]): CheckerVerdict {
+  const owners = new Map<unknown, Operation>();
+  let twice: readonly [Operation, Operation] | undefined;
+  let duplicates = 0;
+  for (const operation of operations) {
+    if (operation.f !== 'generate')
+      throw new HistoryStructureError(
+        operation.index,
+        `an operation in a history of unique ids must be generate, not ${operation.f}`,
+      );
+    if (operation.outcome !== 'ok' || (operation.output ?? null) === null) continue;
+    const id = keyOf(operation.output);
+    const owner = owners.get(id);
+    if (owner === undefined) owners.set(id, operation);
+    else {
+      twice ??= [owner, operation];
+      duplicates++;
+    }
+  }
+  const examined = { checker: 'unique-ids', counts: { ids: owners.size, duplicates } };
+  if (twice === undefined) {
+    return owners.size > 0
+      ? { ...examined, verdict: 'valid' }
+      : { ...examined, verdict: 'unknown', reason: 'no id was generated' };
+  }
+  const describe = ({ output }: Operation) => `generate -> ${describeValue(output)}`;
+  return { ...examined, ...contradicted(`${describeValue(twice[0].output)} was given out twice`, twice, describe) };
+}
