@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { faultKinds } from '../harness/faults/registry.ts';
+import { faultKinds } from '../harness/faults/kinds/registry.ts';
 import { kindList } from './kind-list.ts';
 
 test.each([60, 120])('every kind has its line, in %d columns', (width) => {

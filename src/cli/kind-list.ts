@@ -1,7 +1,7 @@
 // Lists the kinds of systems, executors, workloads and faults for `run --list`, with summaries.
 
 import { executors } from '../harness/workloads/executors/registry.ts';
-import { faultKinds } from '../harness/faults/registry.ts';
+import { faultKinds } from '../harness/faults/kinds/registry.ts';
 import { hang, styleOf } from '../harness/report/text/text.ts';
 import { workloadKinds } from '../harness/workloads/registry.ts';
 import { systemKinds } from '../harness/systems/registry.ts';

@@ -30,14 +30,14 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ],
   },
   proofs: {
-    sources: ['faults/*.ts'],
-    tests: ['faults/*.test.ts'],
+    sources: ['faults/**/*.ts'],
+    tests: ['faults/**/*.test.ts'],
     exclude: [
       // These files choose the time, the targets and the options of a fault, or judge the system.
-      'faults/{casualties,fault-kind,fault-options,giving-up,leaders,old-names,on-packets,partition-shape}.ts',
-      'faults/{presence,registry,selector,traffic-options}.ts',
+      'faults/**/{casualties,fault-kind,fault-options,giving-up,leaders,old-names,on-packets,partition-shape}.ts',
+      'faults/**/{presence,registry,selector,traffic-options}.ts',
       // These files damage real files.
-      'faults/{corrupt-file,damaged-files,damaged-files.test}.ts',
+      'faults/**/{corrupt-file,damaged-files,damaged-files.test}.ts',
     ],
   },
 };

@@ -1,7 +1,7 @@
 // Templates for `windtunnel init`. The comments in the generated code list alternatives.
 
 import { executors } from '../../harness/workloads/executors/registry.ts';
-import { faultKinds } from '../../harness/faults/registry.ts';
+import { faultKinds } from '../../harness/faults/kinds/registry.ts';
 import type { Descriptor } from '../../harness/result/options/options.ts';
 import { workloadKinds } from '../../harness/workloads/registry.ts';
 import { wrap } from '../../harness/report/text/text.ts';

@@ -2,7 +2,7 @@
 
 import { dirname, relative } from 'node:path';
 import { inspect } from 'node:util';
-import { isBuiltIn } from '../faults/registry.ts';
+import { isBuiltIn } from '../faults/kinds/registry.ts';
 import type { Variant } from '../scenario/scenario.ts';
 
 /**

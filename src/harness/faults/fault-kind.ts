@@ -5,14 +5,14 @@ import type { Duration } from '../../runtime/duration.ts';
 import type { Direction } from '../systems/links/rule.ts';
 import type { OptionsInput } from '../result/options/options.ts';
 import type { Casualty } from '../result/schema.ts';
-import type { Evidence } from './evidence.ts';
-import type { Leaders } from './leaders.ts';
-import type { Selector } from './selector.ts';
+import type { Evidence } from './proofs/evidence.ts';
+import type { Leaders } from './proofs/leaders.ts';
+import type { Selector } from './members/selector.ts';
 import type { Part, With } from '../systems/parts.ts';
 import type { Member } from '../systems/running-system.ts';
 import { type OLD_NEEDS, type OldNames, partNamed } from './old-names.ts';
-import type { FaultSurroundings } from './surroundings.ts';
-import type { LinkScope } from './traffic.ts';
+import type { FaultSurroundings } from './proofs/surroundings.ts';
+import type { LinkScope } from './network/traffic.ts';
 
 /** What a fault acts on. If `befalls` is omitted, the fault affects the whole system and has no `target` option. */
 export type Befalls =

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { duration, oneOf, options, positive, trueOrFalse } from '../result/options/options.ts';
 import type { FaultKind, UntimedFault, ValidFault } from './fault-kind.ts';
-import { faultKind, faultKinds } from './registry.ts';
+import { faultKind, faultKinds } from './kinds/registry.ts';
 import type { Member } from '../systems/running-system.ts';
-import { selectorProblems } from './selector.ts';
-import { bothSides, memberSelector, sideProblems } from './traffic-options.ts';
+import { selectorProblems } from './members/selector.ts';
+import { bothSides, memberSelector, sideProblems } from './network/traffic-options.ts';
 
 const TIMES = { at: duration({ zero: 'allowed' }), duration: duration({ zero: 'refused' }), optional: trueOrFalse().optional() };
 const WEIGHT = { weight: positive().default(1) };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { settle } from '../../runtime/virtual-clock.ts';
-import { beginFault } from './begin-fault.ts';
-import { chooseMembers } from './selector.ts';
+import { beginFault } from './scheduling/begin-fault.ts';
+import { chooseMembers } from './members/selector.ts';
 import { type NodeInjection, world } from './testing/world.ts';
 
 describe('crash', () => {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { beginFault } from './begin-fault.ts';
+import { beginFault } from './scheduling/begin-fault.ts';
 import { defineFault, type FaultContext, type FaultDefinition } from './fault-kind.ts';
 import { withOldNames } from './old-names.ts';
-import { faultKinds } from './registry.ts';
+import { faultKinds } from './kinds/registry.ts';
 import { fakeLinks } from './testing/fake-links.ts';
 import { world } from './testing/world.ts';
 

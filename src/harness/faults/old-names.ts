@@ -2,7 +2,7 @@
 
 import type { ClockInjection, ClockState, DisconnectControl, DiskInjection, DiskState } from '../systems/parts.ts';
 import { type DataControl, type Part, PARTS, type Parts, type PauseControl, type ProcessControl } from '../systems/parts.ts';
-import type { FaultSurroundings } from './surroundings.ts';
+import type { FaultSurroundings } from './proofs/surroundings.ts';
 
 export const OLD_NEEDS = {
   'process-control': 'processes',

@@ -6,7 +6,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import { importUserModule } from '../../runtime/user-modules.ts';
 import { executors } from '../workloads/executors/registry.ts';
-import { faultKinds } from '../faults/registry.ts';
+import { faultKinds } from '../faults/kinds/registry.ts';
 import { reference } from '../systems/reference/reference.ts';
 import { resolved, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';

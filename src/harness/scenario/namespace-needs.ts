@@ -1,6 +1,6 @@
 // Decides which scenarios run in their own namespaces, and which kernel features they need.
 
-import { packetMechanismsOf } from '../faults/on-packets.ts';
+import { packetMechanismsOf } from '../faults/network/on-packets.ts';
 import { FUSE } from '../systems/disk/mechanism.ts';
 import { type Mechanism, NAMESPACES, requireMechanisms } from '../systems/namespaces/mechanisms.ts';
 import type { Need } from '../systems/namespaces/namespaces.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
 import { faultTemplate } from '../faults/fault-options.ts';
-import type { FaultTemplate } from '../faults/registry.ts';
+import type { FaultTemplate } from '../faults/kinds/registry.ts';
 import { duration, durationRange, integer, options } from '../result/options/options.ts';
 import type { ValidNemesis } from './valid-scenario.ts';
 

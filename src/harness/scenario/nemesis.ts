@@ -2,8 +2,8 @@ import { known } from '../../runtime/assert.ts';
 import { Random } from '../../runtime/random.ts';
 import { sum } from '../../runtime/sum.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
-import type { PlannedFault } from '../faults/schedule.ts';
-import { harmsSyncedData, isBearable } from '../faults/together.ts';
+import type { PlannedFault } from '../faults/scheduling/schedule.ts';
+import { harmsSyncedData, isBearable } from '../faults/kinds/together.ts';
 import type { ScenarioData, ValidNemesis, ValidRange } from './valid-scenario.ts';
 
 type Planned = Pick<ScenarioData, 'faults' | 'nemesis' | 'warmupMs' | 'recoveryMs' | 'totalDurationMs'>;

@@ -1,6 +1,6 @@
 // Names of types that earlier releases exported. Each is a part of Fault, Load or Workload.
 
-import type { Fault } from '../faults/registry.ts';
+import type { Fault } from '../faults/kinds/registry.ts';
 import type { Load } from './loads.ts';
 import type { WorkloadOf } from '../workloads/registry.ts';
 

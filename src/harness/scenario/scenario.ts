@@ -5,7 +5,7 @@
 
 import type { Duration } from '../../runtime/duration.ts';
 import type { Times } from '../faults/fault-kind.ts';
-import type { Fault } from '../faults/registry.ts';
+import type { Fault } from '../faults/kinds/registry.ts';
 import type { Check } from '../workloads/checks.ts';
 import type { ClientsOptions } from '../workloads/clients/inputs.ts';
 import type { SetupContext, TeardownContext } from './hook-inputs.ts';
@@ -20,9 +20,9 @@ export type { Executor, ExecutorContext, User } from '../workloads/executors/exe
 export { defineFault } from '../faults/fault-kind.ts';
 // Schema helpers for the options of user-defined kinds.
 export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from '../result/options/options.ts';
-export type { Evidence } from '../faults/evidence.ts';
+export type { Evidence } from '../faults/proofs/evidence.ts';
 export type { BegunFault, FaultContext, FaultDefinition } from '../faults/fault-kind.ts';
-export type { Fault, FaultTemplate } from '../faults/registry.ts';
+export type { Fault, FaultTemplate } from '../faults/kinds/registry.ts';
 export type { DurationRange, Nemesis } from './nemesis-options.ts';
 export type {
   Check,

@@ -1,4 +1,4 @@
-import { faultKind } from '../faults/registry.ts';
+import { faultKind } from '../faults/kinds/registry.ts';
 import { PARTS } from '../systems/parts.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';

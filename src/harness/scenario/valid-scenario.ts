@@ -3,7 +3,7 @@
 import { dirname } from 'node:path';
 import type { AnyLoad } from '../workloads/executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
-import { faultKind } from '../faults/registry.ts';
+import { faultKind } from '../faults/kinds/registry.ts';
 import type { ValidCheck } from '../workloads/checks.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';

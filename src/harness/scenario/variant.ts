@@ -1,6 +1,6 @@
 // A variant is a scenario module that names a base scenario, and lists the options that differ from it.
 
-import type { Fault, FaultTemplate } from '../faults/registry.ts';
+import type { Fault, FaultTemplate } from '../faults/kinds/registry.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { ScenarioError } from '../result/options/options.ts';
 import type { Scenario, Variant } from './scenario.ts';

@@ -2,11 +2,11 @@
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
-import { subjectOf } from '../../faults/begin-fault.ts';
+import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
 import type { FaultKind } from '../../faults/fault-kind.ts';
 import { faultProblems, faultTemplate } from '../../faults/fault-options.ts';
-import { faultKind, faultKinds, isBuiltIn } from '../../faults/registry.ts';
-import { meansLeader, roleSelectors, selectorProblems, servicesOf } from '../../faults/selector.ts';
+import { faultKind, faultKinds, isBuiltIn } from '../../faults/kinds/registry.ts';
+import { meansLeader, roleSelectors, selectorProblems, servicesOf } from '../../faults/members/selector.ts';
 import type { HuntTry } from '../../result/hunt.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { impossibleOn } from '../../scenario/system-consistency.ts';

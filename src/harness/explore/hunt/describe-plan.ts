@@ -1,7 +1,7 @@
 // Describes the faults and loads of a plan, for the progress lines and the summary.
 
 import { plural } from '../../../runtime/numbers.ts';
-import { subjectOf } from '../../faults/begin-fault.ts';
+import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
 import type { SearchSpace, Plan, Template } from './plan.ts';
 
 /** Options to omit from a fault's description, because the description already begins with the fault's kind and target. */

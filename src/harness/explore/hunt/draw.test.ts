@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { aimsAtLeader } from '../../faults/begin-fault.ts';
+import { aimsAtLeader } from '../../faults/scheduling/begin-fault.ts';
 import { etcd, external, processes, reference } from '../../scenario/scenario.ts';
 import { drawPlan } from './draw.ts';
 import { variantOf } from './search-space.ts';

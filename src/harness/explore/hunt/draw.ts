@@ -3,9 +3,9 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { Random } from '../../../runtime/random.ts';
-import { aimsAtLeader } from '../../faults/begin-fault.ts';
-import { faultKind } from '../../faults/registry.ts';
-import { collide, harmsSyncedData } from '../../faults/together.ts';
+import { aimsAtLeader } from '../../faults/scheduling/begin-fault.ts';
+import { faultKind } from '../../faults/kinds/registry.ts';
+import { collide, harmsSyncedData } from '../../faults/kinds/together.ts';
 import { weighted } from '../../scenario/nemesis.ts';
 import { type Choice, endOf, type SearchSpace, type Plan, type Template, tenths, type TimedFault } from './plan.ts';
 

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
-import { NO_DEMAND } from '../../faults/disturbance.ts';
+import { NO_DEMAND } from '../../faults/network/disturbance.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { ScenarioData } from '../../scenario/valid-scenario.ts';
 import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';

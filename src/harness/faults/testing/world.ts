@@ -3,7 +3,7 @@ import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { ClockInjection, ClockState, DiskInjection, DiskState, Roles } from '../../systems/parts.ts';
 import type { Member } from '../../systems/running-system.ts';
-import type { FaultSurroundings } from '../surroundings.ts';
+import type { FaultSurroundings } from '../proofs/surroundings.ts';
 
 export type NodeInjection = ClockInjection | DiskInjection;
 type NodeState = ClockState & DiskState;

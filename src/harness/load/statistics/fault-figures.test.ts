@@ -5,7 +5,7 @@ import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
 import type { Load } from '../../scenario/loads.ts';
 import { faultFigures } from './fault-figures.ts';
-import type { ThreatToLeaders } from '../../faults/schedule.ts';
+import type { ThreatToLeaders } from '../../faults/scheduling/schedule.ts';
 import { runLoads } from '../users/run-loads.ts';
 import type { Answer } from '../../workloads/operation.ts';
 import { Recorder } from './recorder.ts';

@@ -1,6 +1,6 @@
 // Times of a run's faults, and how many operations each affected. Also available during the run.
 
-import type { ThreatToLeaders } from '../../faults/schedule.ts';
+import type { ThreatToLeaders } from '../../faults/scheduling/schedule.ts';
 
 /** Identifies a fault. Objects are compared by identity. */
 export interface FaultName {

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
-import { bothWays } from '../../faults/traffic.ts';
+import { bothWays } from '../../faults/network/traffic.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { launchComposeFile } from './launch.ts';
 import { compose, composeFileSchema } from './options.ts';

@@ -7,7 +7,7 @@ import { Random, freshSeed } from '../../../runtime/random.ts';
 import { type ConnectedClient, createClient } from '../../../reference/rpc/client.ts';
 import { RpcError } from '../../../reference/rpc/errors.ts';
 import { known } from '../../../runtime/assert.ts';
-import { beginFault } from '../../faults/begin-fault.ts';
+import { beginFault } from '../../faults/scheduling/begin-fault.ts';
 import { CLIENT } from '../links/rule.ts';
 import { surroundingsOf } from '../testing/surroundings.ts';
 import type { NodeCluster } from '../reference/node-cluster.ts';

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { beginFault } from '../../faults/begin-fault.ts';
+import { beginFault } from '../../faults/scheduling/begin-fault.ts';
 import type { UntimedFault } from '../../faults/fault-kind.ts';
 import { membersOf, world } from '../../faults/testing/world.ts';
 import { launchPrograms } from '../testing/launch-programs.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
-import { beginFault } from '../../faults/begin-fault.ts';
+import { beginFault } from '../../faults/scheduling/begin-fault.ts';
 import type { With } from '../parts.ts';
 import type { RunningSystem } from '../running-system.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';

@@ -2,7 +2,7 @@
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import type { FaultSurroundings } from '../../faults/surroundings.ts';
+import type { FaultSurroundings } from '../../faults/proofs/surroundings.ts';
 import { SystemWatch } from '../watch.ts';
 import type { RunningSystem } from '../running-system.ts';
 

@@ -1,6 +1,6 @@
 // Which system can have which fault. Each cell is what validation answers for an example.
 
-import { faultKinds } from '../../../../src/harness/faults/registry.ts';
+import { faultKinds } from '../../../../src/harness/faults/kinds/registry.ts';
 import {
   compose,
   containers,

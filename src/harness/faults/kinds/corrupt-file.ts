@@ -1,0 +1,63 @@
+import { isAbsolute } from 'node:path';
+import { plural } from '../../../runtime/numbers.ts';
+import { integer, oneOf, text } from '../../result/options/options.ts';
+import { Comeback } from '../members/comeback.ts';
+import { damageFiles } from '../disks/damaged-files.ts';
+import { keepsDataElsewhere, mayStop } from '../disks/disturbed-disks.ts';
+import { toEach } from '../members/each-member.ts';
+import { type Evidence, evidence } from '../proofs/evidence.ts';
+import { defineFault } from '../fault-kind.ts';
+
+/** Maximum number of files that the proof lists if the pattern matches none. */
+const MAX_FILES = 8;
+
+export const corruptFile = defineFault({
+  kind: 'corrupt-file',
+  summary: 'SIGKILL, and files of the data folder get flipped bits or are truncated. The member restarts on them afterwards',
+  provenBy: 'the damaged files, and the offsets in them',
+  befalls: 'members',
+  needs: ['processes', 'files'],
+  impact: 'out',
+  options: {
+    /**
+     * Pattern of paths in the data folder, such as 'wal/*.log'. A pattern without '/' matches names in every folder. Default '*'.
+     */
+    files: text("a pattern such as '*.wal'").default('*'),
+    /** Number of files to damage in each member. The seed chooses among those that match. Default 1. */
+    count: integer(1, 1_000).default(1),
+    /** `flip` chooses non-zero bytes, and inverts one bit in each. `cut` removes the end of the data. Default 'flip'. */
+    damage: oneOf('flip', 'cut').default('flip'),
+    /** Bytes to flip or to cut in each file, 1 to 65,536. Default 1. */
+    bytes: integer(1, 65_536).default(1),
+    /**
+     * Whether a member may refuse to start, or end by itself, as many programs do when they find a corrupt file. Default false.
+     */
+    mayStop: mayStop(),
+  },
+  problems: (path, { files }) =>
+    isAbsolute(files) || files.split('/').includes('..')
+      ? [`${path}.files must be a pattern inside the member's data folder, such as 'wal/*.log', not '${files}'`]
+      : [],
+  excuses: (options) => (options.mayStop ? ['ended', 'not-started'] : []),
+  hunted: { isHarsh: true, options: () => [{ mayStop: true }, { damage: 'cut', bytes: 512, mayStop: true }] },
+  async begin({ options, members, system: { processes, files }, random }) {
+    const restart = (member: string) => processes.restart(member);
+    await toEach(members, (member) => processes.crash(member), restart);
+    const damage = async (member: string): Promise<Evidence> => {
+      const { done, all } = await damageFiles(files.folder(member), options, random.fork(member));
+      return evidence(done.length > 0, `in ${member}, ${done.join('; ')}`, nothingDamaged(member, options.files, all));
+    };
+    const damages = await Promise.all(members.map(damage)).catch(async (error: unknown) => {
+      await Promise.allSettled(members.map(restart));
+      throw error;
+    });
+    const comeback = new Comeback(processes);
+    return { end: () => comeback.start(members), proof: () => [...damages, ...comeback.evidence(members)] };
+  },
+});
+
+function nothingDamaged(member: string, pattern: string, all: readonly string[]): string {
+  if (all.length === 0) return keepsDataElsewhere(member);
+  const more = all.length > MAX_FILES ? `, and ${plural(all.length - MAX_FILES, 'more file')}` : '';
+  return `no file of ${member} matches '${pattern}' and has data: there are ${all.slice(0, MAX_FILES).join(', ')}${more}`;
+}

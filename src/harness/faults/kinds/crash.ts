@@ -1,0 +1,41 @@
+import { Comeback } from '../members/comeback.ts';
+import { toEach } from '../members/each-member.ts';
+import { evidence, remark } from '../proofs/evidence.ts';
+import { defineFault } from '../fault-kind.ts';
+import { without } from '../proofs/leaders.ts';
+
+export const crash = defineFault({
+  kind: 'crash',
+  summary: 'SIGKILL. Started again on its data afterwards, with all that it wrote and did not sync',
+  provenBy: 'how the process ended, and its restart',
+  befalls: 'members',
+  needs: ['processes'],
+  impact: 'out',
+  hunted: { weight: 4 },
+  async begin({ members, system: { processes }, leaders }) {
+    const endings = await toEach(
+      members,
+      (member) => processes.crash(member),
+      (member) => processes.restart(member),
+    );
+    const comeback = new Comeback(processes);
+    // Observations of each member's exit. The system may still add to these lists while the members restart.
+    const seen = members.map((member) => processes.seenOfEnd?.(member) ?? []);
+    return {
+      end: () => comeback.start(members),
+      proof: () => [
+        ...members.map((member, at) =>
+          evidence(
+            endings[at] === 'SIGKILL',
+            `the process of ${leaders.title(member)} ended by SIGKILL`,
+            `the process of ${member} ended for another reason: ${endings[at]}`,
+          ),
+        ),
+        ...seen.flat().map(remark),
+        ...leaders.replacement(without(members)),
+        ...comeback.evidence(members),
+        ...(processes.seenOfReturn ? [] : [remark('unsynced data survived it: only a power-failure loses that')]),
+      ],
+    };
+  },
+});

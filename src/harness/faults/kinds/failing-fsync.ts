@@ -1,0 +1,29 @@
+import { plural } from '../../../runtime/numbers.ts';
+import { beginRefusal, mayStop } from '../disks/disturbed-disks.ts';
+import { defineFault } from '../fault-kind.ts';
+
+export const failingFsync = defineFault({
+  kind: 'failing-fsync',
+  summary:
+    'an fsync of new data fails with EIO, and no later one saves that data. A member that ends is started again afterwards',
+  provenBy: 'at least one fsync that failed',
+  befalls: 'members',
+  needs: ['processes', 'simulatedDisks'],
+  impact: 'out',
+  options: {
+    /**
+     * Whether a member may exit, provided that it can be restarted. Many databases exit on purpose when an fsync fails. Default
+     * false.
+     */
+    mayStop: mayStop(),
+  },
+  excuses: (options) => (options.mayStop ? ['ended'] : []),
+  hunted: { isHarsh: true, options: () => [{ mayStop: true }] },
+  begin: (context) =>
+    beginRefusal(context.system.simulatedDisks, context, {
+      faults: { failFsync: true },
+      counter: 'failedFsyncs',
+      seen: (member, times) => `${plural(times, 'fsync')} of ${member} failed with EIO`,
+      missing: (member) => `${member} synced no new data while its fsyncs would have failed`,
+    }),
+});

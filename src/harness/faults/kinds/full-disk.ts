@@ -1,0 +1,75 @@
+import { plural } from '../../../runtime/numbers.ts';
+import { Comeback } from '../members/comeback.ts';
+import { beginRefusal, mayStop } from '../disks/disturbed-disks.ts';
+import { toEach } from '../members/each-member.ts';
+import { evidence } from '../proofs/evidence.ts';
+import { defineFault } from '../fault-kind.ts';
+import { without } from '../proofs/leaders.ts';
+
+/** Matches the exit code and reason of a member that ran out of space for its log. */
+const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
+
+/** On a full disk, a Windtunnel node must exit. The node removes the unfinished write at its next start. */
+export const fullDisk = defineFault({
+  kind: 'full-disk',
+  summary: 'writes that need more room fail with ENOSPC. A member that ends is started again afterwards, with room on its disk',
+  provenBy: 'the writes that were refused; for a Windtunnel node, the reason that it gave for its exit, and its restart',
+  befalls: 'members',
+  needs: ['processes', 'disks'],
+  impact: 'out',
+  options: {
+    /** Whether a member may exit, provided that it can be restarted. Windtunnel nodes always may. Default false. */
+    mayStop: mayStop(),
+  },
+  excuses: (options) => (options.mayStop ? ['ended'] : []),
+  hunted: { isHarsh: true, options: () => [{ mayStop: true }] },
+  async begin(context) {
+    const {
+      members,
+      system: { processes, disks, simulatedDisks },
+      leaders,
+    } = context;
+    if (simulatedDisks)
+      return beginRefusal(simulatedDisks, context, {
+        faults: { full: true },
+        counter: 'refusedWrites',
+        seen: (member, times) => `${plural(times, 'write')} of ${member} failed with ENOSPC`,
+        missing: (member) => `${member} needed no more room while its disk was full`,
+      });
+    const free = (member: string) => disks.inject(member, { inject: 'none', of: 'full-disk' });
+    const endings = new Map<string, string>();
+    await toEach(
+      members,
+      async (member) => {
+        // Watch for the member's exit before filling its disk, because the member may write and exit at once.
+        void processes.ended(member).then((how) => endings.set(member, how));
+        await disks.inject(member, { inject: 'full-disk' }).catch((error: unknown) => {
+          // Ignore the error if the member has exited: the full disk may make it exit before it responds.
+          if (!endings.has(member)) throw error;
+        });
+      },
+      free,
+    );
+    const comeback = new Comeback(processes);
+    return {
+      async end() {
+        const wrote = members.filter((member) => endings.has(member));
+        await Promise.all(members.filter((member) => !endings.has(member)).map(free));
+        await comeback.start(wrote);
+      },
+      proof: () => [
+        ...members.map((member) => {
+          const how = endings.get(member);
+          if (how === undefined) return { holds: false, text: `${member} wrote nothing to its disk while it was full` };
+          return evidence(
+            ENDED_FOR_IT.test(how),
+            `${leaders.title(member)} ended by itself when its disk was full`,
+            `${member} ended for another reason: ${how}`,
+          );
+        }),
+        ...leaders.replacement(without(members)),
+        ...comeback.evidence(members),
+      ],
+    };
+  },
+});

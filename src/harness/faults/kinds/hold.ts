@@ -1,0 +1,22 @@
+import { PACKET_FILTER } from '../../systems/network/packet-mechanisms.ts';
+import { beginBlockage } from '../network/blockage.ts';
+import { defineNetworkFault } from '../network/network-fault.ts';
+
+export const hold = defineNetworkFault({
+  kind: 'hold',
+  summary: 'nothing passes, connections stay, and afterwards everything arrives',
+  provenBy: 'traffic before, none during it, and bytes that waited or packets that were dropped',
+  befalls: 'links',
+  links: 'all',
+  onPackets: { mechanisms: () => [PACKET_FILTER] },
+  hunted: { options: () => [{}, { links: 'clients' }] },
+  begin: (context) =>
+    beginBlockage(
+      {
+        description: `nothing goes between ${context.sides.join(' and ')}`,
+        blocked: context.directions,
+        mode: 'hold',
+      },
+      context,
+    ),
+});

@@ -1,0 +1,81 @@
+import { formatDuration } from '../../../runtime/duration.ts';
+import { formatCount, plural } from '../../../runtime/numbers.ts';
+import { duration, fraction, share } from '../../result/options/options.ts';
+import { DEFAULT_RETRANSMIT_MS } from '../../systems/links/rule.ts';
+import { PACKET_LOSS } from '../../systems/network/packet-mechanisms.ts';
+import { demandBefore, disturb, rise, withRule } from '../network/disturbance.ts';
+import { type Evidence, evidence } from '../proofs/evidence.ts';
+import { without } from '../proofs/leaders.ts';
+import { applyInMembers, defineAlias, defineNetworkFault } from '../network/network-fault.ts';
+import { isOnPackets, lostPackets } from '../proofs/packet-evidence.ts';
+
+/** Links (user-space proxies) imitate packet loss as TCP shows it: a lost packet arrives late, and so does all data after it. */
+export const loss = defineNetworkFault({
+  kind: 'loss',
+  summary: 'packets are lost and sent again: they come late, and what follows them waits',
+  provenBy: 'how many were lost, by the links or the kernel',
+  befalls: 'links',
+  impact: 'slower',
+  options: {
+    /** Share of the packets that are lost. */
+    probability: fraction(),
+    /**
+     * Time until a lost packet is sent again, doubled for each further loss. Only for links (proxies). Where faults act on real
+     * packets, TCP chooses this time. Default '200ms'.
+     */
+    retransmit: duration({ zero: 'refused' }).default(DEFAULT_RETRANSMIT_MS),
+  },
+  onPackets: { mechanisms: () => [PACKET_LOSS], problems: retransmitProblems },
+  hunted: { weight: 0.5, options: () => [{ probability: 0.2 }] },
+  async begin({ options: { probability: lossProbability, retransmit: retransmitMs }, system, directions }) {
+    const disturbance = await disturb(system.network, withRule(directions, { lossProbability, retransmitMs }));
+    return {
+      end: () => disturbance.end(),
+      proof() {
+        const readings = disturbance.readings();
+        if (isOnPackets(readings)) return [demandBefore(readings), lostPackets(readings)];
+        const lost = rise(readings, 'chunksLost', 'before');
+        const delayed = rise(readings, 'chunksDelayed', 'before');
+        return [
+          demandBefore(readings),
+          evidence(lost > 0, `${plural(lost, 'chunk')} lost a packet, ${formatCount(delayed)} came late`, 'no packet was lost'),
+        ];
+      },
+    };
+  },
+});
+
+export const dropPackets = defineAlias(loss, {
+  kind: 'drop-packets',
+  summary: "for the reference cluster's containers: iptables drops some or all packets inside the container",
+  provenBy: "the kernel's count of what it dropped",
+  needs: ['packetFilter'],
+  options: {
+    /** Share of the packets that are dropped. With 1, nothing passes. Default 1. */
+    probability: share().default(1),
+  },
+  hunted: { options: () => [{}, { probability: 0.2 }] },
+  async begin({ options: { probability }, members, system, leaders }) {
+    const { end, observed: dropped } = await applyInMembers(
+      members,
+      (member) => system.packetFilter(member, probability),
+      (filter) => filter.dropped(),
+    );
+    const evidenceFor = (member: string): Evidence => {
+      const packets = dropped.get(member) ?? 0;
+      return { holds: packets > 0, text: `${plural(packets, 'packet')} to and from ${member} dropped by iptables` };
+    };
+    return {
+      end,
+      proof: () => [...members.map(evidenceFor), ...(probability === 1 ? leaders.replacement(without(members)) : [])],
+    };
+  },
+});
+
+function retransmitProblems(path: string, { retransmit = DEFAULT_RETRANSMIT_MS }: { readonly retransmit?: number }): string[] {
+  if (retransmit === DEFAULT_RETRANSMIT_MS) return [];
+  return [
+    `${path}.retransmit cannot be ${formatDuration(retransmit)} with network: 'private' or between containers, where packets ` +
+      'are really lost and TCP decides when it sends them again: leave it out',
+  ];
+}

@@ -1,0 +1,45 @@
+import { Comeback } from '../members/comeback.ts';
+import { toEach } from '../members/each-member.ts';
+import { evidence } from '../proofs/evidence.ts';
+import { defineFault } from '../fault-kind.ts';
+import { without } from '../proofs/leaders.ts';
+
+export const restart = defineFault({
+  kind: 'restart',
+  summary: 'a planned restart: SIGTERM, a clean shutdown, and a start on the same data when the fault is over',
+  provenBy: 'how the process ended, and its restart',
+  befalls: 'members',
+  needs: ['processes'],
+  impact: 'out',
+  hunted: {},
+  async begin({ members, system: { processes }, leaders }) {
+    const endings = await toEach(
+      members,
+      (member) => processes.shutDown(member),
+      (member) => processes.restart(member),
+    );
+    const comeback = new Comeback(processes);
+    return {
+      end: () => comeback.start(members),
+      proof: () => [
+        ...members.map((member, at) =>
+          evidence(
+            isOrderly(endings[at]),
+            `${leaders.title(member)} ended in good order when it was asked to`,
+            `${leaders.title(member)} did not end in good order: ${endings[at]}`,
+          ),
+        ),
+        ...leaders.replacement(without(members)),
+        ...comeback.evidence(members),
+      ],
+    };
+  },
+});
+
+/**
+ * Whether `how` describes a clean shutdown. Some programs shut down cleanly and then exit by the stop signal. Their launcher
+ * reports such an exit as 'in good order'.
+ */
+function isOrderly(how: string | undefined): boolean {
+  return how === 'exit code 0' || how?.startsWith('in good order') === true;
+}

@@ -1,0 +1,62 @@
+// Blocks traffic between members, or between members and the load, for the faults `partition` and `hold`. The fault counts as
+// proven only if all of this was observed: traffic before the fault, none during the fault, attempts to send, no socket that
+// bypasses the block, and a new leader if the old leader lost its majority.
+
+import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
+import type { Direction } from '../../systems/links/rule.ts';
+import { demandBefore, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
+import { type Evidence, evidence } from '../proofs/evidence.ts';
+import type { FaultContext, BegunFault } from '../fault-kind.ts';
+import { along } from '../proofs/leaders.ts';
+import { blockedPackets, isOnPackets } from '../proofs/packet-evidence.ts';
+import { noOtherWay } from '../proofs/other-ways.ts';
+
+export interface Blockage {
+  /** Says who cannot reach whom. */
+  readonly description: string;
+  readonly blocked: readonly Direction[];
+  /** `hold`: connections stay, and bytes wait. `cut`: connections break, and new ones fail. */
+  readonly mode: 'hold' | 'cut';
+}
+
+export async function beginBlockage(
+  { description, blocked, mode }: Blockage,
+  { system, leaders }: Pick<FaultContext<unknown, 'network'>, 'system' | 'leaders'>,
+): Promise<BegunFault> {
+  const disturbance = await disturb(system.network, withRule(blocked, { block: mode }));
+  const watch = system.sockets?.watch(blocked);
+  return {
+    end() {
+      void watch?.stop();
+      return disturbance.end();
+    },
+    proof: async () => [
+      { holds: true, text: description },
+      ...effectOf(disturbance, mode),
+      ...leaders.replacement(along(blocked)),
+      ...noOtherWay(await watch?.stop()),
+    ],
+  };
+}
+
+function effectOf(disturbance: Disturbance, mode: 'hold' | 'cut'): Evidence[] {
+  const readings = disturbance.readings();
+  if (isOnPackets(readings)) return [demandBefore(readings), ...blockedPackets(readings, mode)];
+  const leaked = rise(readings, 'bytesForwarded', 'inForce');
+  const waiting = sum(readings, ({ last }) => last.bytesHeld);
+  const attempts = rise(readings, 'connectionsTotal', 'inForce');
+  const broken = rise(readings, 'resets', 'before');
+  const pressure = [
+    ...(waiting > 0 ? [`${plural(waiting, 'byte')} waited`] : []),
+    ...(attempts > 0 ? [`${plural(attempts, 'connection was', 'connections were')} tried`] : []),
+  ];
+  return [
+    demandBefore(readings),
+    evidence(leaked === 0, 'not one byte passed the links during it', `${plural(leaked, 'byte')} passed during it`),
+    evidence(pressure.length > 0, pressure.join(', '), 'no traffic was attempted during it'),
+    ...(mode === 'cut'
+      ? [evidence(broken > 0, `${plural(broken, 'connection')} broke`, 'no connection broke when it was cut')]
+      : []),
+  ];
+}

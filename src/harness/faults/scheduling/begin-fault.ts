@@ -1,0 +1,112 @@
+import { known } from '../../../runtime/assert.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { PARTS } from '../../systems/parts.ts';
+import { LaunchError } from '../../systems/running-system.ts';
+import { type Evidence, evidence } from '../proofs/evidence.ts';
+import type { BegunFault, FaultKind, UntimedFault } from '../fault-kind.ts';
+import type { FaultSurroundings } from '../proofs/surroundings.ts';
+import { givingUp } from './giving-up.ts';
+import { leadersBefore } from '../proofs/leaders.ts';
+import { withOldNames } from '../old-names.ts';
+import { obstacleTo, withPresentMembers } from './presence.ts';
+import { faultKind } from '../kinds/registry.ts';
+import { chooseMembers, leaderMeant, meansLeader } from '../members/selector.ts';
+import { type LinkScope, type Traffic, trafficBetween, trafficOf } from '../network/traffic.ts';
+
+interface FaultProof {
+  readonly proven: boolean;
+  /** Sentences that say what was observed. */
+  readonly observations: readonly string[];
+}
+
+export interface ActiveFault {
+  readonly members: readonly string[];
+  /** Undoes the fault. Resolves when the system is restored. */
+  end(): Promise<void>;
+  /** Returns the proof, which says whether the fault's effect was observed. Call this after `end`. */
+  proof(): Promise<FaultProof>;
+}
+
+/** Begins a fault of any kind. If the promise rejects, the fault has already been undone. */
+export async function beginFault(fault: UntimedFault, whole: FaultSurroundings): Promise<ActiveFault> {
+  const obstacle = obstacleTo(fault, whole);
+  if (obstacle !== undefined) throw new LaunchError(obstacle);
+  const surroundings = withPresentMembers(whole);
+  const { system, witness, interrupted, clock } = surroundings;
+  const { processes } = system;
+  const kind = faultKind(fault.kind);
+  for (const part of kind.needs) known(system[part], `this fault needs ${PARTS[part]}`);
+  const victims = victimsOf(kind, fault, surroundings);
+  const succeeded = witness.operationsSucceeded();
+  const begun = await kind.begin({
+    ...surroundings,
+    ...victims,
+    system: { ...withOldNames(system), ...(processes && interrupted && { processes: givingUp(processes, interrupted, clock) }) },
+    options: fault,
+    leaders: leadersBefore(surroundings),
+    address(member, port) {
+      const { directHttpEndpoint, furtherEndpoints } = known(
+        system.members.find(({ id }) => id === member),
+        `no such member: ${member}`,
+      );
+      return port === undefined ? directHttpEndpoint : known(furtherEndpoints?.[port], `${member} has no port '${port}'`);
+    },
+  });
+  return {
+    members: begun.members ?? (kind.befalls === undefined ? [] : victims.members),
+    async end() {
+      await begun.end?.();
+    },
+    async proof() {
+      const all = [loadedBefore(succeeded), ...(await effectOf(begun))];
+      return { proven: all.every(({ holds }) => holds), observations: all.map(({ text }) => text) };
+    },
+  };
+}
+
+function victimsOf({ befalls }: FaultKind, fault: UntimedFault, surroundings: FaultSurroundings): Traffic {
+  const nothing = { directions: [], sides: ['', ''] } as const;
+  if (befalls === undefined) return { ...nothing, members: surroundings.everybody.map(({ id }) => id) };
+  if (fault.between !== undefined) return trafficBetween(fault.between, surroundings);
+  const target = known(fault.target, 'the fault was validated, so it has a target');
+  if (befalls === 'links') return trafficOf(target, fault['links'] as LinkScope, surroundings);
+  return { ...nothing, members: chooseMembers(target, surroundings) };
+}
+
+async function effectOf(begun: BegunFault): Promise<readonly Evidence[]> {
+  try {
+    const found = await begun.proof();
+    return found.length > 0 ? found : [{ holds: false, text: "the fault's proof() returned no evidence" }];
+  } catch (error) {
+    return [{ holds: false, text: `its proof failed: ${errorMessage(error)}` }];
+  }
+}
+
+function loadedBefore(operations: number): Evidence {
+  return evidence(
+    operations > 0,
+    `${operations} operations had succeeded before`,
+    'no operation had succeeded before, so nothing was disturbed',
+  );
+}
+
+/** Returns the fault's target as the scenario names it: 'leader', 'n2', 'halves', 'api-1 and postgres'. */
+export function subjectOf(fault: UntimedFault): string {
+  const kind = faultKind(fault.kind);
+  const victims = fault.between?.join(' and ') ?? fault.target ?? 'the system';
+  return kind.subject?.(fault) ?? victims;
+}
+
+/** Whether the fault needs a leader while there is none. */
+export function lacksLeader(fault: UntimedFault, surroundings: FaultSurroundings): boolean {
+  return selectorsOf(fault).some((selector) => meansLeader(selector) && leaderMeant(selector, surroundings) === undefined);
+}
+
+export function aimsAtLeader(fault: UntimedFault): boolean {
+  return selectorsOf(fault).some(meansLeader);
+}
+
+function selectorsOf(fault: UntimedFault): readonly string[] {
+  const victims = [...(fault.target === undefined ? [] : [fault.target]), ...(fault.between ?? [])];
+  return faultKind(fault.kind).selectors?.(fault) ?? victims;
+}
