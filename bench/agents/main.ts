@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
 import { formatBytes, formatCount, formatShare } from '../../src/runtime/numbers.ts';
-import { table } from '../../src/harness/report/text/text.ts';
+import { table } from '../../src/harness/report/text/layout/text.ts';
 import { captureEnvironment } from '../../src/harness/result/environment.ts';
 import { runScenario } from '../../src/harness/run/run.ts';
 import { external } from '../../src/harness/scenario/scenario.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { formatRate } from '../../src/runtime/numbers.ts';
-import { table } from '../../src/harness/report/text/text.ts';
+import { table } from '../../src/harness/report/text/layout/text.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 import { goalRows, rateRatioText } from './ratios.ts';
 

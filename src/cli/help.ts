@@ -1,6 +1,6 @@
 // Renders a command's help text, with grouped options, in the terminal's width.
 
-import { fold, hang, wrap } from '../harness/report/text/text.ts';
+import { fold, hang, wrap } from '../harness/report/text/layout/text.ts';
 import type { Command, OptionSpec } from './command.ts';
 
 /** Maximum width of the column of flags. A longer flag gets its description on the next line. */

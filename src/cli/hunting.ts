@@ -21,8 +21,8 @@ import {
   describeRepeats,
   tryNumbered,
 } from '../harness/explore/hunt/text.ts';
-import { commandLine } from '../harness/report/text/next-steps.ts';
-import { wrap } from '../harness/report/text/text.ts';
+import { commandLine } from '../harness/report/text/verdict/next-steps.ts';
+import { wrap } from '../harness/report/text/layout/text.ts';
 import { plain } from '../runtime/plain-text.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { createResultFolder, resultId } from '../harness/result/files.ts';

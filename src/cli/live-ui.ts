@@ -2,7 +2,7 @@
 
 import { systemClock } from '../runtime/clock.ts';
 import type { Listen } from '../runtime/listen.ts';
-import type { RunningState } from '../harness/report/page/live-part.ts';
+import type { RunningState } from '../harness/report/page/parts/live-part.ts';
 import { LiveServer } from '../harness/report/page/live-server.ts';
 import type { Run, ScenarioResult } from '../harness/result/schema.ts';
 import type { ScenarioProgress } from '../harness/run/measurement.ts';

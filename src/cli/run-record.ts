@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';
-import { exitOf } from '../harness/report/text/exit.ts';
+import { exitOf } from '../harness/report/text/verdict/exit.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { captureEnvironment } from '../harness/result/environment.ts';
 import { createResultFolder, resultId, RUN_FILE, writeRun } from '../harness/result/files.ts';

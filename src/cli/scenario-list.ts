@@ -7,7 +7,7 @@ import { ScenarioError } from '../harness/result/options/options.ts';
 import { needsFaultControl, needsLinks, needsSimulatedDisks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { workloadKind } from '../harness/workloads/registry.ts';
 import { factsOf as systemFacts } from '../harness/systems/registry.ts';
-import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text/text.ts';
+import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text/layout/text.ts';
 
 /** Minimum terminal width for a table. Narrower terminals get a paragraph per scenario. */
 const WIDE = 110;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { styleOf } from '../harness/report/text/text.ts';
+import { styleOf } from '../harness/report/text/layout/text.ts';
 import { safeForTerminal } from './terminal-guard.ts';
 
 const TERMINAL = { isTerminal: true, hasColour: true };

@@ -11,7 +11,7 @@ export interface Area {
 }
 
 export const AREAS: Readonly<Record<string, Area>> = {
-  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/text/exit.test.ts'] },
+  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/text/verdict/exit.test.ts'] },
   thresholds: {
     sources: ['scenario/thresholds.ts', 'load/statistics/{threshold-verdicts,operation-figures,flow-figures}.ts'],
     tests: ['scenario/thresholds.test.ts', 'load/statistics/{threshold-verdicts,operation-figures,flow-figures}.test.ts'],

@@ -16,7 +16,7 @@ import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.ts';
-import { renderGate } from '../../harness/report/text/gate-text.ts';
+import { renderGate } from '../../harness/report/text/gate/gate-text.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../canaries.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';

@@ -8,7 +8,7 @@ import { listGates, readGate } from '../../harness/gate/gate-files.ts';
 import { renderTrendsPage } from '../../harness/report/page/trends-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { renderTrends } from '../../harness/report/text/trends-text.ts';
+import { renderTrends } from '../../harness/report/text/comparison/trends-text.ts';
 import { ResultError } from '../../harness/result/error.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { listRuns } from '../../harness/result/find.ts';

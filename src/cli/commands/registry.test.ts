@@ -22,7 +22,7 @@ function loadedBy(...args: string[]): string[] {
 
 test('the list of commands loads no command, no package, and nothing of the harness but the layout of text', () => {
   const beyondBasics = loadedBy('--help').filter((file) => !/^(bin|src\/cli|src\/runtime)\/[^/]+$/.test(file));
-  expect(beyondBasics.toSorted()).toEqual(['src/cli/commands/registry.ts', 'src/harness/report/text/text.ts']);
+  expect(beyondBasics.toSorted()).toEqual(['src/cli/commands/registry.ts', 'src/harness/report/text/layout/text.ts']);
 });
 
 test("one command's help loads no other command, and not what measures", () => {

@@ -10,7 +10,7 @@ import { freshSeed } from '../../runtime/random.ts';
 import { RULE, summariseValidation } from '../../harness/benchmarks/compare/gate-validation.ts';
 import { readValidations, validateGate } from '../../harness/gate/validation/validation.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { renderValidation } from '../../harness/report/text/validation-text.ts';
+import { renderValidation } from '../../harness/report/text/gate/validation-text.ts';
 import { git } from '../../harness/result/environment.ts';
 import { resultId } from '../../harness/result/files.ts';
 import type { Validation } from '../../harness/result/gate-validation.ts';

@@ -6,7 +6,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { compareResilience } from '../../harness/explore/resilience/compare.ts';
 import { COMMENT, renderMarkdown } from '../../harness/report/formats/markdown-renderer.ts';
 import { resilienceComparisonBlocks } from '../../harness/report/text/blocks/resilience.ts';
-import { renderForTerminal } from '../../harness/report/text/terminal-renderer.ts';
+import { renderForTerminal } from '../../harness/report/text/layout/terminal-renderer.ts';
 import { readChecked } from '../../harness/result/checked-json.ts';
 import { findRun } from '../../harness/result/find.ts';
 import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../../harness/result/resilience.ts';

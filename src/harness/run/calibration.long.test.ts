@@ -8,7 +8,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { nightly } from '../../runtime/testing/nightly.ts';
-import { describeReason } from '../report/text/reason-sentences.ts';
+import { describeReason } from '../report/text/verdict/reason-sentences.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { loadScenarios } from '../scenario/discover.ts';
 import { external } from '../scenario/scenario.ts';

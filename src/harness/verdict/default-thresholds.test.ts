@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { thresholdNote } from '../report/text/threshold-table.ts';
+import { thresholdNote } from '../report/text/verdict/threshold-table.ts';
 import { defaultThresholds } from './default-thresholds.ts';
 import { AFTER, countedScenario, CRASH, RECOVERY, type Story, WARMUP } from './testing/counted-scenario.ts';
 

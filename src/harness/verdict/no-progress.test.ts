@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { verdictsOf } from '../report/text/verdict-lines.ts';
+import { verdictsOf } from '../report/text/verdict/verdict-lines.ts';
 import { AFTER, countedScenario, CRASH, type Story, type Tries, WARMUP } from './testing/counted-scenario.ts';
 import { decideInWords } from './testing/sentences.ts';
 

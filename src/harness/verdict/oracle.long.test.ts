@@ -8,7 +8,7 @@ import { afterAll, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { isNightly } from '../../runtime/testing/nightly.ts';
-import { exitOf } from '../report/text/exit.ts';
+import { exitOf } from '../report/text/verdict/exit.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { runScenario } from '../run/run.ts';
 import { loadScenarios } from '../scenario/discover.ts';

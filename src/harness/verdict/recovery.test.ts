@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { describeCosts } from '../report/text/fault-cost.ts';
-import { reasonsOf } from '../report/text/reasons.ts';
+import { describeCosts } from '../report/text/figures/fault-cost.ts';
+import { reasonsOf } from '../report/text/verdict/reasons.ts';
 import type { FaultWindow } from '../result/schema.ts';
 import { AFTER, countedScenario, CRASH, RECOVERY, type Story, type Tries, WARMUP } from './testing/counted-scenario.ts';
 import { decideInWords } from './testing/sentences.ts';

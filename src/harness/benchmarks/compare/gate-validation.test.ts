@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { renderValidation } from '../../report/text/validation-text.ts';
+import { renderValidation } from '../../report/text/gate/validation-text.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import type { Validation, ValidationBenchmark, ValidationGate } from '../../result/gate-validation.ts';
 import { RULE, summariseValidation, upperBound } from './gate-validation.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { renderComparisonMarkdown } from '../../report/formats/comparison-markdown.ts';
-import { renderComparison } from '../../report/text/comparison-text.ts';
+import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
 import { comparisonSchema } from '../../result/comparison.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import type { CriticalPath, Run, ScenarioResult, Statistic } from '../../result/schema.ts';

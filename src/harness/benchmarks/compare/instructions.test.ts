@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { renderComparison } from '../../report/text/comparison-text.ts';
-import { renderTrends } from '../../report/text/trends-text.ts';
+import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
+import { renderTrends } from '../../report/text/comparison/trends-text.ts';
 import { comparisonSchema } from '../../result/comparison.ts';
 import type { Environment } from '../../result/schema.ts';
 import { trendsSchema } from '../../result/trends.ts';

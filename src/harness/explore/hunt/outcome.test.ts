@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exitOf } from '../../report/text/exit.ts';
+import { exitOf } from '../../report/text/verdict/exit.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { AFTER, countedScenario, CRASH, type Tries } from '../../verdict/testing/counted-scenario.ts';

@@ -1,8 +1,8 @@
 // Extracts the outcome of a try (one run of the hunt) from the run's result.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { describeReason } from '../../report/text/reason-sentences.ts';
-import { nameSubject } from '../../report/text/subject-sentences.ts';
+import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
+import { nameSubject } from '../../report/text/verdict/subject-sentences.ts';
 import { CHECK_FAILED, nameOfCheck } from '../../result/evidence.ts';
 import type { Finding, HuntTry } from '../../result/hunt.ts';
 import { metricNameOf } from '../../result/metric-names.ts';

@@ -3,7 +3,7 @@
 import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from '../../report/text/text.ts';
+import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from '../../report/text/layout/text.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Hunt, HuntFailure, HuntTry } from '../../result/hunt.ts';

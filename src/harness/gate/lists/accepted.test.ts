@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { renderGateMarkdown } from '../../report/formats/gate-markdown.ts';
-import { renderGate } from '../../report/text/gate-text.ts';
+import { renderGate } from '../../report/text/gate/gate-text.ts';
 import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../../result/gate.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';

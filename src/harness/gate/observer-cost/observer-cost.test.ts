@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
-import { exitOf } from '../../report/text/exit.ts';
+import { exitOf } from '../../report/text/verdict/exit.ts';
 import { renderSummary } from '../../report/text/summary.ts';
 import type { ObserverCost, ScenarioResult, Statistic } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';

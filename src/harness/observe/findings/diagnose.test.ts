@@ -1,8 +1,8 @@
 // Each cause beside the things that look like it. The real services are in examples/slow-shop.
 
 import { describe, expect, test } from 'vitest';
-import { findingLines } from '../../report/text/finding-lines.ts';
-import { styleOf } from '../../report/text/text.ts';
+import { findingLines } from '../../report/text/causes/finding-lines.ts';
+import { styleOf } from '../../report/text/layout/text.ts';
 import { diagnosis } from '../../result/findings.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { SpanLog } from './span-log.ts';

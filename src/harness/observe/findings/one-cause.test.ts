@@ -1,8 +1,8 @@
 // One cause gets one finding, and a sound service gets none for something that only looks like a cause.
 
 import { describe, expect, test } from 'vitest';
-import { findingLines } from '../../report/text/finding-lines.ts';
-import { styleOf } from '../../report/text/text.ts';
+import { findingLines } from '../../report/text/causes/finding-lines.ts';
+import { styleOf } from '../../report/text/layout/text.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { diagnosed, type MadeRequest, places } from './testing/made-run.ts';
 

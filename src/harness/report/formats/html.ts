@@ -6,7 +6,10 @@ export const html = {
   makes: 'the page',
   defaultFile: 'report.html',
   async render(run, { resultPath, file }) {
-    const [{ renderPage }, { readSpans }] = await Promise.all([import('../page/page.ts'), import('../page/read-spans.ts')]);
+    const [{ renderPage }, { readSpans }] = await Promise.all([
+      import('../page/page.ts'),
+      import('../page/traces/read-spans.ts'),
+    ]);
     const isBesideResult = file !== undefined && resolve(dirname(file)) === resolve(dirname(resultPath));
     return renderPage(run, { isBesideResult, spans: await readSpans(run, dirname(resultPath)) });
   },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
-import { exitOf } from '../text/exit.ts';
+import { exitOf } from '../text/verdict/exit.ts';
 import type { CheckResult, Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { junit } from './junit.ts';

@@ -2,13 +2,13 @@
 // did something wrong, and an `error` says that the run could not decide.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { noSuccessWords } from '../text/loads-table.ts';
+import { noSuccessWords } from '../text/figures/loads-table.ts';
 import { formatNanoseconds } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { outcomeOf } from '../text/outcome.ts';
-import { describeReason } from '../text/reason-sentences.ts';
-import { nameSubject } from '../text/subject-sentences.ts';
-import { observedText, shownThresholds, thresholdNote } from '../text/threshold-table.ts';
+import { outcomeOf } from '../text/verdict/outcome.ts';
+import { describeReason } from '../text/verdict/reason-sentences.ts';
+import { nameSubject } from '../text/verdict/subject-sentences.ts';
+import { observedText, shownThresholds, thresholdNote } from '../text/verdict/threshold-table.ts';
 import { nameOfCheck } from '../../result/evidence.ts';
 import type { Reason } from '../../result/reasons.ts';
 import type { CheckResult, FaultWindow, Microbenchmark, Run, ScenarioResult, ThresholdResult } from '../../result/schema.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exitOf } from '../text/exit.ts';
+import { exitOf } from '../text/verdict/exit.ts';
 import type { Run } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { renderScreen } from '../text/screen.ts';

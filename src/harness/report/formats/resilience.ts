@@ -5,7 +5,7 @@ import { dirname, relative } from 'node:path';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { type MatrixRow, type Resilience, resilienceSchema } from '../../result/resilience.ts';
 import { resilienceBlocks, resilienceOutcome } from '../text/blocks/resilience.ts';
-import { renderForTerminal } from '../text/terminal-renderer.ts';
+import { renderForTerminal } from '../text/layout/terminal-renderer.ts';
 import { html } from './html.ts';
 import { renderSuites, type Suite } from './junit.ts';
 import { JOB_SUMMARY, renderMarkdown } from './markdown-renderer.ts';

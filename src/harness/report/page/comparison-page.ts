@@ -12,18 +12,18 @@ import {
   sideText,
   speedText,
   verdictCounts,
-} from '../text/comparison-format.ts';
-import { plainDeep } from '../text/text.ts';
-import { VERDICT_MARKS } from '../text/verdict-lines.ts';
+} from '../text/comparison/comparison-format.ts';
+import { plainDeep } from '../text/layout/text.ts';
+import { VERDICT_MARKS } from '../text/verdict/verdict-lines.ts';
 import type { Comparison, Measurement } from '../../result/comparison.ts';
 import type { Run } from '../../result/schema.ts';
-import { ChartPlaces } from './chart-places.ts';
-import { overlays, type Side } from './comparison-charts.ts';
-import { renderDocument } from './document.ts';
-import { KEY_FIGURES, wholeOf } from './key-figures.ts';
-import { type Markup, markup, type Part } from './markup.ts';
-import { outcomeBanner } from './overview.ts';
-import { dataTable, figures, numberColumns } from './tables.ts';
+import { ChartPlaces } from './charts/chart-places.ts';
+import { overlays, type Side } from './charts/comparison-charts.ts';
+import { renderDocument } from './html/document.ts';
+import { KEY_FIGURES, wholeOf } from './parts/key-figures.ts';
+import { type Markup, markup, type Part } from './html/markup.ts';
+import { outcomeBanner } from './parts/overview.ts';
+import { dataTable, figures, numberColumns } from './html/tables.ts';
 
 const BAR_WIDTH = 200;
 

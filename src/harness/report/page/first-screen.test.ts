@@ -6,10 +6,10 @@ import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import type { PageData } from './client/chart-data.ts';
 import { renderComparisonPage } from './comparison-page.ts';
-import { findingsPart } from './findings-part.ts';
-import { markup } from './markup.ts';
+import { findingsPart } from './parts/findings-part.ts';
+import { markup } from './html/markup.ts';
 import { renderContent } from './page.ts';
-import { seriesStyle } from './shades.ts';
+import { seriesStyle } from './charts/shades.ts';
 import { HARM, troubledRun } from './testing/runs.ts';
 
 const [STEADY] = sampleRun().scenarios as [ScenarioResult];

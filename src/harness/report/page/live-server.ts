@@ -8,7 +8,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 import type { Run } from '../../result/schema.ts';
 import type { LiveEvent } from './client/chart-data.ts';
-import type { LiveState } from './live-part.ts';
+import type { LiveState } from './parts/live-part.ts';
 import { renderContent, renderPage } from './page.ts';
 
 const HOST = '127.0.0.1';

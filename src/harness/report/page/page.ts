@@ -1,19 +1,19 @@
 // report.html: one run as a self-contained page.
 
-import { runAgain } from '../text/next-steps.ts';
-import { plainDeep } from '../text/text.ts';
+import { runAgain } from '../text/verdict/next-steps.ts';
+import { plainDeep } from '../text/layout/text.ts';
 import type { Run } from '../../result/schema.ts';
-import { scenarioId, type Stop } from './anchors.ts';
-import { ChartPlaces } from './chart-places.ts';
-import { fileLink } from './file-link.ts';
-import { type PageContent, renderDocument } from './document.ts';
-import { markup } from './markup.ts';
-import { type LiveState, overNote } from './live-part.ts';
-import { microPart } from './micro-part.ts';
-import { navigation, pageHeader, verdictBoard } from './overview.ts';
-import { runPart } from './run-part.ts';
-import { scenarioPart } from './scenario-part.ts';
-import type { ScenarioSpans } from './trace-part.ts';
+import { scenarioId, type Stop } from './html/anchors.ts';
+import { ChartPlaces } from './charts/chart-places.ts';
+import { fileLink } from './html/file-link.ts';
+import { type PageContent, renderDocument } from './html/document.ts';
+import { markup } from './html/markup.ts';
+import { type LiveState, overNote } from './parts/live-part.ts';
+import { microPart } from './parts/micro-part.ts';
+import { navigation, pageHeader, verdictBoard } from './parts/overview.ts';
+import { runPart } from './parts/run-part.ts';
+import { scenarioPart } from './parts/scenario-part.ts';
+import type { ScenarioSpans } from './traces/trace-part.ts';
 
 /** Maximum number of points on the time axes of all scenarios, and the minimum per scenario. */
 const ALL_POINTS = 12_000;

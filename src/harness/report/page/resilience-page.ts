@@ -14,11 +14,11 @@ import {
   untestedRows,
   type WeaknessGroup,
 } from '../text/blocks/resilience.ts';
-import { plainDeep } from '../text/text.ts';
-import { ChartPlaces } from './chart-places.ts';
-import { renderDocument } from './document.ts';
-import { type Markup, markup, type Part } from './markup.ts';
-import { dataTable } from './tables.ts';
+import { plainDeep } from '../text/layout/text.ts';
+import { ChartPlaces } from './charts/chart-places.ts';
+import { renderDocument } from './html/document.ts';
+import { type Markup, markup, type Part } from './html/markup.ts';
+import { dataTable } from './html/tables.ts';
 
 const MOODS: Readonly<Record<ShownCell['mark'], string>> = { '': '', '✓': 'good', '✗': 'bad', '!': 'doubtful', '?': 'doubtful' };
 

@@ -2,15 +2,15 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { formatPercent } from '../../../runtime/numbers.ts';
-import { stepText } from '../text/comparison-format.ts';
-import { plainDeep } from '../text/text.ts';
-import { trendName, trendValueText } from '../text/trend-format.ts';
+import { stepText } from '../text/comparison/comparison-format.ts';
+import { plainDeep } from '../text/layout/text.ts';
+import { trendName, trendValueText } from '../text/comparison/trend-format.ts';
 import type { Trend, TrendPoint, Trends } from '../../result/trends.ts';
-import { ChartPlaces } from './chart-places.ts';
+import { ChartPlaces } from './charts/chart-places.ts';
 import type { ChartData } from './client/chart-data.ts';
-import { renderDocument } from './document.ts';
-import { type Markup, markup, type Part } from './markup.ts';
-import { dataTable, figures, numberColumns } from './tables.ts';
+import { renderDocument } from './html/document.ts';
+import { type Markup, markup, type Part } from './html/markup.ts';
+import { dataTable, figures, numberColumns } from './html/tables.ts';
 
 /** Maximum number of plots, because each takes milliseconds to draw. The table has all series. */
 const MAX_CHARTS = 60;

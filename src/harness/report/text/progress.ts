@@ -4,8 +4,8 @@ import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { Second } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
-import { tailOf } from './seconds.ts';
-import { type Cell, type Style, styleOf } from './text.ts';
+import { tailOf } from './figures/seconds.ts';
+import { type Cell, type Style, styleOf } from './layout/text.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { readRun } from '../../result/files.ts';
 import type { Failure, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
-import { exitOf } from './exit.ts';
+import { exitOf } from './verdict/exit.ts';
 import { renderRunMarkdown } from '../formats/run-markdown.ts';
 import { renderScreen } from './screen.ts';
 

@@ -3,7 +3,7 @@
 import type { Run } from '../../result/schema.ts';
 import { runBlocks } from './blocks/run.ts';
 import { renderSummary, type SummaryOptions } from './summary.ts';
-import { renderForTerminal } from './terminal-renderer.ts';
+import { renderForTerminal } from './layout/terminal-renderer.ts';
 
 /**
  * Maximum number of summary lines, by command. With the lines printed before the summary, including npm's, a default `http` or

@@ -2,8 +2,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
-import { exitOf } from './exit.ts';
-import { nextSteps } from './next-steps.ts';
+import { exitOf } from './verdict/exit.ts';
+import { nextSteps } from './verdict/next-steps.ts';
 import { renderSummary } from './summary.ts';
 
 const PATH = 'results/20261122T160259Z-eb14d2c/run.json';

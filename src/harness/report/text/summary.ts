@@ -1,15 +1,15 @@
 // The terminal summary of a run: the measurements in k6's order, the verdicts, and what to do next.
 
 import { medianOf } from '../../../runtime/median.ts';
-import { instructionsText } from './comparison-format.ts';
+import { instructionsText } from './comparison/comparison-format.ts';
 import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
-import { headlineTable } from './headline.ts';
-import { type NextStep, nextSteps } from './next-steps.ts';
+import { headlineTable } from './figures/headline.ts';
+import { type NextStep, nextSteps } from './verdict/next-steps.ts';
 import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
-import { observerSection } from './observer-section.ts';
-import { outcomeOf } from './outcome.ts';
-import { reasonsOf } from './reasons.ts';
+import { observerSection } from './causes/observer-section.ts';
+import { outcomeOf } from './verdict/outcome.ts';
+import { reasonsOf } from './verdict/reasons.ts';
 import { scenarioSections } from './scenario-sections.ts';
 import {
   type Cell,
@@ -22,9 +22,9 @@ import {
   table,
   type TextOptions,
   wrapFacts,
-} from './text.ts';
+} from './layout/text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
-import { verdictLines } from './verdict-lines.ts';
+import { verdictLines } from './verdict/verdict-lines.ts';
 
 export interface SummaryOptions extends TextOptions {
   /** Path of the result, as shown to the user. */

@@ -1,4 +1,4 @@
-import { describeReason } from '../../report/text/reason-sentences.ts';
+import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { decide } from '../decide.ts';
 

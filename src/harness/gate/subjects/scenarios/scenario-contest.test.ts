@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { plainText } from '../../../report/text/blocks/phrase.ts';
-import { growthPhrase } from '../../../report/text/growth-format.ts';
+import { growthPhrase } from '../../../report/text/comparison/growth-format.ts';
 import type { GateSubject } from '../../../result/gate.ts';
 import { LatencyHistogram } from '../../../result/histogram.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { systemClock } from '../../../../runtime/clock.ts';
-import { exitOf } from '../../../report/text/exit.ts';
+import { exitOf } from '../../../report/text/verdict/exit.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { runScenario } from '../../../run/run.ts';
 import { external } from '../../../scenario/scenario.ts';

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../../runtime/clock.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
-import type { LiveState } from '../live-part.ts';
+import type { LiveState } from '../parts/live-part.ts';
 import { LiveServer } from '../live-server.ts';
 import { isThereChromium, startChromium, WITHIN } from '../testing/chromium.ts';
 import { HARM } from '../testing/runs.ts';

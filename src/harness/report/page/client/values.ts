@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatRate, formatShare } from '../../../../runtime/numbers.ts';
-import { trendValueText } from '../../text/trend-format.ts';
+import { trendValueText } from '../../text/comparison/trend-format.ts';
 import { edgeMs } from '../../../result/distribution.ts';
 import type { ChartData } from './chart-data.ts';
 

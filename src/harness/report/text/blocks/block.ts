@@ -1,8 +1,8 @@
 // A report is a list of blocks. The functions that build the lists for a run, a gate and a comparison decide what is said, and in
 // which words. One renderer lays the blocks out for the terminal, and another as Markdown.
 
-import type { ScreenPart } from '../fit-screen.ts';
-import type { Style } from '../text.ts';
+import type { ScreenPart } from '../layout/fit-screen.ts';
+import type { Style } from '../layout/text.ts';
 import type { Phrase } from './phrase.ts';
 
 export type Block = Outcome | Sides | Heading | Alarm | Paragraph | List | Table | Gap | Drawing;

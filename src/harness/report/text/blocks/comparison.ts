@@ -15,8 +15,8 @@ import {
   sideText,
   speedText,
   verdictCounts,
-} from '../comparison-format.ts';
-import { plainDeep } from '../text.ts';
+} from '../comparison/comparison-format.ts';
+import { plainDeep } from '../layout/text.ts';
 import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from './block.ts';
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, series } from './phrase.ts';

@@ -3,8 +3,8 @@
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import type { Acceptance, Gate, GateSubject } from '../../../result/gate.ts';
-import { countsText, quantityText } from '../comparison-format.ts';
-import { fixedLines } from '../fit-screen.ts';
+import { countsText, quantityText } from '../comparison/comparison-format.ts';
+import { fixedLines } from '../layout/fit-screen.ts';
 import {
   adviceText,
   bySeriousness,
@@ -19,9 +19,9 @@ import {
   treeText,
   unaffectedTexts,
   wordText,
-} from '../gate-format.ts';
-import { growthPhrase } from '../growth-format.ts';
-import { plainDeep, rule } from '../text.ts';
+} from '../gate/gate-format.ts';
+import { growthPhrase } from '../comparison/growth-format.ts';
+import { plainDeep, rule } from '../layout/text.ts';
 import {
   type Block,
   drawing,

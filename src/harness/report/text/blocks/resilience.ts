@@ -7,7 +7,7 @@ import { fit, plain } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { piecesOf } from '../../../result/findings.ts';
 import type { CellChange, MatrixRow, Resilience, ResilienceComparison, Weakness } from '../../../result/resilience.ts';
-import { RANK } from '../fit-screen.ts';
+import { RANK } from '../layout/fit-screen.ts';
 import {
   type Block,
   drawing,

@@ -7,21 +7,21 @@ import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts
 import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
-import { type FailureRow, failureRows } from '../failures.ts';
-import { figuresOf, timesLegend, warmUpLegend } from '../figures.ts';
-import { findingList, openQuestionList } from '../finding-lines.ts';
-import { clip, RANK, type ScreenPart } from '../fit-screen.ts';
-import { memberScreenParts } from '../member-sections.ts';
-import { ownFigureList } from '../own-metric-lines.ts';
-import { describeWarnings } from '../reason-sentences.ts';
-import { briefReasonsOf, faultDoubts } from '../reasons.ts';
-import { redirectedLoads } from '../redirects.ts';
-import { otherNamesHint, repeatedRequests } from '../request-remarks.ts';
-import { saturationTable } from '../saturation-table.ts';
-import { unsteadyLoads } from '../steadiness.ts';
-import { fold, type Style } from '../text.ts';
-import { askedThresholds, observedText, thresholdMarks, thresholdNote, thresholdRows } from '../threshold-table.ts';
-import { askedVerdicts } from '../verdict-lines.ts';
+import { type FailureRow, failureRows } from '../figures/failures.ts';
+import { figuresOf, timesLegend, warmUpLegend } from '../figures/figures.ts';
+import { findingList, openQuestionList } from '../causes/finding-lines.ts';
+import { clip, RANK, type ScreenPart } from '../layout/fit-screen.ts';
+import { memberScreenParts } from '../causes/member-sections.ts';
+import { ownFigureList } from '../figures/own-metric-lines.ts';
+import { describeWarnings } from '../verdict/reason-sentences.ts';
+import { briefReasonsOf, faultDoubts } from '../verdict/reasons.ts';
+import { redirectedLoads } from '../figures/redirects.ts';
+import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts';
+import { saturationTable } from '../figures/saturation-table.ts';
+import { unsteadyLoads } from '../figures/steadiness.ts';
+import { fold, type Style } from '../layout/text.ts';
+import { askedThresholds, observedText, thresholdMarks, thresholdNote, thresholdRows } from '../verdict/threshold-table.ts';
+import { askedVerdicts } from '../verdict/verdict-lines.ts';
 import {
   type Block,
   drawing,

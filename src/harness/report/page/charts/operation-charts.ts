@@ -1,0 +1,53 @@
+// The charts over time, split by operation and by the steps of user flows.
+
+import { roundNumber } from '../../../result/layout.ts';
+import type { OperationTimeline } from '../../../result/operation-timelines.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import type { ChartData } from '../client/chart-data.ts';
+import { markup, type Part } from '../html/markup.ts';
+import { onLog } from './scenario-charts.ts';
+import type { ScenarioContext } from '../parts/scenario-context.ts';
+import { seriesStyle } from './shades.ts';
+
+/**
+ * Shows the charts by operation. Absent if the scenario has only one operation. An operation has the same colour in every chart.
+ */
+export function operationsPart({ operationTimelines, durationMs }: ScenarioResult, { charts, group }: ScenarioContext): Part {
+  if (operationTimelines === undefined) return undefined;
+  const { intervalMs, operations } = operationTimelines;
+  // Leave out an incomplete last interval, because its low count would look like a drop in throughput.
+  const length = Math.min(Math.floor(durationMs / intervalMs), operations[0]?.ok.length ?? 0);
+  if (length < 2) return undefined;
+  const hasLoads = new Set(operations.map(({ load }) => load)).size > 1;
+  const chart = (
+    title: string,
+    unit: 'ms' | 'per second',
+    of: Exclude<keyof OperationTimeline, 'load' | 'operation' | 'isStep'>,
+  ) => {
+    const shown = (value: number | null = null) =>
+      unit === 'ms' ? onLog(value) : roundNumber(((value ?? 0) * 1_000) / intervalMs);
+    const data: ChartData = {
+      title: `${title} by operation`,
+      x: 'time',
+      group,
+      unit,
+      scale: unit === 'ms' ? 'log' : 'linear',
+      height: 190,
+      at: Array.from({ length }, (_, at) => ((at + 0.5) * intervalMs) / 1_000),
+      series: operations.map((each, number) => ({
+        label: `${hasLoads ? `${each.load}: ` : ''}${each.isStep === true ? 'step ' : ''}${each.operation}`,
+        ...seriesStyle(number),
+        values: Array.from({ length }, (_, at) => shown(each[of][at])),
+      })),
+    };
+    return data.series.some(({ values }) => values.some(Boolean)) && charts.add(data);
+  };
+  const hasP99 = operations.every(({ p99 }) => p99.filter((value) => value !== null).length * 2 > length);
+  return markup`<section class="part"><h3>By operation <span class="note">a point is ${intervalMs / 1_000}s; times are of what succeeded, and percentiles are estimates</span></h3>
+<div class="columns">${[
+    chart('Median', 'ms', 'p50'),
+    hasP99 ? chart('p99', 'ms', 'p99') : chart('Slowest', 'ms', 'max'),
+    chart('Throughput', 'per second', 'ok'),
+    chart('Failures', 'per second', 'failed'),
+  ]}</div></section>`;
+}

@@ -1,0 +1,54 @@
+// The findings of a scenario, each with its evidence and a link to it, and what is not known.
+
+import { linkWords } from '../../text/causes/finding-lines.ts';
+import { type Finding, type FindingLink, piecesOf } from '../../../result/findings.ts';
+import type { MemberFigure } from '../../../result/members.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { anchorOf } from '../html/anchors.ts';
+import { type Markup, markup, type Part } from '../html/markup.ts';
+
+/** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
+const MAX_OPEN = 2;
+
+/**
+ * Shows a scenario's findings and open questions.
+ * @param has whether the page has an element with this id; links to missing elements are left out
+ */
+export function findingsPart({ diagnosis }: ScenarioResult, number: number, has: (id: string) => boolean): Part {
+  const { findings = [], notKnown = [] } = diagnosis ?? {};
+  if (findings.length + notKnown.length === 0) return undefined;
+  const found = findings.map((finding, at) => findingItem(finding, at < MAX_OPEN, targetsOf(finding.link, number).find(has)));
+  const open = notKnown.map(
+    ({ sentence, wouldTell }) =>
+      markup`<li class="finding open"><p class="sentence">${withNames(sentence)}</p><p class="note">${withNames(wouldTell)}</p></li>`,
+  );
+  return [
+    found.length > 0 && markup`<h3>${found.length === 1 ? 'Finding' : 'Findings'}</h3><ol class="findings">${found}</ol>`,
+    open.length > 0 && markup`<h3>Not known</h3><ul class="findings">${open}</ul>`,
+  ];
+}
+
+function findingItem({ sentence, evidence, link }: Finding, isOpen: boolean, target: string | undefined): Markup {
+  const list =
+    evidence.length > 0 && markup`<ul class="evidence">${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
+  const words = link.to === 'trace' ? 'a trace that shows it' : linkWords(link);
+  return markup`<li class="finding"><p class="sentence">${withNames(sentence)}</p>
+${isOpen || list === false ? list : markup`<details class="note"><summary>Evidence</summary>${list}</details>`}
+${target !== undefined && markup`<p><a class="onward" href="${`#${target}`}">See ${words}</a></p>`}</li>`;
+}
+
+/** The member figure that each chart shows, by the chart name in a finding's link. */
+const FIGURES: Record<'cpu' | 'memory' | 'gc', MemberFigure> = { cpu: 'cpu', memory: 'memoryBytes', gc: 'gcMsPerSecond' };
+
+/** Returns the ids of the page elements that may show a finding's evidence, the most specific first. */
+function targetsOf(link: FindingLink, number: number): string[] {
+  if (link.to === 'trace') return [`trace-${link.traceId}`];
+  const section = { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
+  const own = link.to === 'chart' ? FIGURES[link.chart] : link.member;
+  return [`${section}-${own}`, section].map((name) => anchorOf(number, name));
+}
+
+/** Renders the names in backticks as `<code>` elements. */
+export function withNames(sentence: string): Part {
+  return piecesOf(sentence).map(({ text, isName }) => (isName ? markup`<code>${text}</code>` : text));
+}

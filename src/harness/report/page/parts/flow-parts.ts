@@ -1,0 +1,89 @@
+// Shows the measurements of user flows: their requests, checks, own metrics and streamed responses.
+
+import { formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/own-metrics.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { successTimes } from './key-figures.ts';
+import { type Markup, markup, type Part } from '../html/markup.ts';
+import { dataTable, numberColumns } from '../html/tables.ts';
+
+/** Maximum number of steps in the short table. The table of latencies lists all steps. */
+const MAX_STEPS = 8;
+
+/** A row for each step and request of the flows, in their order. */
+export function stepsInShort({ steps = [] }: ScenarioResult): Part {
+  const byName = [...Map.groupBy(steps, ({ operation }) => operation)];
+  if (byName.length === 0) return undefined;
+  const rows = byName.slice(0, MAX_STEPS).map(([name, statistics]) => {
+    const times = successTimes({ statistics });
+    const failed = sum(statistics, ({ outcome, count }) => (outcome === 'ok' ? 0 : count));
+    const at = (percentile: number): string => {
+      const us = times.percentile(percentile);
+      if (us !== undefined) return formatLatency(us / 1_000);
+      return times.count === 0 ? '–' : `≤${formatLatency(times.max / 1_000)}`;
+    };
+    return { cells: [markup`<span class="wraps">${name}</span>`, failures(failed), at(50), at(99)] };
+  });
+  const more = byName.length - rows.length;
+  return markup`<h3>Steps ${more > 0 && markup`<span class="note">and ${more} more under Latency</span>`}</h3>
+${dataTable('Steps in short', [{ head: '' }, ...numberColumns(['failed', 'p50', 'p99'])], rows)}`;
+}
+
+export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): Part {
+  if (ownMetrics.length + streams.length === 0) return undefined;
+  const named = (load: string, name: string): string => (loads.length > 1 ? `${load}: ${name}` : name);
+  const table = <Kind extends OwnMetric['kind']>(
+    kind: Kind,
+    heads: readonly string[],
+    cells: (metric: Extract<OwnMetric, { kind: Kind }>) => Part[],
+  ): Part => {
+    const own = ownMetrics.filter((metric): metric is Extract<OwnMetric, { kind: Kind }> => metric.kind === kind);
+    const rows = own.map((metric) => ({ cells: [named(metric.load, metric.name), ...cells(metric)] }));
+    return rows.length > 0 && dataTable(`Own metrics: ${kind}`, [{ head: kind }, ...numberColumns(heads)], rows);
+  };
+  const share = ({ count, passed }: { count: number; passed: number }): string =>
+    count === 0 ? '–' : formatShare(passed / count);
+  return markup`<section class="part"><h3>Own metrics <span class="note">what the flows measured</span></h3><div class="columns tables">${[
+    table('check', ['passed', 'failed', 'of'], (each) => [
+      share(each),
+      failures(each.count - each.passed),
+      formatCount(each.count),
+    ]),
+    table('rate', ['true', 'of'], (each) => [share(each), formatCount(each.count)]),
+    table('counter', ['sum', 'a second'], ({ sum, perSecond }) => [plain(sum), formatRate(perSecond)]),
+    table('trend', ['count', ...TREND], (each) => trendCells(each, plain)),
+    streams.length > 0 && streamTable(streams, named),
+  ]}</div></section>`;
+}
+
+const TREND = ['min', 'mean', 'p50', 'p95', 'p99', 'max'] as const;
+
+function trendCells(figures: TrendFigures, format: (value: number) => string): string[] {
+  return [formatCount(figures.count), ...TREND.map((name) => (figures[name] === undefined ? '–' : format(figures[name])))];
+}
+
+function streamTable(streams: readonly StreamResult[], named: (load: string, name: string) => string): Markup {
+  const rows = streams.flatMap(({ load, operation, events, eventsPerSecond, firstEvent, gap, rate }) => [
+    {
+      cells: [
+        markup`<strong>${named(load, operation)}</strong> <span class="note">${formatRate(eventsPerSecond)} events a second</span>`,
+        formatCount(events),
+        ...TREND.map(() => ''),
+      ],
+    },
+    ...(firstEvent ? [{ cells: ['to the first event', ...trendCells(firstEvent, formatLatency)] }] : []),
+    ...(gap ? [{ cells: ['between events', ...trendCells(gap, formatLatency)] }] : []),
+    ...(rate ? [{ cells: ['events a second in a stream', ...trendCells(rate, formatRate)] }] : []),
+  ]);
+  return dataTable('Streams', [{ head: 'stream' }, ...numberColumns(['count', ...TREND])], rows);
+}
+
+function failures(count: number): Markup {
+  return count > 0 ? markup`<strong class="bad">${formatCount(count)}</strong>` : markup`0`;
+}
+
+/** Formats the value of a user-defined metric, whose unit is unknown. */
+function plain(value: number): string {
+  return Math.abs(value) >= 1_000 ? formatCount(value) : String(Number(value.toPrecision(4)));
+}

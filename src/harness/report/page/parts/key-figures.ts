@@ -1,0 +1,116 @@
+// The four large figures of a scenario: rate, errors, median and p99.
+
+import { percentileText } from '../../text/figures/headline.ts';
+import { formatCount, formatRate, formatShare } from '../../../../runtime/numbers.ts';
+import { percentileOf } from '../../text/figures/seconds.ts';
+import { LatencyHistogram } from '../../../result/histogram.ts';
+import { percentilesMs } from '../../../result/latency.ts';
+import type { Headline, ScenarioResult, Second } from '../../../result/schema.ts';
+import { type Markup, markup, type Part } from '../html/markup.ts';
+import { pointsOf } from '../charts/scenario-charts.ts';
+
+export interface KeyFigure {
+  readonly name: string;
+  /** Colour of the figure's sparkline. */
+  readonly colour: 'ok' | 'bad' | 'p50' | 'p99';
+  /** Returns the figure's value, or undefined if it was not measured. */
+  readonly value: (entry: Headline) => number | undefined;
+  readonly text: (entry: Headline) => string;
+  /** Returns the small text that goes with the value. */
+  readonly note: (entry: Headline) => string;
+  readonly ofSecond: (second: Second) => number | undefined;
+}
+
+export const KEY_FIGURES: readonly KeyFigure[] = [
+  {
+    name: 'rate',
+    colour: 'ok',
+    value: ({ okPerSecond }) => okPerSecond,
+    text: ({ okPerSecond }) => `${formatRate(okPerSecond)}/s`,
+    note: ({ ended, failed, dropped }) =>
+      `${formatCount(ended - failed)} succeeded${dropped > 0 ? `, ${formatCount(dropped)} dropped` : ''}`,
+    ofSecond: ({ ok }) => ok,
+  },
+  {
+    name: 'errors',
+    colour: 'bad',
+    value: ({ ended, failed }) => (ended === 0 ? undefined : failed / ended),
+    text: ({ ended, failed }) => (ended === 0 ? '–' : formatShare(failed / ended)),
+    note: ({ ended, failed }) => `${formatCount(failed)} of ${formatCount(ended)} failed`,
+    ofSecond: ({ fail, info }) => fail + info,
+  },
+  percentileFigure('p50', () => 'half of the responses were faster'),
+  percentileFigure('p99', (entry) => `the slowest took ${percentileText({ ...entry, p99: entry.max }, 'p99')}`),
+];
+
+function percentileFigure(name: 'p50' | 'p99', note: KeyFigure['note']): KeyFigure {
+  return {
+    name,
+    colour: name,
+    value: (entry) => entry[name],
+    text: (entry) => percentileText(entry, name),
+    note(entry) {
+      if (entry.max === undefined) return 'nothing succeeded';
+      if (entry.dropped > 0) return 'dropped arrivals have no time';
+      return entry[name] === undefined ? 'too few responses: this is the slowest' : note(entry);
+    },
+    ofSecond: (second) => percentileOf(second, name) ?? second.max,
+  };
+}
+
+/** Response times of the successes after the warm-up, or during the warm-up if the scenario has no other phase. */
+export function successTimes({ statistics }: Pick<ScenarioResult, 'statistics'>): LatencyHistogram {
+  const isOver = statistics.some(({ phase }) => phase !== 'warmup');
+  const times = new LatencyHistogram();
+  for (const { outcome, phase, responseTime } of statistics)
+    if (outcome === 'ok' && (phase !== 'warmup' || !isOver)) times.merge(LatencyHistogram.decode(responseTime.histogram));
+  return times;
+}
+
+/** Returns the figures of all phases together. With one phase, these are the figures that the summary prints. */
+export function wholeOf(scenario: ScenarioResult): Headline {
+  const [only, ...others] = scenario.headline?.filter(({ load }) => load === undefined) ?? [];
+  if (only !== undefined && others.length === 0) return only;
+  const { ok, fail, info, dropped, okPerSecond } = scenario.totals;
+  const times = successTimes(scenario);
+  return {
+    phase: 'baseline',
+    ended: ok + fail + info,
+    failed: fail + info,
+    dropped,
+    okPerSecond,
+    ...percentilesMs(times, 'p50', 'p95', 'p99'),
+    ...(times.count > 0 && { max: times.max / 1_000 }),
+  };
+}
+
+/** Shows the four figures. Absent if no operation was due. */
+export function keyFigures(scenario: ScenarioResult): Part {
+  const whole = wholeOf(scenario);
+  if (whole.ended + whole.dropped === 0) return undefined;
+  const [before, during] = (['baseline', 'fault'] as const).map((phase) =>
+    scenario.headline?.find((entry) => entry.phase === phase && entry.load === undefined),
+  );
+  return markup`<dl class="tiles">${KEY_FIGURES.map((figure) => {
+    const { name, text, note } = figure;
+    const below = before && during ? `${text(before)} before, ${text(during)} during` : note(whole);
+    const isBad = name === 'errors' && whole.failed > 0;
+    return markup`<div class="tile"><dt>${name}</dt><dd><strong class="${isBad ? 'bad' : ''}">${text(whole)}</strong>${sparkline(scenario, figure)}<span class="note">${below}</span></dd></div>`;
+  })}</dl>`;
+}
+
+const SPARK_POINTS = 40;
+
+/** Draws a sparkline of a figure over time, scaled from zero to its highest value. */
+function sparkline(scenario: ScenarioResult, { colour, ofSecond }: KeyFigure): Markup | undefined {
+  const values = pointsOf(scenario, SPARK_POINTS).flatMap(({ seconds }, at) => {
+    const known = seconds.flatMap((second) => (second.phase === 'warmup' ? [] : (ofSecond(second) ?? [])));
+    // Plot the worst second of each point: the lowest for the success rate, and the highest for the other figures.
+    return known.length === 0 ? [] : [{ at, value: colour === 'ok' ? Math.min(...known) : Math.max(...known) }];
+  });
+  const highest = Math.max(0, ...values.map(({ value }) => value));
+  const [first = 0, last = 0] = [values[0]?.at, values.at(-1)?.at];
+  if (values.length < 3 || highest === 0) return undefined;
+  const points = values.map(({ at, value }) => `${at},${(10 - (9 * value) / highest).toFixed(1)}`).join(' ');
+  return markup`<svg class="spark ${colour}" viewBox="${`${first} 0 ${last - first} 10.5`}" preserveAspectRatio="none" aria-hidden="true"><polygon points="${`${first},10 ${points} ${last},10`}"/><polyline points="${points}"/></svg>`;
+}

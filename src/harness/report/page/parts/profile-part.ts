@@ -1,0 +1,44 @@
+// The CPU profiles of members: their hottest functions, and a place for a flame graph.
+
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { placeOf } from '../../text/causes/member-format.ts';
+import { formatShare } from '../../../../runtime/numbers.ts';
+import type { MemberProfile } from '../../../result/members.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { anchorOf } from '../html/anchors.ts';
+import type { FlameData } from '../client/chart-data.ts';
+import type { FileLink } from '../html/file-link.ts';
+import { type Markup, markup, type Part } from '../html/markup.ts';
+import { dataTable, numberColumns } from '../html/tables.ts';
+
+const MAX_FUNCTIONS = 10;
+const MAX_FILES = 6;
+
+export function profilePart({ profiles = [] }: ScenarioResult, link: FileLink, number: number): Part {
+  return profiles
+    .toSorted((a, b) => b.busyMs - a.busyMs)
+    .map((profile) => oneProfile(profile, link, anchorOf(number, `profile-${profile.member}`)));
+}
+
+function oneProfile(
+  { member, hottest, functions, stacks, busyMs, durationMs, files }: MemberProfile,
+  link: FileLink,
+  id: string,
+): Markup {
+  const columns = [{ head: 'function' }, ...numberColumns(['itself', 'with its calls']), { head: 'where' }];
+  const rows = hottest.slice(0, MAX_FUNCTIONS).map((each) => ({
+    cells: [
+      markup`<code>${each.name}</code>`,
+      formatShare(each.selfShare),
+      formatShare(each.totalShare),
+      markup`<span class="note">${placeOf(each)}</span>`,
+    ],
+  }));
+  const flames: FlameData = { name: member, busyMs, functions: functions.map((each) => [each.name, placeOf(each)]), stacks };
+  const links = files.slice(0, MAX_FILES).map((file) => [' ', link(file)]);
+  return markup`<section class="part" id="${id}"><h3>Profile of ${member} <span class="note">busy for ${formatDuration(busyMs)} in ${formatDuration(durationMs)}</span></h3>
+${dataTable(`Hottest functions of ${member}`, columns, rows)}
+<figure class="flames"><figcaption><h4>Flame graph</h4><span class="note">callers above, width is time, runtime and libraries in grey; a click zooms</span></figcaption>
+<div data-flames="${JSON.stringify(flames)}" role="img" aria-label="${`Flame graph of ${member}. The table above has its hottest functions.`}"></div><p class="note pointed"></p></figure>
+${files.length > 0 && markup`<p class="note">Whole:${links}${files.length > MAX_FILES && ` and ${files.length - MAX_FILES} more`}</p>`}</section>`;
+}

@@ -1,0 +1,64 @@
+// Describes the members' use of their simulated disks, and which members did not survive a fault.
+
+import type { Casualty, ScenarioResult, SimulatedDisksResult } from '../../../result/schema.ts';
+import { formatBytes, formatCount, formatRate, plural } from '../../../../runtime/numbers.ts';
+import { fold, hang, type Style, table } from '../layout/text.ts';
+
+export const DISK_COLUMNS = ['fsyncs', 'fsyncs/s', 'written'] as const;
+
+/** A member's name, then a text for each of `DISK_COLUMNS`. */
+export function diskRows({ members }: SimulatedDisksResult): string[][] {
+  return members.map(({ member, fsyncs, fsyncsPerSecond, writtenBytes }) => [
+    member,
+    formatCount(fsyncs),
+    formatRate(fsyncsPerSecond),
+    formatBytes(writtenBytes),
+  ]);
+}
+
+export function simulatedWords({ model }: SimulatedDisksResult): string {
+  return `the disks were simulated (model ${model}), so times are not those of a real disk`;
+}
+
+/** Names the members that wrote to their disks under load, and never synced. */
+export function neverSyncedWords({ simulatedDisks }: Pick<ScenarioResult, 'simulatedDisks'>): string | undefined {
+  if (simulatedDisks === undefined || simulatedDisks.acknowledgedWrites === 0) return undefined;
+  const { members, acknowledgedWrites } = simulatedDisks;
+  const careless = members.filter(({ fsyncs, writtenBytes }) => fsyncs === 0 && writtenBytes > 0);
+  if (careless.length === 0) return undefined;
+  const writes = plural(acknowledgedWrites, 'write');
+  const names = careless.map(({ member }) => member).join(', ');
+  // Say that these members acknowledged the writes only if no member synced. Otherwise the members that synced may be the ones
+  // that store the data.
+  const finding = members.every(({ fsyncs }) => fsyncs === 0)
+    ? `${names} acknowledged ${writes} and never synced`
+    : `${names} wrote to disk and never synced, while the system acknowledged ${writes}`;
+  // The kernel does not pass these calls on to a FUSE file system, so they cannot be counted.
+  return `${finding}, unless with sync or syncfs, which the simulated disk cannot see`;
+}
+
+/** Returns the table of simulated disks. Empty if the disks were real. */
+export function diskTable(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const { simulatedDisks } = scenario;
+  if (simulatedDisks === undefined) return [];
+  const heads = [{ text: 'disks', paint: style.strong }, ...DISK_COLUMNS.map((text) => ({ text, paint: style.faint }))];
+  const rows = diskRows(simulatedDisks).map(([member, ...cells]) => [`  ${member}`, ...cells]);
+  return [
+    ...table([heads, ...rows], { align: 'lrrr', indent: 2, width }),
+    ...hang('    ! ', neverSyncedWords(scenario) ?? '', width).map(style.doubtful),
+    ...hang('    ', simulatedWords(simulatedDisks), width).map(style.faint),
+  ];
+}
+
+export function casualtyWords({ reason, excused }: Casualty): string {
+  return `${reason}${excused ? ', which mayStop allows' : ''}. Its last lines:`;
+}
+
+export function casualtyLines({ casualties = [] }: ScenarioResult, style: Style, width: number): string[] {
+  return casualties.flatMap((casualty) => [
+    ...(casualty.excused
+      ? hang('  stopped: ', casualtyWords(casualty), width).map(style.doubtful)
+      : [`  ${style.alarm(' DID NOT SURVIVE ')}`, ...hang('    ', casualtyWords(casualty), width).map(style.bad)]),
+    ...casualty.lastLines.flatMap((line) => fold(`      ${line}`, width)),
+  ]);
+}

@@ -1,0 +1,45 @@
+// The findings of a scenario as text.
+
+import type { Finding, FindingLink, OpenQuestion } from '../../../result/findings.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import type { Item, List } from '../blocks/block.ts';
+import { quote } from '../blocks/phrase.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import type { Style } from '../layout/text.ts';
+
+/** The whole summary prints findings beyond this number without their evidence. */
+const MAX_IN_FULL = 3;
+
+/** Returns the findings with their evidence, then the open questions. Empty if there are neither. */
+export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, style: Style, width: number): string[] {
+  const { findings = [], notKnown = [] } = diagnosis ?? {};
+  return terminalLines([findingList(findings, MAX_IN_FULL), openQuestionList(notKnown)], style, width);
+}
+
+/** Lists the findings. Only the first `maxInFull` of them get their evidence. */
+export function findingList(findings: readonly Finding[], maxInFull = Infinity): List {
+  const items = findings.map((finding, at): Item => ({
+    text: quote(finding.sentence),
+    tone: 'strong',
+    detail: at < maxInFull ? quote(evidenceText(finding)) : undefined,
+  }));
+  return { kind: 'list', marker: '▸', items };
+}
+
+/** Lists the open questions, each with what to add to the next run to answer it. */
+export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
+  const items = notKnown.map(({ sentence, wouldTell }): Item => ({ text: quote(sentence), detail: quote(wouldTell) }));
+  return { kind: 'list', marker: '?', tone: 'doubtful', items };
+}
+
+function evidenceText({ evidence, link }: Finding): string {
+  return [...evidence, `See ${linkWords(link)}.`].join(' ');
+}
+
+const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;
+
+/** Names the target of a link, such as 'the memory chart of api'. */
+export function linkWords(link: FindingLink): string {
+  if (link.to === 'trace') return `trace ${link.traceId}`;
+  return `the ${link.to === 'chart' ? `${CHARTS[link.chart]} chart` : link.to} of ${link.member}`;
+}

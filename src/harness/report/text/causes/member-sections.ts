@@ -1,0 +1,90 @@
+// The summary's sections on members: their resource use, their errors, and their hottest functions.
+
+import { join } from 'node:path';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { RANK, type ScreenPart } from '../layout/fit-screen.ts';
+import { logTimesWords, placeOf, resourceRows } from './member-format.ts';
+import { formatShare } from '../../../../runtime/numbers.ts';
+import { hang, type Style, table } from '../layout/text.ts';
+import { fit } from '../../../../runtime/plain-text.ts';
+
+const MAX_FUNCTIONS = 3;
+const MAX_PATTERNS = 5;
+const MAX_ON_SCREEN = 2;
+
+export function resourceTable(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const { heads, rows } = resourceRows(scenario);
+  if (rows.length === 0) return [];
+  const top = [{ text: 'members', paint: style.strong }, ...heads.map((text) => ({ text, paint: style.faint }))];
+  const align = `l${'r'.repeat(heads.length)}`;
+  return table([top, ...rows.map(([member, ...cells]) => [`  ${member}`, ...cells])], { align, indent: 2, width });
+}
+
+/**
+ * Lists only errors that coincide with a fault, failures or a slow period.
+ * @param folder folder of run.json
+ */
+export function logLines({ logPatterns = [] }: ScenarioResult, style: Style, width: number, folder: string): string[] {
+  const shown = logPatterns.filter(({ around }) => around !== undefined).slice(0, MAX_PATTERNS);
+  if (shown.length === 0) return [];
+  const files = new Set(shown.flatMap(({ file }) => (file === undefined ? [] : [join(folder, file)])));
+  return [
+    `  ${style.strong('logged')}`,
+    ...shown.flatMap((each) => [
+      fit(`    ${each.member}: ${each.pattern}`, width),
+      ...hang('      ', logTimesWords(each), width).map(style.faint),
+    ]),
+    ...[...files].flatMap((file) => hang('    ', file, width).map(style.faint)),
+  ];
+}
+
+export function hottestLines({ profiles = [] }: ScenarioResult, style: Style, width: number): string[] {
+  if (profiles.length === 0) return [];
+  const names = Math.max(...profiles.map(({ member }) => member.length));
+  return [
+    `  ${style.strong('hottest functions')}`,
+    ...profiles.flatMap(({ member, hottest }) =>
+      hottest.slice(0, MAX_FUNCTIONS).map((each, at) => {
+        const share = formatShare(each.selfShare).padStart(6);
+        return fit(`    ${(at === 0 ? member : '').padEnd(names)} ${share}  ${each.name}  ${placeOf(each)}`.trimEnd(), width);
+      }),
+    ),
+  ];
+}
+
+/** Returns the screen's lines on members: each member's hottest function, and the errors that coincide with a problem. */
+export function memberScreenParts(
+  { logPatterns = [], profiles = [] }: ScenarioResult,
+  style: Style,
+  width: number,
+  folder: string,
+): ScreenPart[] {
+  const hottest = profiles
+    .toSorted((a, b) => b.busyMs - a.busyMs)
+    .flatMap(({ member, hottest: [first] }) =>
+      first === undefined
+        ? []
+        : [
+            [
+              fit(
+                `    · ${member} is hottest in ${first.name}, ${formatShare(first.selfShare)}  ${placeOf(first)}`.trimEnd(),
+                width,
+              ),
+            ],
+          ],
+    );
+  const telling = logPatterns.filter(
+    ({ around, level }) => around !== undefined && (level === 'error' || around.kind !== 'fault'),
+  );
+  const logged = telling
+    .slice(0, MAX_ON_SCREEN)
+    .map((each) => [
+      fit(`    · ${each.member} logged: ${each.pattern}`, width),
+      style.faint(fit(`      ${logTimesWords(each)}`, width)),
+      ...(each.file === undefined || each !== telling[0] ? [] : [style.faint(fit(`      ${join(folder, each.file)}`, width))]),
+    ]);
+  return [
+    { rank: RANK.figure, items: hottest, keep: 1 },
+    { rank: RANK.detail, items: logged },
+  ];
+}

@@ -1,0 +1,33 @@
+// Table of the cost of tracing, compared with no tracing.
+
+import { medianOf } from '../../../../runtime/median.ts';
+import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../../../result/schema.ts';
+import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
+import { rule, type Style, table, wrap } from '../layout/text.ts';
+
+export function observerSection(cost: ObserverCost | undefined, style: Style, width: number): string[] {
+  if (cost === undefined) return [];
+  const heads = ['ok/s', 'change'].map((text) => ({ text, paint: style.faint }));
+  const rows = cost.observers.map(({ observer, okPerSecond, toOff }) => [
+    OBSERVER_WORDS[observer],
+    formatCount(Math.round(medianOf(okPerSecond))),
+    changeText(toOff?.okPerSecond),
+  ]);
+  const confidence = cost.observers.find(({ toOff }) => toOff !== undefined)?.toOff?.okPerSecond.confidence ?? 0;
+  const note = `Medians of ${cost.rounds} rounds. Changes compare within a round, with ${formatShare(confidence)} intervals.`;
+  return [
+    rule('observer cost', style, width),
+    ...table([['', ...heads], ...rows], { align: 'lrl', indent: 2, width }),
+    ...wrap(note, width - 2).map((line) => `  ${style.faint(line)}`),
+  ];
+}
+
+/** Formats a ratio with its interval, such as '+1.2% (-0.3 to +12)'. */
+function changeText(estimate: RatioEstimate | undefined): string {
+  if (estimate === undefined) return '';
+  const percent = (ratio: number) => {
+    const size = Math.abs((ratio - 1) * 100);
+    return `${ratio < 1 ? '-' : '+'}${size.toFixed(size < 9.95 ? 1 : 0)}`;
+  };
+  return `${percent(estimate.ratio)}% (${percent(estimate.low)} to ${percent(estimate.high)})`;
+}

@@ -1,0 +1,174 @@
+// Formats the numbers and sentences of a comparison, for its blocks and its page.
+
+import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/comparison.ts';
+import type { Trend } from '../../../result/trends.ts';
+import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
+import { growthPhrase } from './growth-format.ts';
+import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
+import { trendValueText } from './trend-format.ts';
+
+export function quantityText(
+  {
+    unit,
+    id,
+    metric = id,
+  }: { readonly unit: Measurement['unit'] | 'bytes' | 'instructions'; readonly id?: string; readonly metric?: string },
+  value: number | undefined,
+): string {
+  if (value === undefined) return '–';
+  return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value, metric);
+}
+
+/** Formats a count of instructions with enough digits to show a change of 0.5 %. */
+export function instructionsText(perOperation: number): string {
+  return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
+}
+
+/** Formats a ratio, such as 'x1.42'. */
+export function ratioText(ratio: number | undefined): string {
+  return ratio === undefined ? '–' : `x${digits(ratio)}`;
+}
+
+/** Formats a change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
+export function stepText({ exact }: Trend, { ratio, p }: { readonly ratio: number; readonly p: number }, where: string): string {
+  return exact === true ? `x${ratio.toFixed(3)} from ${where} on` : `${ratioText(ratio)} from ${where} on, p = ${p}`;
+}
+
+/** Formats an interval, such as '1.21 to 1.66'. */
+export function ratioIntervalText(interval: Measurement['ratioInterval']): string {
+  return interval === undefined ? '–' : `${digits(interval[0])} to ${digits(interval[1])}`;
+}
+
+function digits(ratio: number): string {
+  if (ratio >= 99.5) return ratio.toFixed(0);
+  return ratio >= 9.95 ? ratio.toFixed(1) : ratio >= 0.0995 ? ratio.toFixed(2) : ratio.toPrecision(2);
+}
+
+/** Sorts by the size of the effect, in either direction. */
+export function byEffect(measurements: readonly Measurement[]): Measurement[] {
+  return measurements.toSorted((a, b) => effectOf(b) - effectOf(a));
+}
+
+/** Returns the absolute logarithm of the ratio, so that x2 and x0.5 have the same effect. */
+export function effectOf({ corrected, ratio = 1 }: Measurement): number {
+  return Math.abs(Math.log(corrected ?? ratio));
+}
+
+/** Counts by verdict, such as ['1 slower', '12 inconclusive', '3 same']. */
+export function verdictCounts(measurements: Comparison['measurements']): string[] {
+  return VERDICT_WORDS.flatMap((word) => {
+    const count = measurements.filter(({ verdict }) => verdict === word).length;
+    return count === 0 ? [] : [`${count} ${word}`];
+  });
+}
+
+/**
+ * Returns the first line of a comparison. Times and failures never change the exit code. Still, the line gets no ✓ if there is a
+ * large slowdown or many more failures.
+ */
+export function openingOf({ correctness, exit, measurements, moreFailures = [] }: Comparison): {
+  readonly symbol: '✓' | '!' | '?' | '✗';
+  readonly mood: 'good' | 'doubtful' | 'bad';
+  readonly words: string;
+} {
+  const isWrong = correctness.some(({ head }) => head === 'violated');
+  if (exit.code !== 0) return { symbol: '✗', mood: 'bad', words: isWrong ? 'correctness violated' : 'regression' };
+  const byWorsening = measurements.toSorted((a, b) => worseningOf(b) - worseningOf(a));
+  const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
+  const suspect = byWorsening.find(looksMuchSlower);
+  if (moreFailures.length > 0) {
+    const and = slower === undefined ? 'failures are not gated' : `${timesSlower(slower)}; neither is gated`;
+    return { symbol: '!', mood: 'bad', words: `many more operations fail; ${and}` };
+  }
+  if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are not gated` };
+  if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
+    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but no time can be compared' };
+  if (suspect === undefined && measurements.some(isUnjudged))
+    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but not every scenario can be compared' };
+  if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'nothing gated got worse' };
+  const why = suspect.verdict === 'incomparable' ? 'but the two cannot be compared' : 'which two recordings cannot prove';
+  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, ${why}` };
+}
+
+/**
+ * Whether a scenario's time cannot be compared, so that a slowdown would go unseen. This includes a missing median in HEAD, which
+ * happens if too few operations succeeded.
+ */
+function isUnjudged({ kind, metric, verdict, head }: Measurement): boolean {
+  return kind === 'scenario' && (verdict === 'incomparable' || (head === undefined && metric.endsWith(' p50')));
+}
+
+function timesSlower(measurement: Measurement): string {
+  const factor = worseningOf(measurement);
+  return Number.isFinite(factor) ? `up to ${factor.toFixed(factor < 9.95 ? 1 : 0)} times slower` : 'nothing succeeds any more';
+}
+
+/** Returns a factor that is above 1 if HEAD is worse. */
+function worseningOf({ base, head, better }: Measurement): number {
+  if (base === undefined || head === undefined || base.value === 0) return 1;
+  return better === 'lower' ? head.value / base.value : base.value / head.value;
+}
+
+/**
+ * Whether HEAD is at least twice as slow, for no harmless reason. Harmless reasons are a slower machine, the scatter of samples,
+ * and one unlucky leader election.
+ */
+function looksMuchSlower(measurement: Measurement): boolean {
+  const { ratio = 1, corrected = ratio, ratioInterval, base, better } = measurement;
+  const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
+  if (worseningOf(measurement) / Math.max(1, machine) < 2) return false;
+  return better === 'higher' || (base?.interval95 !== undefined && (ratioInterval?.[0] ?? Infinity) >= 1.25);
+}
+
+const MAX_CAUSES = 6;
+
+/** Says which scenarios fail more or cannot be compared, where the time went, and which findings only HEAD has. */
+export function causePhrases({ measurements, moreFailures = [], growth = [], newFindings = [] }: Comparison): Phrase[] {
+  const failures = moreFailures.map(
+    ({ scenario, base, head }) =>
+      phrase`${quoteName(scenario)}: ${formatShare(head)} of operations failed, ${formatShare(base)} before`,
+  );
+  const obstacles = measurements
+    .filter(isUnjudged)
+    .map(({ name, reason = '' }) => phrase`${quoteName(name)} cannot be compared: ${quote(reason)}`);
+  const distinctObstacles = [...new Map(obstacles.map((each) => [plainText(each), each])).values()];
+  const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quote(sentence)}`);
+  return [failures, distinctObstacles, growth.map(growthPhrase), findings].flatMap((all) => all.slice(0, MAX_CAUSES));
+}
+
+/**
+ * Returns texts such as 'orders: correctness was violated and is valid'. New violations are left out, because the reasons for the
+ * exit code name them.
+ */
+export function correctnessTexts({ correctness }: Comparison): string[] {
+  return correctness
+    .filter(({ head }) => head !== 'violated')
+    .map(({ scenario, base, head }) => `${scenario}: correctness was ${base} and is ${head}`);
+}
+
+/** Summary of the counts, such as '12 deterministic counts, the same'. */
+export function countsText(counts: Comparison['counts']): string {
+  if (counts.length === 0) return 'no deterministic counts in both';
+  const of = (word: string) => counts.filter(({ verdict }) => verdict === word).length;
+  const total = plural(counts.length, 'deterministic count');
+  if (of('same') === counts.length) return `${total}, the same`;
+  return `${total}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`, ...(of('undecided') > 0 ? [`${of('undecided')} undecided`] : [])].join(', ')}`;
+}
+
+/**
+ * Explains how the times were corrected for the machine's speed. Undefined if that speed is unknown, or the same in both results.
+ */
+export function speedText({ machine, drift, measurements }: Comparison): string | undefined {
+  const limit = measurements.some(({ kind }) => kind === 'scenario')
+    ? ' For scenarios, the correction can only make a change smaller.'
+    : '';
+  if (machine !== undefined)
+    return `The same work took the machine ${ratioText(machine)} as long while HEAD was recorded; "corrected" removes that factor.${limit}`;
+  if (drift === undefined || Math.abs(Math.log(drift.ratio)) < 0.03) return undefined;
+  return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: a change in all of them probably comes from the machine, not the code. "corrected" removes that factor.`;
+}
+
+/** Label of a result, such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */
+export function sideText({ id, commit, dirty }: Comparison['base']): string {
+  return commit === undefined ? id : `${id} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
+}

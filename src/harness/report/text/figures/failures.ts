@@ -1,0 +1,174 @@
+// Failures for the summary and the page: a row per load, code and outcome.
+
+import { STATUS_CODES } from 'node:http';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { type Failure, PHASES, type Phase, type ScenarioResult } from '../../../result/schema.ts';
+import { plural } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+
+export interface FailureRow {
+  /** Name of the load. Absent in results of older versions. */
+  readonly load?: string;
+  readonly code: string;
+  readonly outcome: Failure['outcome'];
+  readonly count: number;
+  /** Number of operations by the phase in which they were due. */
+  readonly phases: ReadonlyMap<Phase, number>;
+  /** The most frequent error message, followed by the number of other messages. */
+  readonly sample?: string;
+  /** Stack of the first failure, one frame per line. */
+  readonly stack?: string;
+}
+
+export function failureRows(
+  scenario: Pick<
+    ScenarioResult,
+    'configuration' | 'errors' | 'errorsByPhase' | 'failures' | 'stepFailures' | 'faults' | 'casualties'
+  >,
+): FailureRow[] {
+  const { errors, errorsByPhase = [], failures } = scenario;
+  if (failures !== undefined) return grouped(failures).map((row) => withAdvice(row, scenario));
+  return errors.map(({ code, outcome, count }) => ({
+    code,
+    outcome: outcome === 'info' ? 'info' : 'fail',
+    count,
+    phases: new Map(
+      errorsByPhase
+        .filter((each) => each.code === code && each.outcome === outcome)
+        .map((each) => [each.phase, each.count] as const),
+    ),
+  }));
+}
+
+type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'faults' | 'casualties'>;
+
+function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
+  const advice = adviceOn(row, scenario);
+  // Drop the error message if it only reports the timeout, because the advice says the same.
+  const sample = advice?.startsWith(LATE) === true && SAYS_LATE.test(row.sample ?? '') ? undefined : row.sample;
+  const parts = [sample, advice].filter((part) => part !== undefined);
+  return parts.length === 0 ? row : { ...row, sample: parts.join('; ') };
+}
+
+const LATE = 'no response within';
+/** Matches a timeout message, also in the wording of older results. */
+const SAYS_LATE = /^no (response|answer) within/;
+
+/** Advice by error code of the operating system or OpenSSL. */
+const ADVICE: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'nothing listens there: does the service run?',
+  ENOENT: 'there is no such socket: does the service run?',
+  ENOTFOUND: 'no host has this name',
+  ERR_SSL_WRONG_VERSION_NUMBER: 'the server does not speak TLS there: try http://',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'the certificate is for another host: set tls.serverName to the name in it',
+  'invalid-response': 'the server may speak another protocol there, such as HTTP/2 alone (http2) or TLS (https://)',
+};
+
+/** Codes of untrusted certificates. */
+const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
+const TRUST = 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate';
+
+/** Returns advice for an error code: what it usually means, and which option changes it. Undefined if there is none. */
+function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined {
+  const { code, load, sample } = row;
+  const { configuration, stepFailures = [] } = scenario;
+  // Name the timeout that applied, because a default timeout that is too short can look like a broken service.
+  if (/^deadline.exceeded$/i.test(code)) {
+    // No advice is needed for flows, whose error messages already name each request's timeout.
+    if (stepFailures.some((each) => each.load === load && each.code === code)) return undefined;
+    const ownMs = timeoutOf(load, configuration);
+    const limitMs = ownMs ?? configuration['operationTimeoutMs'];
+    if (typeof limitMs !== 'number') return undefined;
+    const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
+    // If only a fault made requests late, a longer timeout would hide that the service hangs.
+    const isFromFault = [...row.phases.keys()].every((phase) => phase === 'fault' || phase === 'recovery');
+    const remedy = isFromFault ? 'the fault made requests hang' : 'raise it if responses may take longer';
+    return `${LATE} ${option} (${formatDuration(limitMs)}): ${remedy}`;
+  }
+  if (code === 'ECONNREFUSED' && usesProxy(load, scenario))
+    return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';
+  if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
+  if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
+  if (UNTRUSTED.test(code)) return TRUST;
+  const status = Number(/^HTTP_(\d{3})$/.exec(code)?.[1]);
+  const name = STATUS_CODES[status];
+  if (name === undefined) return undefined;
+  const isRedirect = status >= 300 && status < 400 && name !== 'Not Modified';
+  const isInFlow = stepFailures.some((each) => each.load === load && each.code === code);
+  const parts = [
+    // Add the name of the HTTP status only if the service sent no message, because a message says more.
+    ...(sample === undefined ? [name] : []),
+    ...(isRedirect ? ['a redirect to a login page means that the session is not accepted'] : []),
+    ...(isRedirect && !isInFlow ? ['followRedirects (-L) follows redirects, and expectStatus accepts them'] : []),
+    ...(isInFlow ? ['run --once shows each request and response'] : []),
+  ];
+  return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+/** Blames a refused connection on a member whose process ended, or on a fault. Undefined if neither explains it. */
+function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Circumstances): string | undefined {
+  const [[fault, ...others], [casualty]] = [faults, casualties];
+  if (casualty !== undefined) return `nothing listened there, and ${casualty.member} had ended`;
+  if (fault === undefined || phases.has('warmup') || phases.has('baseline')) return undefined;
+  return `nothing listened there during or after ${others.length === 0 ? `the ${fault.kind} of ${fault.target}` : 'a fault'}`;
+}
+
+/** Returns a load's own timeout in milliseconds. Undefined if the result does not store one. */
+function timeoutOf(load: string | undefined, { loads }: ScenarioResult['configuration']): number | undefined {
+  type Loads = Partial<Record<string, { readonly workload?: { readonly timeoutMs?: number } }>>;
+  return load === undefined ? undefined : (loads as Loads | undefined)?.[load]?.workload?.timeoutMs;
+}
+
+/** Whether a load's HTTP requests go through a proxy, so that it connects to the proxy and not to the service. */
+function usesProxy(load: string | undefined, { configuration: { loads, clients }, stepFailures = [] }: Circumstances): boolean {
+  type Options = { readonly proxy?: string } | undefined;
+  const workload = (loads as Partial<Record<string, { readonly workload?: Options }>> | undefined)?.[load ?? '']?.workload;
+  const isFlow = stepFailures.some((each) => each.load === load);
+  return (isFlow ? (clients as { readonly http?: Options } | undefined)?.http : workload)?.proxy !== undefined;
+}
+
+/** Describes a load's most frequent error, such as 'ECONNREFUSED: connect ECONNREFUSED 127.0.0.1:3000'. */
+export function mostFrequentFailure(scenario: Parameters<typeof failureRows>[0], load: string): string | undefined {
+  const first = failureRows(scenario).find((row) => row.load === load);
+  return first?.sample === undefined ? first?.code : `${first.code}: ${first.sample}`;
+}
+
+export function phasesOfFailures(rows: readonly FailureRow[]): Phase[] {
+  return PHASES.filter((phase) => rows.some(({ phases }) => phases.has(phase)));
+}
+
+/** Groups rows by load. The load with the most failures comes first. */
+function grouped(failures: readonly Failure[]): FailureRow[] {
+  const rows = Map.groupBy(failures, ({ load, outcome, code }) => JSON.stringify([load, outcome, code]));
+  const perLoad = sums(failures, ({ load }) => load);
+  return [...rows.values()]
+    .flatMap((same) => (same[0] === undefined ? [] : [rowOf(same[0], same)]))
+    .sort((a, b) => {
+      const [first, second] = [perLoad.get(a.load) ?? 0, perLoad.get(b.load) ?? 0];
+      return second - first || (a.load < b.load ? -1 : a.load > b.load ? 1 : b.count - a.count);
+    });
+}
+
+function rowOf({ load, code, outcome }: Failure, same: readonly Failure[]) {
+  const messages = sums(same, ({ message }) => message);
+  // Results keep only a few distinct messages for each code. A failure without a message means that this limit was reached.
+  const isCut = messages.delete(undefined);
+  const [first, ...others] = [...messages].sort(([, a], [, b]) => b - a).map(([message]) => message);
+  const stack = same.find(({ message, stack: of }) => message === first && of !== undefined)?.stack;
+  const more = others.length === 0 ? '' : ` (and ${isCut ? 'at least ' : ''}${plural(others.length, 'other message')})`;
+  return {
+    load,
+    code,
+    outcome,
+    count: sum(same, ({ count }) => count),
+    phases: sums(same, ({ phase }) => phase),
+    ...(first !== undefined && { sample: `${first}${more}` }),
+    ...(stack !== undefined && { stack }),
+  };
+}
+
+function sums<K>(failures: readonly Failure[], keyOf: (failure: Failure) => K): Map<K, number> {
+  const counts = new Map<K, number>();
+  for (const failure of failures) counts.set(keyOf(failure), (counts.get(keyOf(failure)) ?? 0) + failure.count);
+  return counts;
+}

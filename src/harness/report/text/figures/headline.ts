@@ -1,0 +1,85 @@
+// The most important numbers of a scenario: speed and failures before, during and after faults.
+
+import type { Headline, Phase, ScenarioResult } from '../../../result/schema.ts';
+import { formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
+import { type Cell, type Style, table } from '../layout/text.ts';
+
+export const HEADLINE_COLUMNS = ['ok/s', 'failed', 'p50', 'p95', 'p99'] as const;
+
+export interface HeadlineRow {
+  readonly name: string;
+  readonly phase: Phase;
+  /** One value per column. */
+  readonly values: readonly string[];
+  readonly hasFailures: boolean;
+}
+
+/** Returns a row per phase, for all loads together. Empty for results of older versions. */
+export function headlineRows({ headline = [], faults }: Pick<ScenarioResult, 'headline' | 'faults'>): HeadlineRow[] {
+  return headline
+    .filter(({ load }) => load === undefined)
+    .map((entry) => ({
+      name: faults.length === 0 ? 'under load' : rowName(entry.phase, faults.length),
+      phase: entry.phase,
+      values: [
+        formatRate(entry.okPerSecond),
+        entry.ended === 0 ? '–' : formatShare(entry.failed / entry.ended),
+        ...(['p50', 'p95', 'p99'] as const).map((name) => percentileText(entry, name)),
+      ],
+      hasFailures: entry.failed > 0,
+    }));
+}
+
+function rowName(phase: Phase, faults: number): string {
+  return phase === 'baseline' ? `before ${faultsText(faults)}` : ROW_NAMES[phase];
+}
+
+/** Heading above the names of the phases. Empty if there were no faults. */
+export function headlineTitle({ faults }: Pick<ScenarioResult, 'faults'>): string {
+  return faults.length === 0 ? '' : 'phase';
+}
+
+/** Names a phase within a sentence, such as ' before the fault'. Empty if there were no faults. */
+export function phaseWords(phase: Phase, faults: number): string {
+  if (faults === 0) return '';
+  return phase === 'after' ? ' after recovery' : ` ${PREPOSITIONS[phase]} ${faultsText(faults)}`;
+}
+
+function faultsText(faults: number): string {
+  return faults === 1 ? 'the fault' : 'the faults';
+}
+
+const ROW_NAMES = { warmup: 'warm-up', fault: 'during', recovery: 'recovery', after: 'after' } as const;
+
+const PREPOSITIONS = {
+  warmup: 'in the warm-up before',
+  baseline: 'before',
+  fault: 'during',
+  recovery: 'in the recovery from',
+} as const;
+
+/**
+ * Formats a percentile. With too few samples it shows the maximum, as an upper bound (≤). If the generator dropped arrivals, the
+ * value is a lower bound (≥), because the dropped operations were never timed.
+ */
+export function percentileText({ dropped, max, ...entry }: Headline, name: 'p50' | 'p95' | 'p99'): string {
+  const ms = entry[name];
+  if (dropped > 0) return ms === undefined ? '–' : `≥${formatLatency(ms)}`;
+  return ms === undefined && max !== undefined ? `≤${formatLatency(max)}` : formatLatency(ms);
+}
+
+export function headlineTable(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const rows = headlineRows(scenario);
+  if (rows.length === 0) return [];
+  const heads = HEADLINE_COLUMNS.map((text) => ({ text, paint: style.faint }));
+  return table(
+    [
+      [{ text: headlineTitle(scenario), paint: style.faint }, ...heads],
+      ...rows.map(({ name, values, hasFailures }): (Cell | string)[] => [
+        name,
+        ...values.map((text, at) => ({ text, ...(at === 1 && hasFailures && { paint: style.bad }) })),
+      ]),
+    ],
+    { align: 'lrrrrr', width },
+  );
+}

@@ -1,0 +1,49 @@
+// Table of network times and bytes.
+
+import type { NetworkResult, ScenarioResult } from '../../../result/schema.ts';
+import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import { type Cell, type Style, table, wrapFacts } from '../layout/text.ts';
+
+const PARTS = [
+  ['wait', 'wait in the client'],
+  ['connect', 'connect'],
+  ['tls', 'TLS'],
+  ['firstByte', 'first byte'],
+  ['body', 'body'],
+] as const satisfies readonly (readonly [keyof NetworkResult, string])[];
+
+/** Returns the table of network times. Empty for a scenario without HTTP or gRPC requests. */
+export function networkTable({ network = [] }: ScenarioResult, style: Style, width: number): string[] {
+  if (network.length === 0) return [];
+  const rows = network.flatMap((load) =>
+    PARTS.flatMap(([part, name]): (Cell | string)[][] => {
+      const times = load[part];
+      if (times === undefined) return [];
+      return [[label(name, load, network), formatLatency(times.p50), formatLatency(times.p99), formatLatency(times.max)]];
+    }),
+  );
+  const heads = ['p50', 'p99', 'max'].map((text) => ({ text, paint: style.faint }));
+  return [
+    ...table([[{ text: 'network', paint: style.strong }, ...heads], ...rows], { align: 'lrrr', indent: 2, width }),
+    ...network.flatMap((load) => wrapFacts(factsOf(load, network), ' ·', width - 2).map((line) => `  ${line}`)),
+  ];
+}
+
+function factsOf(load: NetworkResult, all: readonly NetworkResult[]): string[] {
+  const { connections, tlsHandshakes, resent, redirects, bytesSent, bytesReceived } = load;
+  return [
+    label(`${formatBytes(bytesSent)} sent`, load, all),
+    `${formatBytes(bytesReceived)} received`,
+    ...(connections === 0 ? [] : [`${plural(connections, 'connection')} made`]),
+    ...(tlsHandshakes === undefined ? [] : [plural(tlsHandshakes, 'TLS handshake')]),
+    ...(redirects === undefined ? [] : [`${plural(redirects.followed, 'redirect')} followed`]),
+    ...(resent === 0
+      ? []
+      : [`${formatCount(resent)} sent again, because the server had closed the idle connection before they arrived`]),
+  ];
+}
+
+/** Adds the load's name to a label if the scenario has several loads. */
+function label(text: string, { load }: NetworkResult, all: readonly NetworkResult[]): string {
+  return all.length === 1 ? text : `${load}: ${text}`;
+}

@@ -1,0 +1,77 @@
+// Describes each check, metric and streamed response of a flow in one sentence.
+
+import { formatDuration } from '../../../../runtime/duration.ts';
+import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/own-metrics.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { formatCount, formatRate, formatShare, formatValue } from '../../../../runtime/numbers.ts';
+import type { Item, List } from '../blocks/block.ts';
+import { phrase, quote, series } from '../blocks/phrase.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import type { Style } from '../layout/text.ts';
+
+interface OwnFigure {
+  /** ✓ or ✗ for a check, · for all else. */
+  readonly symbol: '✓' | '✗' | '·';
+  readonly name: string;
+  readonly facts: readonly string[];
+}
+
+/** Returns the figures of a scenario's streams, checks and custom metrics. Failed checks come first. */
+function ownFigures({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): OwnFigure[] {
+  const named = (name: string, load: string): string => (loads.length > 1 ? `${name} (${load})` : name);
+  const all = [
+    ...streams.map((each): OwnFigure => ({ symbol: '·', name: named(each.operation, each.load), facts: streamFacts(each) })),
+    ...ownMetrics.map((each): OwnFigure => ({ symbol: symbolOf(each), name: named(each.name, each.load), facts: factsOf(each) })),
+  ];
+  return all.toSorted((a, b) => Number(b.symbol === '✗') - Number(a.symbol === '✗'));
+}
+
+export function ownFigureList(scenario: ScenarioResult): List {
+  const items = ownFigures(scenario).map(({ symbol, name, facts: [first = '', ...others] }): Item => ({
+    text: series([phrase`${quote(name)}: ${first}`, ...others]),
+    marker: symbol,
+    tone: symbol === '✗' ? 'bad' : undefined,
+  }));
+  return { kind: 'list', marker: '·', items };
+}
+
+/** Returns a section of the whole summary. Empty if the scenario has no checks, metrics or streams. */
+export function ownMetricSection(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const lines = terminalLines([ownFigureList(scenario)], style, width);
+  return lines.length === 0 ? [] : [`  ${style.strong('checks and metrics of flows')}`, ...lines];
+}
+
+function symbolOf(metric: OwnMetric): OwnFigure['symbol'] {
+  if (metric.kind !== 'check') return '·';
+  return metric.passed === metric.count ? '✓' : '✗';
+}
+
+function factsOf(metric: OwnMetric): string[] {
+  if (metric.kind === 'counter') return [formatValue(metric.sum), `${formatRate(metric.perSecond)}/s`];
+  if (metric.kind === 'trend') return [`${formatCount(metric.count)} values`, ...trendFacts(metric)];
+  const { kind, passed, count } = metric;
+  const share = count === 0 ? '' : ` (${formatShare(passed / count)})`;
+  return [`${formatCount(passed)} of ${formatCount(count)} ${kind === 'check' ? 'passed' : 'true'}${share}`];
+}
+
+function trendFacts({ min, mean, p50, p95, p99, max }: TrendFigures): string[] {
+  return Object.entries({ min, avg: mean, p50, p95, p99, max }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name} ${formatValue(value)}`],
+  );
+}
+
+function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamResult): string[] {
+  return [
+    `${formatCount(events)} events`,
+    `${formatRate(eventsPerSecond)}/s`,
+    ...(firstEvent === undefined ? [] : [`first event ${timeWords(firstEvent)}`]),
+    ...(gap === undefined ? [] : [`gap ${timeWords(gap)}`]),
+    ...(rate === undefined ? [] : [`${formatRate(rate.mean)}/s within a stream`]),
+  ];
+}
+
+/** Formats p50 and p95. With too few values for a percentile, the mean or the maximum is shown instead. */
+function timeWords({ p50, p95, mean, max }: TrendFigures): string {
+  const middle = p50 === undefined ? `avg ${formatDuration(mean)}` : `p50 ${formatDuration(p50)}`;
+  return `${middle} ${p95 === undefined ? `max ${formatDuration(max)}` : `p95 ${formatDuration(p95)}`}`;
+}

@@ -1,0 +1,93 @@
+import { stripVTControlCharacters } from 'node:util';
+import { expect, test } from 'vitest';
+import type { GateSubject } from '../../../result/gate.ts';
+import { renderGateMarkdown } from '../../formats/gate-markdown.ts';
+import { renderGate } from './gate-text.ts';
+import { sampleGate } from '../testing/sample-gate.ts';
+
+const TERMINAL = { colour: false, width: 100, path: 'results/1/gate.json' };
+
+test('the terminal has the verdict last', async () => {
+  const text = renderGate(sampleGate(), TERMINAL);
+  await expect(text).toMatchFileSnapshot('../testing/gate-100.txt');
+  expect(stripVTControlCharacters(renderGate(sampleGate(), { ...TERMINAL, colour: true }))).toBe(text);
+});
+
+test('Markdown has the verdict first, and folds away what did not change', async () => {
+  await expect(renderGateMarkdown(sampleGate())).toMatchFileSnapshot('../testing/gate.md');
+});
+
+test('Markdown is marked as unchanged, and gives no advice, if a reviewer can ignore every subject', () => {
+  const gate = sampleGate();
+  const subjects = gate.subjects.filter(({ verdict, harmless }) => verdict === 'same' || harmless === true);
+  const quiet = { ...gate, subjects, counts: [], broken: [], exit: { code: 0, reasons: [] } };
+  expect(renderGateMarkdown(quiet)).toMatch(/^<!-- windtunnel: unchanged -->\n\n\*\*Windtunnel ✅ nothing got slower/);
+  expect(renderGateMarkdown(quiet)).not.toContain('--budget');
+  expect(renderGate(quiet, TERMINAL)).toContain('--budget');
+  for (const news of [{ counts: gate.counts }, { broken: gate.broken }, { subjects: gate.subjects }, { exit: gate.exit }])
+    expect(renderGateMarkdown({ ...quiet, ...news })).toMatch(/^<!-- windtunnel: changed -->\n/);
+});
+
+test('a gate that passes says how many benchmarks of BASE it could not compare', () => {
+  const subjects = sampleGate().subjects.filter(({ verdict }) => verdict === 'same');
+  const gate = { ...sampleGate(), subjects, added: ['a/new'], removed: ['a/old'], exit: { code: 0, reasons: [] } };
+  expect(renderGate(gate, TERMINAL)).toMatch(/renamed\.json[^]*nothing got slower; 1 benchmark of BASE not compared/);
+  expect(renderGate({ ...gate, removed: [] }, TERMINAL)).not.toMatch(/renamed\.json|of BASE not compared/);
+});
+
+test('no text of a gate becomes markup or controls the terminal', () => {
+  const gate = sampleGate(' <b> @team #1 [a](http://b) `c` | \u001b[2J\n# d');
+  expect(renderGate(gate, TERMINAL)).not.toContain('\u001b');
+  // The action that posts the comment applies the same rule.
+  const outsideCode = renderGateMarkdown(gate)
+    .replace(/^<!--.*-->/, '')
+    .replaceAll(/<code>(?:[\p{L}\p{N} ,%()/–·→-]|(?<=\d)\.(?=\d)|&#\d+;)*<\/code>/gu, ' ')
+    .replaceAll(/<\/?(?:details|summary|sub)>/g, ' ');
+  expect(outsideCode).not.toMatch(/[<>@#&[\]\\`$]|:\/\/|team/);
+});
+
+test.each([
+  ['pricing/vat', 'is not slower: it can be removed'],
+  ['pricing/vat allocated', 'is not slower: it can be removed'],
+  ['log/replay', 'has no verdict, so its entry may still be needed'],
+  ['pricing/total', 'is slower than its entry allows'],
+  ['log/read', 'was not measured, so its entry may still be needed'],
+])('the unused acceptance of %s %s', (benchmark, advice) => {
+  const unused = [{ benchmark, ratio: 2, reason: 'checks more', commit: '0123456' }];
+  expect(renderGate({ ...sampleGate(), unused }, TERMINAL)).toContain(`${benchmark} (0123456) ${advice}\n`);
+});
+
+function tableOf(width: number, ...ids: string[]): string[] {
+  const gate = sampleGate();
+  const same = gate.subjects.find(({ verdict }) => verdict === 'same') as GateSubject;
+  const subjects = ids.map((id): GateSubject => {
+    const rate = { unit: 'per second', base: 2_858_805_000, head: 999_700 } as const;
+    return { ...same, kind: 'command', id, ...(id.endsWith('/s') && rate) };
+  });
+  const [, table = ''] = renderGate({ ...gate, subjects }, { ...TERMINAL, width }).split('\n\n');
+  expect(Math.max(...table.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(width);
+  return table.split('\n').slice(1);
+}
+
+test('long names lose their common prefix, and rates of bytes have a unit', () => {
+  const ids = ['Encode/fast/4KB', 'Encode/best/4KB', 'Encode/best/4KB B/s'].map((name) => `github.com/shop/compress/zip/${name}`);
+  expect(tableOf(80, ...ids).map((line) => line.trim().split(/  +/).slice(0, 4))).toEqual([
+    ['Names begin with github.com/shop/compress/zip/Encode/'],
+    ['BASE', 'HEAD', 'change', 'interval'],
+    ['fast/4KB', '100ns', '100ns', '+0.0%'],
+    ['best/4KB', '100ns', '100ns', '+0.0%'],
+    ['best/4KB', 'B/s', '2.86 GB/s', '1 MB/s'],
+  ]);
+});
+
+test('a name that does not fit has a line of its own', () => {
+  const long = (kind: string) => `a long name with ${kind} in the middle of its many words`;
+  const lines = tableOf(72, long('json'), long('xml'), 'sum 100');
+  expect(lines.slice(1).map((line) => line.trim().split(/  +/)[0])).toEqual([
+    long('json'),
+    '100ns',
+    long('xml'),
+    '100ns',
+    'sum 100',
+  ]);
+});

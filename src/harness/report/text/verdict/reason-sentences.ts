@@ -1,0 +1,110 @@
+// A sentence for each reason and warning of a scenario.
+
+import { known } from '../../../../runtime/assert.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { nameOfCheck } from '../../../result/evidence.ts';
+import type { Reason, ReasonOf } from '../../../result/reasons.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { parseExpression, parseMetric, percentileWarning } from '../../../scenario/thresholds.ts';
+import { isWarning, reasonsFor } from '../../../verdict/decide.ts';
+import { mostFrequentFailure } from '../figures/failures.ts';
+import { noSuccessWords } from '../figures/loads-table.ts';
+import { formatCount } from '../../../../runtime/numbers.ts';
+import { describeNoProgress, describeSubjectReason } from './subject-sentences.ts';
+import { observedText, shownThresholds } from './threshold-table.ts';
+import { checkedWords } from './verdict-lines.ts';
+
+/** Returns a sentence for each warning. Warnings do not fail the run. */
+export function describeWarnings(scenario: ScenarioResult): string[] {
+  return reasonsFor(scenario)
+    .filter(isWarning)
+    .flatMap((reason) => describeReason(reason, scenario) ?? []);
+}
+
+/** Returns the sentence for one reason of a scenario. Undefined if another reason already says the same. */
+export function describeReason(reason: Reason, scenario: ScenarioResult): string | undefined {
+  switch (reason.kind) {
+    case 'violation':
+    case 'undecided-check':
+      return describeCheck(reason, scenario);
+    case 'casualty':
+      return known(scenario.casualties?.[reason.casualty], 'the casualty of a reason').reason;
+    case 'invalid':
+      return `invalid: ${scenario.invalid[reason.invalid]}`;
+    case 'unproven-fault':
+    case 'unfinished-fault': {
+      const { kind, target } = known(scenario.faults[reason.fault], 'the fault of a reason');
+      const why = reason.kind === 'unfinished-fault' ? 'was cut short before it could be proven' : 'had no observed effect';
+      return `invalid: the fault ${kind} of ${target} ${why}`;
+    }
+    case 'threshold':
+    case 'undecided-threshold':
+      return describeThreshold(reason, scenario);
+    case 'low-percentile': {
+      const { metric, threshold } = known(scenario.thresholds[reason.threshold], 'the threshold of a reason');
+      return `threshold ${metric}: ${percentileWarning(parseExpression(threshold, parseMetric(metric).name))}`;
+    }
+    case 'ambiguous-threshold': {
+      const { metric } = known(scenario.thresholds[reason.threshold], 'the threshold of a reason');
+      const { kind, load, name } = known(scenario.ownMetrics?.[reason.ownMetric], 'the metric of a reason');
+      return `the threshold on ${metric} is ambiguous: it selects the built-in metric, but the load ${load} has its own ${kind} '${name}'. Write '${kind}{name:${name}}' to judge that one, or rename it`;
+    }
+    case 'load-without-success':
+    case 'cut-off':
+    case 'out-of-rows':
+      return describeLoad(reason, scenario);
+    case 'never-succeeded':
+    case 'too-many-failures':
+    case 'not-recovered':
+    case 'still-waiting':
+    case 'recovery-unknown':
+      return describeSubjectReason(reason, scenario);
+    case 'no-progress':
+      return describeNoProgress(reason, scenario);
+    case 'late-generator':
+      return `the times and rates of this run are unreliable, but the verdict on its responses holds: ${scenario.lateness?.[0]}`;
+    case 'failed':
+      return describeBreakdown(scenario);
+    case 'aborted':
+      return `aborted: ${scenario.statusReason ?? 'no reason given'}`;
+    case 'slower':
+      return 'slower than the commit it was compared with';
+  }
+}
+
+function describeCheck({ kind, check: at }: ReasonOf<'violation'>, { checks, checked, subjects }: ScenarioResult): string {
+  const words = kind === 'violation' ? 'violated' : 'could not be decided';
+  const check = at === undefined ? undefined : checks[at];
+  if (check === undefined) return `correctness ${words}${checked === undefined ? '' : `: ${checkedWords(checked, subjects)}`}`;
+  return `${nameOfCheck(check)} ${words}${check.reason === undefined ? '' : `: ${check.reason}`}`;
+}
+
+function describeThreshold(reason: ReasonOf<'threshold'>, scenario: ScenarioResult): string {
+  const result = known(shownThresholds(scenario)[reason.threshold], 'the threshold of a reason');
+  const { metric, threshold, observed, note } = result;
+  // If nothing was observed, show the threshold's note instead of the value, because only the note explains the result.
+  const why = observed === undefined ? (note ?? observedText(result)) : observedText(result);
+  if (reason.kind === 'threshold') return `threshold ${metric} ${threshold} did not hold: ${why}`;
+  const doubt = observed === undefined || note === undefined ? why : `${why}, ${note}`;
+  return `threshold ${metric} ${threshold} could not be decided: ${doubt}`;
+}
+
+function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): string {
+  const result = known(scenario.loads?.[reason.load], 'the load of a reason');
+  const { load, ended, cutOffInPause = 0, rowsRanOutAtMs = 0 } = result;
+  if (reason.kind === 'cut-off')
+    return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of the load ${load} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop to let them finish`;
+  if (reason.kind === 'out-of-rows')
+    return `the load ${load} ended early, after ${formatCount(ended)} iterations: its rows of data ran out at ${formatDuration(rowsRanOutAtMs)}. Add rows, or reuse them with order: 'in-turn'`;
+  const why = mostFrequentFailure(scenario, load);
+  return `${noSuccessWords(result)}${why === undefined ? '' : `: ${why}`}`;
+}
+
+function describeBreakdown({ statusReason = 'no reason given', invalid }: ScenarioResult): string | undefined {
+  // Skip this sentence if it would only repeat the reasons why the scenario is invalid.
+  const unsaid = invalid.reduce((rest, text) => rest.replace(text, ''), statusReason);
+  if (invalid.length > 0 && /^[; ]*$/.test(unsaid)) return undefined;
+  // Use only the first line. Further lines may contain a program's output, which is shown in the scenario's section.
+  const [why = ''] = statusReason.split('\n');
+  return `failed: ${why.replace(/( The end of .*)?:$/, '')}`;
+}

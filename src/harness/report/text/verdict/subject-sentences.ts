@@ -1,0 +1,121 @@
+// Sentences about one operation, request or check (a "subject"): how often it failed, and which threshold would allow that.
+
+import { known } from '../../../../runtime/assert.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { EXIT } from '../../../../runtime/exit-code.ts';
+import type { ReasonOf } from '../../../result/reasons.ts';
+import type { Phase, ScenarioResult } from '../../../result/schema.ts';
+import { ABORTED, isOperation, type Subject, type SubjectId } from '../../../result/subjects.ts';
+import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
+
+type SubjectReason = ReasonOf<'never-succeeded' | 'too-many-failures' | 'not-recovered' | 'recovery-unknown'>;
+
+/** Largest number of operations, requests or checks that a sentence names. */
+const MAX_NAMED = 3;
+
+export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioResult): string {
+  if (reason.kind === 'recovery-unknown') {
+    const names = listInShort(reason.subjects.map((subject) => nameSubject(subject, scenario)));
+    const state = reason.exitCode === EXIT.passed ? '' : ', and every try since the fault has failed';
+    return `the load ended too soon to tell whether ${names} recovered after ${nameFault(reason.fault, scenario)}${state}: let it go on after the fault and its recovery`;
+  }
+  const { subject } = reason;
+  const name = nameSubject(subject, scenario);
+  if (reason.kind === 'never-succeeded') {
+    const never = `${name} never ${subject.kind === 'check' ? 'passed' : 'succeeded'}: ${countFailures(reason, scenario)}`;
+    if (reason.exitCode !== EXIT.passed) return `${never}. To allow that, set ${allowance(subject, scenario)}`;
+    return reason.isCaught === true
+      ? `${never}, and the flow caught the errors. To fail the run, set a threshold on ${subject.kind === 'request' ? 'requests_failed' : `operations_failed{operation:${subject.name}}`}`
+      : `${never}, which is too few to fail the run`;
+  }
+  if (reason.kind === 'too-many-failures')
+    return `${name} failed too often: ${countFailures(reason, scenario)}, and the default allows ${formatShare(reason.allowed)}. To allow more, set ${allowance(subject, scenario)}`;
+  const fault = nameFault(reason.fault, scenario);
+  if (reason.kind === 'still-waiting')
+    return reason.exitCode === EXIT.thresholds
+      ? `${name} did not recover after ${fault}: nothing succeeded any more, and every user was still waiting for a response after the recovery time`
+      : `it is unknown whether ${name} recovered after ${fault}: every user was still waiting for a response from the time of the fault. So that they try again, lower the timeout of their requests (operationTimeout, or AbortSignal.timeout for fetch)`;
+  const counts = countFailures(reason, scenario, 'after');
+  return reason.workedAgainMs === undefined
+    ? `${name} did not recover after ${fault}: ${counts}`
+    : `${name} did not recover in time after ${fault}: ${counts} after the recovery time, the last at ${formatDuration(reason.workedAgainMs)}. To allow that, raise the option recovery`;
+}
+
+export function describeNoProgress({ subject, period: at, exitCode }: ReasonOf<'no-progress'>, scenario: ScenarioResult): string {
+  const { kind, load, name } = subject;
+  const own = scenario.subjects?.find((each) => each.kind === kind && each.load === load && each.name === name);
+  const { refused, phase, startMs } = known(own?.periods[at], 'the period of a reason');
+  const { code, inARow, forMs } = known(refused, 'the refusals of a reason');
+  const what = code === ABORTED ? 'aborted' : `refused (${code})`;
+  const counts = `the last ${formatCount(inARow)} operations were all ${what}, for ${formatDuration(forMs)}`;
+  const fault = scenario.faults.findLastIndex(({ endMs }) => endMs <= startMs);
+  const problem = phase === 'after' && fault >= 0 ? `did not recover after ${nameFault(fault, scenario)}` : 'made no progress';
+  return exitCode === EXIT.passed
+    ? `the load ended too soon to tell whether ${nameSubject(subject, scenario)} is stuck: ${counts}`
+    : `${nameSubject(subject, scenario)} ${problem}: ${counts}. To allow that, set ${allowance(subject, scenario)}`;
+}
+
+/** Names a subject, such as "`GET /orders`", "the check `paid` of the load buyers" or "the load readers". */
+export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<ScenarioResult, 'subjects'>): string {
+  if (kind === 'connection') return `the connections of the load ${load}`;
+  if (isWholeLoad({ kind, load, name }, scenario)) return `the load ${load}`;
+  const what = kind === 'check' || kind === 'step' ? `the ${kind} ` : '';
+  const isShared = scenario.subjects?.some((other) => other.name === name && other.load !== load) === true;
+  // Replace backticks in the name, because a backtick would end the quoted name early.
+  return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of the load ${load}` : ''}`;
+}
+
+/** Joins names, and shortens a long list: 'a, b, c and 4 more'. */
+export function listInShort(names: readonly string[]): string {
+  const rest = names.length - MAX_NAMED;
+  return `${names.slice(0, MAX_NAMED).join(', ')}${rest > 0 ? ` and ${formatCount(rest)} more` : ''}`;
+}
+
+/**
+ * Whether the subject (an operation, request or check) is its load's only operation. The load's name then says more than a name
+ * such as `function` or `GET`.
+ */
+function isWholeLoad({ kind, load }: SubjectId, { subjects = [] }: Pick<ScenarioResult, 'subjects'>): boolean {
+  return isOperation({ kind }) && subjects.filter((each) => isOperation(each) && each.load === load).length === 1;
+}
+
+function nameFault(at: number, { faults }: ScenarioResult): string {
+  const { kind, target, startMs } = known(faults[at], 'the fault of a reason');
+  return `the ${kind} of ${target} at ${formatDuration(startMs)}`;
+}
+
+const NOUNS: Readonly<Record<Subject['kind'], string>> = {
+  operation: 'operations',
+  iteration: 'iterations',
+  request: 'requests',
+  step: 'runs of the step',
+  check: 'checks',
+  connection: 'connections',
+};
+
+/**
+ * Describes the failures of an operation, request or check, with the most frequent error code, such as '50 of 50 requests failed
+ * (HTTP_503)'.
+ */
+function countFailures(
+  { subject, failed, tried }: Pick<ReasonOf<'never-succeeded'>, 'subject' | 'failed' | 'tried'>,
+  { subjects = [] }: ScenarioResult,
+  phase?: Phase,
+): string {
+  const own = subjects.find(({ kind, load, name }) => kind === subject.kind && load === subject.load && name === subject.name);
+  const failures = (own?.periods ?? []).flatMap((period) => ((phase ?? period.phase) === period.phase ? period.failures : []));
+  const [mostFrequent] = failures.toSorted((a, b) => b.count - a.count);
+  const code = subject.kind === 'check' || mostFrequent === undefined ? '' : ` (${mostFrequent.code})`;
+  return `${formatCount(failed)} of ${formatCount(tried)} ${NOUNS[subject.kind]} failed${code}`;
+}
+
+/** Returns a threshold that allows the failures of an operation, request or check, in the syntax of a scenario file. */
+function allowance(subject: SubjectId, scenario: ScenarioResult): string {
+  const { kind, load, name } = subject;
+  // Put the name in a tag only if that is safe. A tag cannot hold commas or braces, and quotes or backslashes would break the
+  // quoting of the suggested threshold.
+  const isNamed = kind !== 'connection' && !isWholeLoad(subject, scenario) && !/[,{}'`\\]/.test(name);
+  const tags = [`load:${load}`, ...(isNamed ? [`${kind === 'check' ? 'name' : 'operation'}:${name}`] : [])];
+  const metric = kind === 'check' ? 'checks' : kind === 'request' && isNamed ? 'requests_failed' : 'operations_failed';
+  return `'${metric}{${tags.join(',')}}': ['${kind === 'check' ? 'rate>=0' : 'rate<=1'}']`;
+}

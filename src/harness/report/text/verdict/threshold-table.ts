@@ -1,0 +1,112 @@
+// Table of a scenario's thresholds with observed values and notes.
+
+import { isAboutFailures } from '../../../result/evidence.ts';
+import { metricNameOf } from '../../../result/metric-names.ts';
+import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
+import { parseMetric } from '../../../scenario/thresholds.ts';
+import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
+import { plural } from '../../../../runtime/numbers.ts';
+import type { Emoji, Marker, Tone } from '../blocks/block.ts';
+import { formatObserved } from './observed-value.ts';
+import { type Cell, hang, type Style, table } from '../layout/text.ts';
+
+export function thresholdTable(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const all = shownThresholds(scenario);
+  return all.length === 0 ? [] : [`  ${style.strong('thresholds')}`, ...thresholdRows(all, style, width).flat()];
+}
+
+/**
+ * Returns the thresholds for display. Counts in their notes get the words 'after the warm-up', because the tables include the
+ * warm-up and thresholds do not.
+ */
+export function shownThresholds({ thresholds, statistics }: ScenarioResult): ThresholdResult[] {
+  if (!statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
+  return thresholds.map((each) =>
+    each.note === undefined || /[{,]\s*phase\s*:/.test(each.metric) || each.note.includes('warm-up')
+      ? each
+      : { ...each, note: each.note.replace(/^\S+ of \d+ operations?/, '$& after the warm-up') },
+  );
+}
+
+/**
+ * Returns the thresholds for the short report. Omits the default threshold "at least one operation must succeed" if it held, and
+ * another threshold judges failures.
+ */
+export function askedThresholds(scenario: ScenarioResult): ThresholdResult[] {
+  const all = shownThresholds(scenario);
+  const hasOther = all.some((each) => isAboutFailures(each) && each.threshold !== NO_SUCCESS);
+  return all.filter((each) => !(hasOther && each.passed && isAboutFailures(each) && each.threshold === NO_SUCCESS));
+}
+
+/** Returns the marks that show whether a threshold held, was missed, or could not be decided. */
+export function thresholdMarks({ passed, undecided }: ThresholdResult): { symbol: Marker; tone: Tone; emoji: Emoji } {
+  if (passed) return { symbol: '✓', tone: 'good', emoji: '✅' };
+  return undecided === true ? { symbol: '?', tone: 'doubtful', emoji: '❔' } : { symbol: '✗', tone: 'bad', emoji: '❌' };
+}
+
+/** Returns the lines of each threshold. */
+export function thresholdRows(all: readonly ThresholdResult[], style: Style, width: number): string[][] {
+  const rows = all.map((result): Cell[] => {
+    const { metric, threshold, passed, aborted } = result;
+    const { symbol, tone } = thresholdMarks(result);
+    const paint = style[tone];
+    return [
+      {
+        text: `${symbol} ${metric}`,
+        paint: passed ? (text) => style.good(text.slice(0, 1)) + text.slice(1) : paint,
+      },
+      { text: threshold },
+      { text: observedText(result), paint },
+      aborted ? { text: 'ended the run', paint: style.bad } : { text: remark(result), paint: style.faint },
+    ];
+  });
+  // Metrics often differ only at the end, so a long metric name gets its own line instead of being cut.
+  const longest = (column: number) => Math.max(...rows.map((row) => row[column]?.text.length ?? 0));
+  const isTight = 4 + longest(0) + 2 + longest(1) + 2 + longest(2) + 2 + longest(3) > width;
+  const lines = isTight
+    ? rows.map(([metric, ...values]) => [
+        ...table([[metric as Cell]], { align: 'l', width }),
+        ...table([values], { align: 'lll', indent: 8, width }),
+      ])
+    : table(rows, { align: 'llrl', width }).map((line) => [line]);
+  const notes = all.map((result) => hang('        ', thresholdNote(result) ?? '', width).map(style.faint));
+  return lines.map((line, at) => [...line, ...(notes[at] ?? [])]);
+}
+
+function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult): string {
+  if (isDefault === true) return 'default';
+  if (metric !== 'operations_failed' || threshold !== NO_SUCCESS) return '';
+  // The user may have meant rate<1%, which would have failed.
+  if (passed && (observed ?? 0) >= 0.01) return '1 means 100%, not 1%';
+  // Label the default threshold that requires at least one success. Next to a stricter threshold on failures, it would otherwise
+  // look like a mistake.
+  return 'one must succeed';
+}
+
+/** Formats a threshold's observed value, such as '250ms', or '≥250ms' if only a bound is known. */
+export function observedText({ metric, threshold, observed, bound }: ThresholdResult): string {
+  const sign = bound === undefined ? '' : bound === 'at least' ? '≥' : '≤';
+  return `${sign}${formatObserved(metric, threshold, observed)}`;
+}
+
+/** Explains a threshold's value, or how to change a default. Undefined if no note is needed. */
+export function thresholdNote(result: ThresholdResult): string | undefined {
+  const parts = [result.note, untimedNote(result), defaultNote(result)].filter((part) => part !== undefined);
+  return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
+  if (untimed === undefined) return undefined;
+  // The table of figures counts the failures of the warm-up too, so say why this count can be lower.
+  const failed = parseMetric(metric).tags.phase === undefined ? 'failed after the warm-up' : 'failed';
+  const [what, why] = metricNameOf(metric) === 'first_event' ? ['stream', 'had no event'] : ['operation', failed];
+  return `${plural(untimed, what)} ${why}, and ${untimed === 1 ? 'has' : 'have'} no time`;
+}
+
+function defaultNote({ metric, threshold, isDefault, passed }: ThresholdResult): string | undefined {
+  if (isDefault !== true || passed) return undefined;
+  if (threshold === NO_SUCCESS) return 'a load without any success after its warm-up fails the run, whatever else holds';
+  if (metric.includes('phase:warmup'))
+    return 'a default: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';
+  return `a default: set ${metricNameOf(metric)} in the thresholds of the scenario to allow more`;
+}

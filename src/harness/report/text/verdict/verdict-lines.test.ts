@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import type { CheckResult, ScenarioResult } from '../../../result/schema.ts';
+import { sampleRun } from '../../../result/testing/sample-run.ts';
+import { verdictsOf } from './verdict-lines.ts';
+
+test('what was checked names each workload once', () => {
+  const [, crash] = sampleRun().scenarios;
+  const check = (checker: string, workload?: string): CheckResult => ({
+    checker,
+    verdict: 'valid',
+    operations: 9,
+    durationMs: 1,
+    counts: {},
+    ...(workload !== undefined && { workload }),
+  });
+  const checks = [check('linearizability', 'registers'), check('acknowledged-writes', 'set'), check('set', 'set')];
+  const wordsOf = (scenario: ScenarioResult) => verdictsOf(scenario).find(({ question }) => question === 'correct?')?.words;
+  const checked = { operations: 9, of: 9, succeeded: 9 };
+  expect(wordsOf({ ...(crash as ScenarioResult), checks, checked })).toMatch(
+    /^linearizability of registers, acknowledged-writes and consistency of set; /,
+  );
+});
+
+test.each([
+  [{ nodes: 3, compared: 2 }, '; the databases of 2 of 3 were compared'],
+  [{ nodes: 3, compared: 0 }, '; their databases were not compared'],
+  [{ nodes: 1, compared: 0 }, ''],
+  [{ nodes: 3 }, ''],
+])('the verdict on nodes with %j says whether their databases were compared', (counts, words) => {
+  const [scenario] = sampleRun().scenarios as [ScenarioResult];
+  const checks: CheckResult[] = [{ checker: 'raft-invariants', verdict: 'valid', operations: 9, durationMs: 1, counts }];
+  const verdicts = verdictsOf({ ...scenario, checks, verdicts: { ...scenario.verdicts, nodes: 'valid' } });
+  expect(verdicts.find(({ question }) => question === 'nodes?')?.words).toBe(`they kept Raft's invariants in 9 events${words}`);
+});
+
+test.each([
+  [580, '; 580 with those outside the load, such as final reads'],
+  [480, ''],
+])('a violation in a history of %i operations says why the load had another number', (operations, words) => {
+  const [scenario] = sampleRun().scenarios as [ScenarioResult];
+  const check = { workload: 'registers', verdict: 'violated', operations, durationMs: 1, counts: {} } as const;
+  const checks = ['linearizability', 'replicas'].map((checker) => ({ ...check, checker }));
+  const checked = { operations: 480, of: 480, succeeded: 322 };
+  const lines = verdictsOf({ ...scenario, checks, checked, verdicts: { ...scenario.verdicts, correct: 'violated' } });
+  const said = lines.find(({ question }) => question === 'correct?')?.words;
+  expect(said?.split('all 480 operations checked, 322 of them succeeded')[1]).toBe(words);
+});

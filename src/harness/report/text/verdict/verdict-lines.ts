@@ -1,0 +1,222 @@
+// Describes the verdicts of a scenario, with evidence.
+
+import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../../../result/evidence.ts';
+import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../../result/schema.ts';
+import { ABORTED } from '../../../result/subjects.ts';
+import { formatCount, formatPercent } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { Marker } from '../blocks/block.ts';
+import { hang, type Paint, type Style } from '../layout/text.ts';
+
+type Verdicts = Required<ScenarioResult['verdicts']>;
+type Verdict = NonNullable<Verdicts[keyof Verdicts]>;
+type Mood = 'good' | 'bad' | 'doubtful' | 'faint';
+
+export interface ShownVerdict {
+  readonly question: 'fast?' | 'correct?' | 'nodes?' | 'explained?' | 'changed?';
+  readonly verdict: Verdict;
+  readonly symbol: Marker;
+  readonly mood: Mood;
+  /** Reason for the verdict, or its limits. */
+  readonly words: string;
+}
+
+export const VERDICT_MARKS: Record<Verdict, { readonly symbol: Marker; readonly mood: Mood }> = {
+  passed: { symbol: '✓', mood: 'good' },
+  failed: { symbol: '✗', mood: 'bad' },
+  invalid: { symbol: '!', mood: 'bad' },
+  valid: { symbol: '✓', mood: 'good' },
+  violated: { symbol: '✗', mood: 'bad' },
+  unknown: { symbol: '?', mood: 'doubtful' },
+  complete: { symbol: '✓', mood: 'good' },
+  partial: { symbol: '–', mood: 'faint' },
+  unchecked: { symbol: '–', mood: 'faint' },
+  same: { symbol: '✓', mood: 'good' },
+  faster: { symbol: '✓', mood: 'good' },
+  slower: { symbol: '✗', mood: 'bad' },
+  inconclusive: { symbol: '?', mood: 'doubtful' },
+  incomparable: { symbol: '?', mood: 'doubtful' },
+};
+
+const VERDICT_WIDTH = 'inconclusive'.length;
+
+/** Returns all verdicts of a scenario. `nodes?` appears only if the nodes reported events. */
+export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
+  const { fast, correct, nodes, explained, changed } = scenario.verdicts;
+  return [
+    { question: 'fast?', verdict: fast, ...VERDICT_MARKS[fast], words: fastWords(scenario) },
+    { question: 'correct?', verdict: correct, ...VERDICT_MARKS[correct], words: correctWords(scenario) },
+    ...(nodes === undefined
+      ? []
+      : [{ question: 'nodes?', verdict: nodes, ...VERDICT_MARKS[nodes], words: nodesWords(scenario) } as const]),
+    { question: 'explained?', verdict: explained, ...VERDICT_MARKS[explained], words: explainedWords(scenario) },
+    { question: 'changed?', verdict: changed, ...VERDICT_MARKS[changed], words: CHANGED[changed] },
+  ];
+}
+
+/** The verdicts on correctness, if the scenario checks anything. `words` include the verdict. */
+export function askedVerdicts(scenario: ScenarioResult): Pick<ShownVerdict, 'symbol' | 'mood' | 'words'>[] {
+  const { correct } = scenario.verdicts;
+  if (correct === 'unchecked') return ownCheckWords(scenario).map((words) => ({ symbol: '·', mood: 'faint', words }));
+  return [{ ...VERDICT_MARKS[correct], words: `${correct === 'valid' ? 'correct: ' : ''}${correctWords(scenario)}` }];
+}
+
+export function verdictLines(scenario: ScenarioResult, style: Style, width: number): string[] {
+  return verdictsOf(scenario).flatMap((verdict) => line(verdict, style, width));
+}
+
+function line({ question, verdict, symbol, mood, words }: ShownVerdict, style: Style, width: number): string[] {
+  const lead = `    ${question.padEnd('explained?'.length)}  ${symbol} `;
+  const first = `${lead}${verdict.padEnd(VERDICT_WIDTH)}  `;
+  const [head = first, ...rest] = hang(first, words, width);
+  const paint: Paint = style[mood];
+  const painted = `${lead.slice(0, -2)}${paint(head.slice(lead.length - 2, first.length))}${style.faint(head.slice(first.length))}`;
+  return [painted, ...rest.map((text) => style.faint(text))];
+}
+
+function fastWords(scenario: ScenarioResult): string {
+  const { thresholds, verdicts } = scenario;
+  const open = thresholds.filter(({ undecided }) => undecided).length;
+  const missed = thresholds.filter(({ passed }) => !passed).length - open;
+  const number = thresholds.length;
+  const words = {
+    passed: number === 1 ? 'its threshold held' : `all ${number} thresholds held`,
+    failed: number === 1 ? 'its threshold did not hold' : `${missed} of ${number} thresholds did not hold`,
+    unknown: `too little evidence to decide ${open} of ${number} thresholds; their notes say what is missing`,
+    unchecked: number === 0 ? unjudgedWords(scenario) : 'no threshold is about times or rates',
+    invalid: 'its numbers must not be used, for the reasons given under INVALID',
+  };
+  return [words[verdicts.fast], ...successWords(scenario)].join('; ');
+}
+
+function unjudgedWords({ status }: ScenarioResult): string {
+  if (status === 'failed') return 'nothing was judged, because the run failed';
+  if (status === 'interrupted') return 'nothing was judged before the run was interrupted';
+  return 'no thresholds were set';
+}
+
+/** Counts the successes, such as '150 of 200 operations succeeded'. Empty for results of older versions. */
+function successWords({ loads = [], subjects }: ScenarioResult): string[] {
+  const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
+  const { count, words } = refusalsOf(subjects);
+  return loads.length === 0
+    ? []
+    : [`${formatCount(ended - failed - count)} of ${formatCount(ended)} operations succeeded${words}`];
+}
+
+/** Counts the operations that ended without an error but were refused. `words` is '', or a text such as ', 12 aborted'. */
+function refusalsOf(subjects: ScenarioResult['subjects'] = []): { readonly count: number; readonly words: string } {
+  const all = subjects.flatMap(({ periods }) => periods.flatMap(({ refused }) => refused ?? []));
+  const byWord = Map.groupBy(all, ({ code }) => (code === ABORTED ? 'aborted' : 'refused'));
+  const parts = [...byWord].map(([word, own]) => `, ${formatCount(sum(own, ({ count }) => count))} ${word}`);
+  return { count: sum(all, ({ count }) => count), words: parts.join('') };
+}
+
+function correctWords(scenario: ScenarioResult): string {
+  const { checks, checked, verdicts } = scenario;
+  // Leave out the checks of the nodes' own events, except in results of older versions, which counted those as correctness.
+  const own = checked === undefined ? checks : checks.filter((check) => !isAboutNodes(check));
+  if (verdicts.correct === 'unchecked')
+    return checked === undefined || checked.of === 0
+      ? 'the scenario has no checker'
+      : [
+          ...ownCheckWords(scenario),
+          `there is no consistency checker for these workloads: 0 of ${formatCount(checked.of)} operations checked`,
+        ].join('; ');
+  const decisive = own.filter(({ verdict }) => verdict === verdicts.correct);
+  const names = nameOfChecks(decisive);
+  const reasons = decisive.flatMap(({ reason }) => reason ?? []).join('; ');
+  const most = Math.max(0, ...decisive.map(({ operations }) => operations));
+  const evidence = checked === undefined ? [] : [checkedWords(checked, scenario.subjects) + historyWords(scenario, checked)];
+  const words = {
+    valid: checked === undefined ? `${names} of ${formatCount(most)} operations` : names,
+    violated: `the system broke its promise: ${names}`,
+    unknown: `could not be decided: ${reasons || names || 'too few operations succeeded'}`,
+  };
+  return [words[verdicts.correct], ...decisive.flatMap(promiseWords), ...evidence].join('; ');
+}
+
+/**
+ * Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has that option.
+ */
+function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioResult): string[] {
+  const options = configuration['loads'] as Record<string, { workload?: { isChecked?: boolean } }> | undefined;
+  const judged = loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
+  if (judged.length === 0) return [];
+  const isWrong = ({ load, code }: Failure) => code === CHECK_FAILED && judged.some((each) => each.load === load);
+  const wrong = sum(failures.filter(isWrong), ({ count }) => count);
+  const right = sum(judged, ({ ok }) => ok);
+  return [
+    wrong > 0
+      ? `check found ${formatCount(wrong)} wrong responses`
+      : `check found nothing wrong in ${formatCount(right)} responses`,
+  ];
+}
+
+/**
+ * For a violation, adds the number of operations in the whole history. The violation's explanation quotes that number. It is
+ * larger than the load's number of operations, because it includes the final reads.
+ */
+function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOperations): string {
+  const sizes = new Map<string, number>();
+  for (const { workload, operations } of checks)
+    if (workload !== undefined) sizes.set(workload, Math.max(sizes.get(workload) ?? 0, operations));
+  const all = sum(sizes.values());
+  return verdicts.correct === 'violated' && all > checked.operations
+    ? `; ${formatCount(all)} with those outside the load, such as final reads`
+    : '';
+}
+
+/** Says how much was checked, such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. */
+export function checkedWords({ operations, of, succeeded }: CheckedOperations, subjects?: ScenarioResult['subjects']): string {
+  const share = operations === of ? `all ${formatCount(of)}` : `${formatCount(operations)} of ${formatCount(of)}`;
+  const { count, words } = refusalsOf(subjects);
+  return `${share} operations checked, ${formatCount(succeeded - count)} of them succeeded${words}`;
+}
+
+function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
+  const own = checks.filter(isAboutNodes);
+  const events = sum(own, ({ operations }) => operations);
+  if (nodes === 'valid')
+    return [`they kept Raft's invariants in ${formatCount(events)} events`, ...own.flatMap(databaseWords)].join('; ');
+  const reasons = own.flatMap(({ reason }) => reason ?? []).join('; ');
+  return nodes === 'violated'
+    ? `they broke Raft's invariants${reasons && `: ${reasons}`}`
+    : reasons || 'they reported too few events';
+}
+
+/** Says how many of the nodes' databases were compared. Empty for a single node, and for results of older versions. */
+function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string[] {
+  if (compared === undefined || nodes < 2) return [];
+  return [compared === 0 ? 'their databases were not compared' : `the databases of ${compared} of ${nodes} were compared`];
+}
+
+function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string {
+  if (diagnosis !== undefined) return diagnosis.summary;
+  // The rest of this function is for results of older versions, which have no diagnosis.
+  const slowest = traces?.list.filter(({ keptFor }) => keptFor.includes('slowest')) ?? [];
+  if (verdicts.explained === 'complete')
+    return `timeline, fault windows and complete traces of ${formatCount(slowest.filter(({ missing }) => missing === undefined).length)} of the slowest requests`;
+  const lost = traces === undefined ? 0 : traces.spansLost + traces.spansDropped;
+  if (lost > 0) return `${formatCount(lost)} spans were lost: ${traces?.lostBecause ?? 'more arrived than there was room for'}`;
+  const [unexplained] = traces === undefined ? [] : unexplainedPaths(traces);
+  if (unexplained !== undefined) {
+    const { load, phase, bucket, shares } = unexplained;
+    const other = shares.find(({ part }) => part === 'other')?.share ?? 0;
+    const where = bucket === 'p99' ? 'at p99' : 'of the slowest requests';
+    return `${formatPercent(other)} of the time ${where} of ${load} (${phase}) is unexplained: the system sends no spans for it`;
+  }
+  const missing = slowest.flatMap((trace) => trace.missing ?? []);
+  return missing.length === 0
+    ? 'timeline and fault windows; no traces of the slowest requests'
+    : `timeline and fault windows; the traces of the slowest requests are incomplete: ${missing.at(-1)}`;
+}
+
+const CHANGED: Record<Verdicts['changed'], string> = {
+  unchecked: 'not compared with another commit',
+  same: 'no slower and no faster than the commit it was compared with',
+  faster: 'faster than the commit it was compared with',
+  slower: 'slower than the commit it was compared with',
+  inconclusive: 'the measurement was too noisy to say',
+  incomparable: 'the other result comes from another machine or another schema',
+};
