@@ -1,8 +1,8 @@
 // `npm run check:stack` checks Grafana and Jaeger after a run of leader-crash on
 // docker-compose.yml.
 
-import { findRun } from '../src/harness/result/find.ts';
-import { readRun } from '../src/harness/result/files.ts';
+import { findRun } from '../src/harness/result/storage/find.ts';
+import { readRun } from '../src/harness/result/storage/files.ts';
 import { systemClock } from '../src/runtime/clock.ts';
 import { Grafana } from './grafana-api.ts';
 import { checkStack } from './stack-checks.ts';

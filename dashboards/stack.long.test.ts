@@ -9,7 +9,7 @@ import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePortRow } from '../src/cli/testing/free-port-row.ts';
 import { start } from '../src/cli/testing/windtunnel.ts';
-import { readRun } from '../src/harness/result/files.ts';
+import { readRun } from '../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../src/harness/result/schema.ts';
 import { portsFrom, type Stack } from '../src/harness/observe/stack/stack.ts';
 import { systemClock } from '../src/runtime/clock.ts';

@@ -5,7 +5,7 @@ import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
-import { LatencyHistogram } from '../../src/harness/result/histogram.ts';
+import { LatencyHistogram } from '../../src/harness/result/statistics/histogram.ts';
 import { known } from '../../src/runtime/assert.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import type { Measurement } from './result.ts';

@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runLoads } from '../../src/harness/load/users/run-loads.ts';
-import { LatencyHistogram } from '../../src/harness/result/histogram.ts';
+import { LatencyHistogram } from '../../src/harness/result/statistics/histogram.ts';
 import { etcd, reference, type System } from '../../src/harness/scenario/scenario.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
 import type { RunningSystem } from '../../src/harness/systems/running-system.ts';

@@ -4,7 +4,7 @@
 import { Client, type Dispatcher, Pool } from 'undici';
 import { Alarms } from '../../src/runtime/alarms.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { LatencyHistogram } from '../../src/harness/result/histogram.ts';
+import { LatencyHistogram } from '../../src/harness/result/statistics/histogram.ts';
 import { OPEN_CONNECTIONS } from './peers.ts';
 import type { Measurement } from './result.ts';
 

@@ -5,7 +5,7 @@ import { faultKinds } from '../harness/faults/kinds/registry.ts';
 import { hang, styleOf } from '../harness/report/text/layout/text.ts';
 import { workloadKinds } from '../harness/workloads/registry.ts';
 import { systemKinds } from '../harness/systems/registry.ts';
-import type { Descriptor } from '../harness/result/options/options.ts';
+import type { Descriptor } from '../harness/options/options.ts';
 import type { ListOptions } from './scenario-list.ts';
 
 /** Returns the list as text that begins with an empty line and ends in a newline. */

@@ -24,7 +24,7 @@ import { RequestLog } from '../harness/load/statistics/request-log.ts';
 import { runScenario } from '../harness/run/run.ts';
 import { failedResult } from '../harness/run/scenario-result.ts';
 import type { TraceOptions } from '../harness/run/run-traces.ts';
-import { ScenarioError } from '../harness/result/options/options.ts';
+import { ScenarioError } from '../harness/options/options.ts';
 import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { codeProblems } from '../harness/run/error-codes.ts';
 import { checkDestination } from '../telemetry/destination-check.ts';

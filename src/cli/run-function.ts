@@ -12,7 +12,7 @@ import { didYouMean } from '../runtime/did-you-mean.ts';
 import type { Duration } from '../runtime/duration.ts';
 import { entryPoint } from '../runtime/entry-point.ts';
 import { EXIT } from '../runtime/exit-code.ts';
-import { readRun } from '../harness/result/files.ts';
+import { readRun } from '../harness/result/storage/files.ts';
 import type { Run, ScenarioResult } from '../harness/result/schema.ts';
 import { startChildRun } from '../harness/run/child-run.ts';
 import type { Scenario, System } from '../harness/scenario/scenario.ts';

@@ -7,7 +7,7 @@ import { parseDuration } from '../runtime/duration.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
 import { freshSeed } from '../runtime/random.ts';
-import { ScenarioError } from '../harness/result/options/options.ts';
+import { ScenarioError } from '../harness/options/options.ts';
 import { json } from '../harness/report/formats/json.ts';
 import { receiveOrder } from '../harness/run/serve-order.ts';
 import { acceptScenario, loadScenarios } from '../harness/scenario/discover.ts';

@@ -9,8 +9,8 @@ import { errorMessage } from '../runtime/error-message.ts';
 import { exitOf } from '../harness/report/text/verdict/exit.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { captureEnvironment } from '../harness/result/environment.ts';
-import { createResultFolder, resultId, RUN_FILE, writeRun } from '../harness/result/files.ts';
-import { layOut } from '../harness/result/layout.ts';
+import { createResultFolder, resultId, RUN_FILE, writeRun } from '../harness/result/storage/files.ts';
+import { layOut } from '../harness/result/storage/layout.ts';
 import {
   type Microbenchmark,
   type ObserverCost,
@@ -19,7 +19,7 @@ import {
   SCHEMA_VERSION,
   type ScenarioResult,
 } from '../harness/result/schema.ts';
-import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/secrets.ts';
+import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/storage/secrets.ts';
 import { decide } from '../harness/verdict/decide.ts';
 import { makeReport } from './reports.ts';
 

@@ -3,7 +3,7 @@
 import { formatDuration } from '../runtime/duration.ts';
 import { sum } from '../runtime/sum.ts';
 import { listScenarios, loadScenarios } from '../harness/scenario/discover.ts';
-import { ScenarioError } from '../harness/result/options/options.ts';
+import { ScenarioError } from '../harness/options/options.ts';
 import { needsFaultControl, needsLinks, needsSimulatedDisks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { workloadKind } from '../harness/workloads/registry.ts';
 import { factsOf as systemFacts } from '../harness/systems/registry.ts';

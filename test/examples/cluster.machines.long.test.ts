@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test, type TestContext } from 'vitest';
 import { start } from '../../src/cli/testing/windtunnel.ts';
-import { readRun } from '../../src/harness/result/files.ts';
+import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 import { BRIDGE_AND_VETH } from '../../src/harness/systems/network/private-network.ts';

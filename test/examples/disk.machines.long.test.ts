@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, type TestContext, test } from 'vitest';
 import { start } from '../../src/cli/testing/windtunnel.ts';
-import { readRun } from '../../src/harness/result/files.ts';
+import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { FUSE } from '../../src/harness/systems/disk/mechanism.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';

@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { start } from '../../src/cli/testing/windtunnel.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
-import { readRun } from '../../src/harness/result/files.ts';
+import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 
 const EXAMPLES = resolve(import.meta.dirname, '../../examples');

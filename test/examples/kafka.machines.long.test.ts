@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, test, type TestContext } from 'vitest';
 import { start } from '../../src/cli/testing/windtunnel.ts';
 import { readOperations } from '../../src/harness/check/own-checks.ts';
-import { readRun } from '../../src/harness/result/files.ts';
+import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { BRIDGE_AND_VETH } from '../../src/harness/systems/network/private-network.ts';
 import { atNight } from '../../src/runtime/testing/loud-skips.ts';

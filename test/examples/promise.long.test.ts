@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, expect, test, type TestContext } from 'vitest';
 import { start } from '../../src/cli/testing/windtunnel.ts';
 import { checkFile } from '../../src/harness/check/check-file.ts';
-import { readRun } from '../../src/harness/result/files.ts';
+import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { CheckResult, ScenarioResult } from '../../src/harness/result/schema.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start } from '../../src/cli/testing/windtunnel.ts';
-import { type Resilience, resilienceSchema } from '../../src/harness/result/resilience.ts';
+import { type Resilience, resilienceSchema } from '../../src/harness/result/documents/resilience.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 import { isNightly } from '../../src/runtime/testing/nightly.ts';
 import { atNight, needing } from '../../src/runtime/testing/loud-skips.ts';

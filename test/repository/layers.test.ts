@@ -9,7 +9,9 @@ const ROOT = resolve(import.meta.dirname, '../..');
 
 /** The folders of `src/harness`, from the top down. */
 const HARNESS =
-  'gate explore run report benchmarks verdict observe load check scenario faults workloads systems history result'.split(' ');
+  'gate explore run report benchmarks verdict observe load check scenario faults workloads systems history result options'.split(
+    ' ',
+  );
 
 /** All layers from the top down. Folders in the same row do not import each other. */
 const LAYERS: readonly (readonly string[])[] = [

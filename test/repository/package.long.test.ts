@@ -23,7 +23,7 @@ import { freePortRow } from '../../src/cli/testing/free-port-row.ts';
 import { followTutorial } from './testing/tutorial.ts';
 import { BLOCKS, PROJECT, USE } from './testing/users-project.ts';
 import { start } from '../../src/cli/testing/windtunnel.ts';
-import { gateSchema } from '../../src/harness/result/gate.ts';
+import { gateSchema } from '../../src/harness/result/documents/gate.ts';
 import { atNight } from '../../src/runtime/testing/loud-skips.ts';
 import { nightly } from '../../src/runtime/testing/nightly.ts';
 

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT, readRepositoryFile } from './testing/pages.ts';
-import { readRun } from '../../src/harness/result/files.ts';
+import { readRun } from '../../src/harness/result/storage/files.ts';
 
 const readme = readRepositoryFile('README.md');
 

@@ -8,9 +8,9 @@ import { GatedRepository } from '../../src/harness/gate/testing/gated-repository
 import { measureProject } from '../../src/harness/benchmarks/micro/project.ts';
 import { Project } from '../../src/harness/benchmarks/micro/testing/project.ts';
 import { RENAMED_BENCHMARKS } from '../../src/harness/benchmarks/micro/testing/renamed-benchmarks.ts';
-import type { Comparison } from '../../src/harness/result/comparison.ts';
+import type { Comparison } from '../../src/harness/result/documents/comparison.ts';
 import type { Run } from '../../src/harness/result/schema.ts';
-import type { Trends } from '../../src/harness/result/trends.ts';
+import type { Trends } from '../../src/harness/result/documents/trends.ts';
 
 const stored = (release: string, file = 'run.json'): string =>
   resolve(import.meta.dirname, '../../releases', release, 'ids', file);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { readRun } from '../../harness/result/files.ts';
+import { readRun } from '../../harness/result/storage/files.ts';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { makeCertificates } from '../../reference/rpc/certificates.ts';

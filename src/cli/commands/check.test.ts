@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { MODELS } from '../../harness/history/event.ts';
-import { checkedHistorySchema } from '../../harness/result/checked-history.ts';
+import { checkedHistorySchema } from '../../harness/result/documents/checked-history.ts';
 import { check } from './check.ts';
 import { parseInvocation } from '../command.ts';
 

@@ -20,7 +20,7 @@ import { parseJson } from '../../harness/history/json.ts';
 import { CONSISTENCIES, CONSISTENCY_NAMES, consistencyNamed } from '../../harness/history/promises.ts';
 import { STANDARD_INPUT } from '../../harness/history/source.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { CheckedHistory } from '../../harness/result/checked-history.ts';
+import type { CheckedHistory } from '../../harness/result/documents/checked-history.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';
@@ -128,7 +128,7 @@ function valueOf(written: string): unknown {
 async function historiesOf(word: string): Promise<string[]> {
   let path = word;
   if (basename(word) === 'latest' && !existsSync(word)) {
-    const { findRun } = await import('../../harness/result/find.ts');
+    const { findRun } = await import('../../harness/result/storage/find.ts');
     path = shortPath(dirname(await findRun(word, resultsFolder(), { clock: systemClock })));
   }
   // Skip run.json, which every result folder has, including folders without histories.

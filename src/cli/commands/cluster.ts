@@ -1,6 +1,6 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
-import { writeWhole } from '../../harness/result/whole-file.ts';
+import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { formatBytes } from '../../runtime/numbers.ts';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';

@@ -3,8 +3,8 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, truncateS
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { comparisonSchema } from '../../harness/result/comparison.ts';
-import { writeRun } from '../../harness/result/files.ts';
+import { comparisonSchema } from '../../harness/result/documents/comparison.ts';
+import { writeRun } from '../../harness/result/storage/files.ts';
 import type { Run } from '../../harness/result/schema.ts';
 import { sampleRun } from '../../harness/result/testing/sample-run.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';

@@ -8,7 +8,7 @@ import { known } from '../../runtime/assert.ts';
 import { abandonedFolders } from '../../runtime/temporary-folder.ts';
 import { GatedRepository, type GatedSuite } from '../../harness/gate/testing/gated-repository.ts';
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
-import { type Gate, gateSchema } from '../../harness/result/gate.ts';
+import { type Gate, gateSchema } from '../../harness/result/documents/gate.ts';
 import { start } from '../testing/windtunnel.ts';
 import { atNight } from '../../runtime/testing/loud-skips.ts';
 

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { writeRun } from '../../harness/result/files.ts';
+import { writeRun } from '../../harness/result/storage/files.ts';
 import { sampleRun } from '../../harness/result/testing/sample-run.ts';
-import { trendsSchema } from '../../harness/result/trends.ts';
+import { trendsSchema } from '../../harness/result/documents/trends.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';
 
 // Twelve days. On the seventh, a benchmark became slower. Three files cannot be read.

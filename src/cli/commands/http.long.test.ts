@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readRun } from '../../harness/result/files.ts';
+import { readRun } from '../../harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../harness/result/schema.ts';
 import { start } from '../testing/windtunnel.ts';
 

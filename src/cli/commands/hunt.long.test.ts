@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { huntSchema } from '../../harness/result/hunt.ts';
+import { huntSchema } from '../../harness/result/documents/hunt.ts';
 import { scenarioFolder } from '../testing/scenario-folder.ts';
 
 const folder = scenarioFolder('hunt');

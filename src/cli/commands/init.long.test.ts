@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readRun } from '../../harness/result/files.ts';
+import { readRun } from '../../harness/result/storage/files.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { uncomment } from '../testing/uncomment.ts';
 import { start } from '../testing/windtunnel.ts';

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readRun } from '../../harness/result/files.ts';
-import { findRun } from '../../harness/result/find.ts';
+import { readRun } from '../../harness/result/storage/files.ts';
+import { findRun } from '../../harness/result/storage/find.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { start } from '../testing/windtunnel.ts';
 

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readRun, writeRun } from '../../harness/result/files.ts';
+import { readRun, writeRun } from '../../harness/result/storage/files.ts';
 import { sampleRun } from '../../harness/result/testing/sample-run.ts';
 import { start, windtunnelHere } from '../testing/windtunnel.ts';
 

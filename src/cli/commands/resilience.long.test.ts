@@ -3,7 +3,7 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { resilienceSchema } from '../../harness/result/resilience.ts';
+import { resilienceSchema } from '../../harness/result/documents/resilience.ts';
 import { tryMechanisms } from '../../harness/systems/namespaces/mechanisms.ts';
 import { PACKET_MECHANISMS } from '../../harness/systems/network/packet-mechanisms.ts';
 import { nightly } from '../../runtime/testing/nightly.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Resilience } from '../../harness/result/resilience.ts';
+import type { Resilience } from '../../harness/result/documents/resilience.ts';
 import { scenarioFolder } from '../testing/scenario-folder.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RULE } from '../../harness/benchmarks/compare/gate-validation.ts';
-import type { Validation } from '../../harness/result/gate-validation.ts';
+import type { Validation } from '../../harness/result/documents/gate-validation.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';
 
 const RECORDED = resolve(import.meta.dirname, '../../../results/gate-validation');

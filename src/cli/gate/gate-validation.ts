@@ -12,9 +12,9 @@ import { readValidations, validateGate } from '../../harness/gate/validation/val
 import { EXIT } from '../../runtime/exit-code.ts';
 import { renderValidation } from '../../harness/report/text/gate/validation-text.ts';
 import { git } from '../../harness/result/environment.ts';
-import { resultId } from '../../harness/result/files.ts';
-import type { Validation } from '../../harness/result/gate-validation.ts';
-import { writeWhole } from '../../harness/result/whole-file.ts';
+import { resultId } from '../../harness/result/storage/files.ts';
+import type { Validation } from '../../harness/result/documents/gate-validation.ts';
+import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { runInstructionsValidation } from './instructions-validation.ts';
 import { catchInterrupts } from '../interrupt.ts';

@@ -11,10 +11,13 @@ import { judgeInstructions } from '../../harness/benchmarks/compare/instructions
 import { CORPUS_NAMES, validateInstructions } from '../../harness/gate/validation/instructions-validation.ts';
 import { renderCountingTries } from '../../harness/report/text/gate/instructions-validation-text.ts';
 import { plainDeep } from '../../harness/report/text/layout/text.ts';
-import { readChecked } from '../../harness/result/checked-json.ts';
-import { resultId } from '../../harness/result/files.ts';
-import { type InstructionsValidation, instructionsValidationSchema } from '../../harness/result/instructions-validation.ts';
-import { writeWhole } from '../../harness/result/whole-file.ts';
+import { readChecked } from '../../harness/result/storage/checked-json.ts';
+import { resultId } from '../../harness/result/storage/files.ts';
+import {
+  type InstructionsValidation,
+  instructionsValidationSchema,
+} from '../../harness/result/documents/instructions-validation.ts';
+import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';

@@ -2,7 +2,7 @@
 
 import { executors } from '../../harness/workloads/executors/registry.ts';
 import { faultKinds } from '../../harness/faults/kinds/registry.ts';
-import type { Descriptor } from '../../harness/result/options/options.ts';
+import type { Descriptor } from '../../harness/options/options.ts';
 import { workloadKinds } from '../../harness/workloads/registry.ts';
 import { wrap } from '../../harness/report/text/layout/text.ts';
 import { systemKinds } from '../../harness/systems/registry.ts';

@@ -11,7 +11,7 @@ import { join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
-import { commandWithoutSecrets } from '../../harness/result/secrets.ts';
+import { commandWithoutSecrets } from '../../harness/result/storage/secrets.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { sendOnce } from '../../harness/workloads/testing/servers.ts';
 import { parseInvocation } from '../command.ts';

@@ -19,9 +19,14 @@ import type { ReportContext } from '../../harness/report/formats/reporter.ts';
 import { commandLine } from '../../harness/report/text/verdict/next-steps.ts';
 import { wrap } from '../../harness/report/text/layout/text.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
-import { createResultFolder, resultId } from '../../harness/result/files.ts';
-import { type Resilience, RESILIENCE_FILE, RESILIENCE_FOLDER, RESILIENCE_VERSION } from '../../harness/result/resilience.ts';
-import { writeWhole } from '../../harness/result/whole-file.ts';
+import { createResultFolder, resultId } from '../../harness/result/storage/files.ts';
+import {
+  type Resilience,
+  RESILIENCE_FILE,
+  RESILIENCE_FOLDER,
+  RESILIENCE_VERSION,
+} from '../../harness/result/documents/resilience.ts';
+import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { shortPath } from '../folders.ts';

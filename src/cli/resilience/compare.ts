@@ -7,9 +7,9 @@ import { compareResilience } from '../../harness/explore/resilience/compare.ts';
 import { COMMENT, renderMarkdown } from '../../harness/report/formats/markdown-renderer.ts';
 import { resilienceComparisonBlocks } from '../../harness/report/text/blocks/resilience.ts';
 import { renderForTerminal } from '../../harness/report/text/layout/terminal-renderer.ts';
-import { readChecked } from '../../harness/result/checked-json.ts';
-import { findRun } from '../../harness/result/find.ts';
-import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../../harness/result/resilience.ts';
+import { readChecked } from '../../harness/result/storage/checked-json.ts';
+import { findRun } from '../../harness/result/storage/find.ts';
+import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../../harness/result/documents/resilience.ts';
 import { flag, type Invocation, text, UsageError } from '../command.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 

@@ -7,9 +7,9 @@ import { WEAKNESS_DETECTORS } from '../../harness/explore/resilience/detectors/r
 import type { Selections } from '../../harness/explore/resilience/resilience.ts';
 import { parseSelector } from '../../harness/explore/resilience/selector.ts';
 import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
-import { ScenarioError } from '../../harness/result/options/options.ts';
-import { FAILURES } from '../../harness/result/resilience.ts';
-import { rememberSecretsOf } from '../../harness/result/secrets.ts';
+import { ScenarioError } from '../../harness/options/options.ts';
+import { FAILURES } from '../../harness/result/documents/resilience.ts';
+import { rememberSecretsOf } from '../../harness/result/storage/secrets.ts';
 import { acceptScenario, loadScenarios, scenarioIn } from '../../harness/scenario/discover.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { secretOptions, type ValidScenario } from '../../harness/scenario/valid-scenario.ts';

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, vi } from 'vitest';
-import { readRun } from '../../harness/result/files.ts';
+import { readRun } from '../../harness/result/storage/files.ts';
 import type { Run } from '../../harness/result/schema.ts';
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
 import { type Running, start } from './windtunnel.ts';

@@ -2,7 +2,7 @@
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { formatDuration } from '../../runtime/duration.ts';
-import type { CheckedHistory } from '../result/checked-history.ts';
+import type { CheckedHistory } from '../result/documents/checked-history.ts';
 import type { CheckedFile, CheckFileOptions } from './check-file.ts';
 import { checkFile } from './check-file.ts';
 import { refusalOf, reportOf } from './output/report.ts';

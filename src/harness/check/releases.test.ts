@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { checkedHistorySchema } from '../result/checked-history.ts';
+import { checkedHistorySchema } from '../result/documents/checked-history.ts';
 import { judge } from './judge.ts';
 
 const FOLDER = join(import.meta.dirname, 'testdata');

@@ -1,6 +1,6 @@
 // Defines the result of a checker.
 
-import type { ViolationPicture } from '../result/checked-history.ts';
+import type { ViolationPicture } from '../result/documents/checked-history.ts';
 import { describeValue } from './models/model.ts';
 import type { Operation } from './operation.ts';
 import { lineOf } from './output/operation-line.ts';

@@ -3,7 +3,7 @@
 import type { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
 import type { Direction } from '../systems/links/rule.ts';
-import type { OptionsInput } from '../result/options/options.ts';
+import type { OptionsInput } from '../options/options.ts';
 import type { Casualty } from '../result/schema.ts';
 import type { Evidence } from './proofs/evidence.ts';
 import type { Leaders } from './proofs/leaders.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, oneOf, options, positive, trueOrFalse } from '../result/options/options.ts';
+import { duration, oneOf, options, positive, trueOrFalse } from '../options/options.ts';
 import type { FaultKind, UntimedFault, ValidFault } from './fault-kind.ts';
 import { faultKind, faultKinds } from './kinds/registry.ts';
 import type { Member } from '../systems/running-system.ts';

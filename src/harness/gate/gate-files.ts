@@ -4,11 +4,11 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../runtime/assert.ts';
 import { renderGateMarkdown } from '../report/formats/gate-markdown.ts';
-import { readChecked } from '../result/checked-json.ts';
-import { createResultFolder } from '../result/files.ts';
-import { type Gate, GATE_FILE, gateSchema, storedGateSchema } from '../result/gate.ts';
-import { layOut } from '../result/layout.ts';
-import { writeWhole } from '../result/whole-file.ts';
+import { readChecked } from '../result/storage/checked-json.ts';
+import { createResultFolder } from '../result/storage/files.ts';
+import { type Gate, GATE_FILE, gateSchema, storedGateSchema } from '../result/documents/gate.ts';
+import { layOut } from '../result/storage/layout.ts';
+import { writeWhole } from '../result/storage/whole-file.ts';
 import type { GateOutcome } from './gate.ts';
 
 /** Writes each file atomically. The id of the returned gate is the name of its folder. */

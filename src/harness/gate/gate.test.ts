@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { GateSubject } from '../result/gate.ts';
+import type { GateSubject } from '../result/documents/gate.ts';
 import type { Contest } from './rounds/contest.ts';
 import { budgetFor, doubtIfDiluted, gateExit, subjectsOf } from './gate.ts';
 import type { Series } from './rounds/play-rounds.ts';

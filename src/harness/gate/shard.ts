@@ -2,7 +2,7 @@
 // and a new benchmark moves no other benchmark to another shard.
 
 import { hash } from 'node:crypto';
-import type { Gate } from '../result/gate.ts';
+import type { Gate } from '../result/documents/gate.ts';
 
 export type Shard = NonNullable<Gate['shard']>;
 

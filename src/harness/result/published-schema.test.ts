@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
-import { writeRun } from './files.ts';
+import { writeRun } from './storage/files.ts';
 import { jsonSchemaOf, PUBLISHED } from './testing/json-schema.ts';
 import { sampleRun } from './testing/sample-run.ts';
 

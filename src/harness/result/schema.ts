@@ -2,34 +2,34 @@
 // results/schema.json, and of the check of every file that is written or read.
 
 import { z } from 'zod';
-import { casualty, faultWindow, roleChange, simulatedDisks, skippedFault } from './faults.ts';
+import { casualty, faultWindow, roleChange, simulatedDisks, skippedFault } from './parts/faults.ts';
 import { count, ms, outcome, phase, timestamp } from './fields.ts';
-import { diagnosis } from './findings.ts';
-import { instrument } from './instrument.ts';
-import { checkResult, checkedOperations, thresholdResult } from './judgements.ts';
-import { saturation, steadiness, warmUp } from './load-course.ts';
-import { environment, yardstick } from './machine.ts';
-import { memberFields, memberMetric } from './members.ts';
-import { microbenchmark } from './microbenchmarks.ts';
-import { observerCost } from './observer-cost.ts';
-import { operationTimelines } from './operation-timelines.ts';
-import { failure, headline, loadResult, networkResult, second, statistic } from './operations.ts';
-import { ownMetric, streamResult } from './own-metrics.ts';
-import { reason } from './reasons.ts';
-import { subject } from './subjects.ts';
-import { scenarioTraces } from './traces.ts';
+import { diagnosis } from './parts/findings.ts';
+import { instrument } from './parts/instrument.ts';
+import { checkResult, checkedOperations, thresholdResult } from './parts/judgements.ts';
+import { saturation, steadiness, warmUp } from './parts/load-course.ts';
+import { environment, yardstick } from './parts/machine.ts';
+import { memberFields, memberMetric } from './parts/members.ts';
+import { microbenchmark } from './parts/microbenchmarks.ts';
+import { observerCost } from './parts/observer-cost.ts';
+import { operationTimelines } from './parts/operation-timelines.ts';
+import { failure, headline, loadResult, networkResult, second, statistic } from './parts/operations.ts';
+import { ownMetric, streamResult } from './parts/own-metrics.ts';
+import { reason } from './parts/reasons.ts';
+import { subject } from './parts/subjects.ts';
+import { scenarioTraces } from './parts/traces.ts';
 
 // Re-exports the types of a result's parts, so that other modules need to import only this file.
-export type { FaultWindow, Casualty, SimulatedDisksResult, SkippedFault, RoleChange } from './faults.ts';
+export type { FaultWindow, Casualty, SimulatedDisksResult, SkippedFault, RoleChange } from './parts/faults.ts';
 export { PHASES, type Phase, type Outcome } from './fields.ts';
-export type { GeneratorMoment, GeneratorInstrument, AgentResult, Instrument } from './instrument.ts';
-export type { CheckResult, CheckedOperations, ThresholdResult } from './judgements.ts';
-export type { WarmUp, Steadiness, Saturation } from './load-course.ts';
-export { environment, type Environment, type Speed, type Yardstick } from './machine.ts';
-export type { MemberMetric } from './members.ts';
-export type { ThreadUse, Microbenchmark } from './microbenchmarks.ts';
-export { OBSERVERS, type Observer, OBSERVER_WORDS, type RatioEstimate, type ObserverCost } from './observer-cost.ts';
-export type { Latency, Statistic, Second, Headline, LoadResult, NetworkResult, Failure } from './operations.ts';
+export type { GeneratorMoment, GeneratorInstrument, AgentResult, Instrument } from './parts/instrument.ts';
+export type { CheckResult, CheckedOperations, ThresholdResult } from './parts/judgements.ts';
+export type { WarmUp, Steadiness, Saturation } from './parts/load-course.ts';
+export { environment, type Environment, type Speed, type Yardstick } from './parts/machine.ts';
+export type { MemberMetric } from './parts/members.ts';
+export type { ThreadUse, Microbenchmark } from './parts/microbenchmarks.ts';
+export { OBSERVERS, type Observer, OBSERVER_WORDS, type RatioEstimate, type ObserverCost } from './parts/observer-cost.ts';
+export type { Latency, Statistic, Second, Headline, LoadResult, NetworkResult, Failure } from './parts/operations.ts';
 export {
   PATH_PARTS,
   type PathPart,
@@ -40,7 +40,7 @@ export {
   type PathShare,
   type FailedPath,
   type ScenarioTraces,
-} from './traces.ts';
+} from './parts/traces.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const SCHEMA_VERSION = 1;

@@ -2,7 +2,7 @@
 
 import { workloadsWithFunctions } from '../scenario/discover.ts';
 import { isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import { problemOfShape } from '../workloads/checked/client-functions.ts';
 import { workloadKind } from '../workloads/registry.ts';
 

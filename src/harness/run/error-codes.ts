@@ -1,8 +1,8 @@
 // Finds error codes in a scenario's thresholds that no operation can have.
 
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { CUT_OFF } from '../result/subjects.ts';
-import { LONGEST } from '../result/text-limits.ts';
+import { CUT_OFF } from '../result/parts/subjects.ts';
+import { LONGEST } from '../result/storage/text-limits.ts';
 import { codesMeantBy } from '../scenario/code-tag.ts';
 import type { Threshold } from '../scenario/thresholds.ts';
 import type { ScenarioData } from '../scenario/valid-scenario.ts';

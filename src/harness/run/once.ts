@@ -9,7 +9,7 @@ import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { connectDrivers, type Drivers } from '../load/generators/connect.ts';
 import { planOf } from '../load/users/plan.ts';
 import { exchangeLines, shownText } from '../report/text/exchange-lines.ts';
-import { rememberSecretsOf } from '../result/secrets.ts';
+import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { secretOptions, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';

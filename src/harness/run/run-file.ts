@@ -4,7 +4,7 @@
 import { readdir, readFile, rename, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
-import { readRun, RUN_FILE } from '../result/files.ts';
+import { readRun, RUN_FILE } from '../result/storage/files.ts';
 import type { Run } from '../result/schema.ts';
 import { windtunnelProgram } from '../systems/members/windtunnel-program.ts';
 import { type ChildOutcome, startChildRun } from './child-run.ts';

@@ -20,7 +20,7 @@ import { checkClientSources } from './client-check.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
 import { failingCasualties } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
-import { rememberSecretsOf } from '../result/secrets.ts';
+import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunMembers } from './run-members.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';

@@ -19,7 +19,7 @@ import { evaluateThresholds, type Knee, type LiveThresholds } from '../load/stat
 import { memberMetrics } from '../observe/metrics/member-charts.ts';
 import { figuresOf, type MemberSeries } from '../observe/metrics/member-metrics.ts';
 import { resourceFiguresOf } from '../observe/resources/resource-figures.ts';
-import type { MemberResources } from '../result/members.ts';
+import type { MemberResources } from '../result/parts/members.ts';
 import { isAboutFailures } from '../result/evidence.ts';
 import type {
   Casualty,
@@ -36,8 +36,8 @@ import type {
   ThresholdResult,
   WarmUp,
 } from '../result/schema.ts';
-import { withoutSecrets } from '../result/secrets.ts';
-import type { Subject } from '../result/subjects.ts';
+import { withoutSecrets } from '../result/storage/secrets.ts';
+import type { Subject } from '../result/parts/subjects.ts';
 import { saturationProblems } from '../load/generators/saturation.ts';
 import { type ResponseMedians, steadinessOf } from '../load/generators/steadiness.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';

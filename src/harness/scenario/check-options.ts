@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { ValidCheck } from '../workloads/checks.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { options, text } from '../result/options/options.ts';
+import { options, text } from '../options/options.ts';
 import type { ScenarioData } from './valid-scenario.ts';
 import { workloadKind } from '../workloads/registry.ts';
 

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { executorOf } from '../workloads/executors/registry.ts';
 import { readLoadFiles, rowProblems } from '../workloads/users/load-files.ts';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import { folderOf, hasFunctions, isChecked, type ScenarioData, type ValidLoad } from './valid-scenario.ts';
 
 export function dataProblems({ loads, module, basedOn }: ScenarioData): string[] {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { listScenarios, loadScenarios } from './discover.ts';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 
 let folder: string;
 

@@ -12,7 +12,7 @@ import { resolved, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { Check } from '../workloads/checks.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { problemsOf, ScenarioError } from '../result/options/options.ts';
+import { problemsOf, ScenarioError } from '../options/options.ts';
 import { bareNumberWarnings } from './bare-numbers.ts';
 import { percentileWarning } from './thresholds.ts';
 import { checkLoadFiles } from './data-consistency.ts';

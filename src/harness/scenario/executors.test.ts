@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import { validateScenario, withOverrides } from './validate.ts';
 import type { ValidScenario } from './valid-scenario.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import { containers, processes, reference, type ReferenceOptions } from './scenario.ts';
 import { validateScenario, withOverrides } from './validate.ts';
 

@@ -1,7 +1,7 @@
 // Chooses among a scenario's loads and changes their size, so that one file serves as a smoke test and as a load test.
 
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import { constantArrivalRate } from '../workloads/executors/constant-arrival-rate.ts';
 import { constantVus } from '../workloads/executors/constant-vus.ts';
 import { executorOf } from '../workloads/executors/registry.ts';

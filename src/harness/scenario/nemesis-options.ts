@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
 import { faultTemplate } from '../faults/fault-options.ts';
 import type { FaultTemplate } from '../faults/kinds/registry.ts';
-import { duration, durationRange, integer, options } from '../result/options/options.ts';
+import { duration, durationRange, integer, options } from '../options/options.ts';
 import type { ValidNemesis } from './valid-scenario.ts';
 
 /** A duration > 0, or a range from which durations are drawn uniformly. */

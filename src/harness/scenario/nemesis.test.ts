@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { consistencyProblems } from './consistency.ts';
 import { faultsOf } from './nemesis.ts';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import type { Fault, FaultTemplate, Nemesis, Scenario } from './scenario.ts';
 import type { ValidScenario } from './valid-scenario.ts';
 import { validateScenario, withOverrides } from './validate.ts';

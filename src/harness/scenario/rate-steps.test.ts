@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import { rateStepsOf } from './rate-steps.ts';
 import { type Load, type Stage, steps } from './loads.ts';
 import { type Saturation } from './scenario.ts';

@@ -1,7 +1,7 @@
 // Types that earlier releases exported, and whose values users may write by hand, for example to test a function. Properties that
 // were added later are optional in these types. A function written inside a scenario gets the full type.
 
-import type { Released } from '../result/options/released.ts';
+import type { Released } from '../options/released.ts';
 import type { ComposeMember as FullComposeMember, ComposeService as FullComposeService } from '../systems/compose/options.ts';
 import type { ContainerService as FullContainerService } from '../systems/containers/options.ts';
 import type { ProcessMember as FullProcessMember, Service as FullService } from '../systems/processes/options.ts';

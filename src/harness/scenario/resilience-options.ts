@@ -1,7 +1,7 @@
 // The scenario's option `resilience`, which only `windtunnel resilience` reads.
 
 import { z } from 'zod';
-import { options, text } from '../result/options/options.ts';
+import { options, text } from '../options/options.ts';
 
 export interface ResilienceOptions {
   /** Dependencies without which operations must still succeed: 'cache' for all operations, or 'cache=GET /price' for one. */

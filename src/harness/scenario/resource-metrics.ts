@@ -1,6 +1,6 @@
 // Threshold metrics for the resource usage of members.
 
-import type { MemberFigure } from '../result/members.ts';
+import type { MemberFigure } from '../result/parts/members.ts';
 
 const OUTSIDE = "/proc, the Docker engine, or the member's process_* metrics";
 const RUNTIME = "the metrics of the member's runtime, which it must serve or send";

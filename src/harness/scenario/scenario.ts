@@ -19,7 +19,7 @@ export { defineExecutor, type LoadData } from '../workloads/executors/executor-k
 export type { Executor, ExecutorContext, User } from '../workloads/executors/executor.ts';
 export { defineFault } from '../faults/fault-kind.ts';
 // Schema helpers for the options of user-defined kinds.
-export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from '../result/options/options.ts';
+export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from '../options/options.ts';
 export type { Evidence } from '../faults/proofs/evidence.ts';
 export type { BegunFault, FaultContext, FaultDefinition } from '../faults/fault-kind.ts';
 export type { Fault, FaultTemplate } from '../faults/kinds/registry.ts';

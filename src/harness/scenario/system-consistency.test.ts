@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import { etcd, external, reference, type System } from './scenario.ts';
 import { validateScenario, withOverrides } from './validate.ts';
 

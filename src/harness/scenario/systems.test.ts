@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { factsOf, systemKinds } from '../systems/registry.ts';
-import { integer, ScenarioError } from '../result/options/options.ts';
+import { integer, ScenarioError } from '../options/options.ts';
 import {
   containers,
   defineScenario,

@@ -12,7 +12,7 @@ import {
   ScenarioError,
   text,
   trueOrFalse,
-} from '../result/options/options.ts';
+} from '../options/options.ts';
 import { defaultGenerators } from './default-generators.ts';
 import { factsOf, resolved, type System, systemKind, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';

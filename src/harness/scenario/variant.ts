@@ -2,7 +2,7 @@
 
 import type { Fault, FaultTemplate } from '../faults/kinds/registry.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import type { Scenario, Variant } from './scenario.ts';
 
 type Options = Readonly<Record<string, unknown>>;

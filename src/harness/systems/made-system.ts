@@ -1,7 +1,7 @@
 // Defines kinds of systems that expand to another kind, as `procfile` expands to `processes`.
 
 import { z } from 'zod';
-import { type Descriptor, options, type OptionsInput } from '../result/options/options.ts';
+import { type Descriptor, options, type OptionsInput } from '../options/options.ts';
 import type { SystemData } from './system-kind.ts';
 
 export interface MadeContext {

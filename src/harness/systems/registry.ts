@@ -1,7 +1,7 @@
 // The registry of system kinds. To add one, list it here: lists, messages and documents are derived from this list.
 
 import { assert } from '../../runtime/assert.ts';
-import { Kinds, problemsOf, ScenarioError } from '../result/options/options.ts';
+import { Kinds, problemsOf, ScenarioError } from '../options/options.ts';
 import type { ComposeFiles } from './compose/options.ts';
 import type { Containers } from './containers/options.ts';
 import type { External } from './external/options.ts';

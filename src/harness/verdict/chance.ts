@@ -2,7 +2,7 @@
 // some are tried only a few times. Simply comparing each share of failures with a limit would therefore fail healthy systems by
 // chance.
 
-import type { Tally } from '../result/subjects.ts';
+import type { Tally } from '../result/parts/subjects.ts';
 
 /** Maximum probability of a false alarm: that a test reports a failure rate which is really within its limit. */
 const FALSE_ALARM = 0.001;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { exitOf } from '../report/text/verdict/exit.ts';
-import type { OwnMetric } from '../result/own-metrics.ts';
+import type { OwnMetric } from '../result/parts/own-metrics.ts';
 import type { LoadResult, ObserverCost, ScenarioResult } from '../result/schema.ts';
 import { sampleRun } from '../result/testing/sample-run.ts';
 import { findFailedSubject, reasonsFor } from './decide.ts';

@@ -2,9 +2,9 @@
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
-import type { Reason } from '../result/reasons.ts';
+import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
-import { isOperation } from '../result/subjects.ts';
+import { isOperation } from '../result/parts/subjects.ts';
 import { hasTooManyFailures } from './default-thresholds.ts';
 import { doubtfulThresholds } from './doubtful-thresholds.ts';
 import { findLimits } from './limits.ts';

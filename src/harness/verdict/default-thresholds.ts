@@ -3,7 +3,7 @@
 
 import { isAboutFailures } from '../result/evidence.ts';
 import type { LoadResult, ThresholdResult } from '../result/schema.ts';
-import { isOperation, type Period, type Subject, tally } from '../result/subjects.ts';
+import { isOperation, type Period, type Subject, tally } from '../result/parts/subjects.ts';
 import { holds, parseExpression } from '../scenario/thresholds.ts';
 import { baselineLimit, DEFAULT_SHARE, findLimits, isNamed, isPartial, leftToDefaults, type Limit, limitsOn } from './limits.ts';
 

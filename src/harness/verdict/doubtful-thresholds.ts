@@ -1,7 +1,7 @@
 // Finds thresholds that probably do not judge what their author meant.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { Reason } from '../result/reasons.ts';
+import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { type MetricSelector, parseExpression, parseMetric, percentileWarning } from '../scenario/thresholds.ts';
 

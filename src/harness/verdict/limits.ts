@@ -3,7 +3,7 @@
 
 import { countsFailures } from '../result/metric-names.ts';
 import type { Phase, ThresholdResult } from '../result/schema.ts';
-import { isDisturbed, isOperation, type Period, type SubjectId } from '../result/subjects.ts';
+import { isDisturbed, isOperation, type Period, type SubjectId } from '../result/parts/subjects.ts';
 import { codesMeantBy } from '../scenario/code-tag.ts';
 import { holds, parseExpression, parseMetric, type Threshold } from '../scenario/thresholds.ts';
 

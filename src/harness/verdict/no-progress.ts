@@ -3,8 +3,8 @@
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
-import type { ReasonOf } from '../result/reasons.ts';
-import { identify, isDisturbed, type Period, type Subject } from '../result/subjects.ts';
+import type { ReasonOf } from '../result/parts/reasons.ts';
+import { identify, isDisturbed, type Period, type Subject } from '../result/parts/subjects.ts';
 import { allowsAll, isNamed, isPartial, type Limit, limitsOn } from './limits.ts';
 import { canBeJudged, type Faulted } from './recovery-evidence.ts';
 

@@ -2,9 +2,9 @@
 // faults.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { ReasonOf } from '../result/reasons.ts';
+import type { ReasonOf } from '../result/parts/reasons.ts';
 import type { FaultWindow } from '../result/schema.ts';
-import { identify, type Subject, type Tally, tally } from '../result/subjects.ts';
+import { identify, type Subject, type Tally, tally } from '../result/parts/subjects.ts';
 import { canBeJudged, type Faulted, isWorse, lastToEnd, latest, tallyBefore, type Watched } from './recovery-evidence.ts';
 import { withoutUnfinished } from './subject-failures.ts';
 

@@ -2,7 +2,7 @@
 // `unknown-recovery.ts` both use these functions.
 
 import type { FaultWindow, ScenarioResult } from '../result/schema.ts';
-import { isDisturbed, type Period, type Subject, type SubjectId, type Tally, tally } from '../result/subjects.ts';
+import { isDisturbed, type Period, type Subject, type SubjectId, type Tally, tally } from '../result/parts/subjects.ts';
 import { exceeds, hasRisen } from './chance.ts';
 import { DEFAULT_SHARE } from './limits.ts';
 

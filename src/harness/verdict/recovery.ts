@@ -2,8 +2,8 @@
 // must work again. This file selects the subjects and periods to judge. `not-recovered.ts` and `unknown-recovery.ts` have the two
 // rules.
 
-import type { Reason } from '../result/reasons.ts';
-import { isOperation, type Period, type Subject } from '../result/subjects.ts';
+import type { Reason } from '../result/parts/reasons.ts';
+import { isOperation, type Period, type Subject } from '../result/parts/subjects.ts';
 import { isInsideOperation, type Limit, limitsOn, withoutJudged } from './limits.ts';
 import { firstFailure } from './not-recovered.ts';
 import { type Faulted, type Watched, withoutConsequences } from './recovery-evidence.ts';

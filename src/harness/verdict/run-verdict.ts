@@ -1,7 +1,7 @@
 // Decides the exit code of a run from the reasons of its scenarios, and from its other parts.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { Reason } from '../result/reasons.ts';
+import type { Reason } from '../result/parts/reasons.ts';
 import type { Microbenchmark, ObserverCost, Run, ScenarioResult } from '../result/schema.ts';
 import { isWarning, reasonsFor } from './decide.ts';
 

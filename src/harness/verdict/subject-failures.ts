@@ -3,8 +3,8 @@
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
-import type { ReasonOf } from '../result/reasons.ts';
-import { CUT_OFF, identify, isDisturbed, type Period, type Subject, tally } from '../result/subjects.ts';
+import type { ReasonOf } from '../result/parts/reasons.ts';
+import { CUT_OFF, identify, isDisturbed, type Period, type Subject, tally } from '../result/parts/subjects.ts';
 import { exceeds } from './chance.ts';
 import {
   allowsAll,

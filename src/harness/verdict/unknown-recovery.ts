@@ -2,9 +2,9 @@
 // fault.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { Reason } from '../result/reasons.ts';
+import type { Reason } from '../result/parts/reasons.ts';
 import type { FaultWindow } from '../result/schema.ts';
-import { identify, isOperation, type Period, tally } from '../result/subjects.ts';
+import { identify, isOperation, type Period, tally } from '../result/parts/subjects.ts';
 import { isInsideOperation, type Limit, limitsOn, withoutJudged } from './limits.ts';
 import {
   canBeJudged,

@@ -3,7 +3,7 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { cut } from '../result/text-limits.ts';
+import { cut } from '../result/storage/text-limits.ts';
 
 export interface Failure {
   readonly outcome: 'fail' | 'info';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { integer } from '../result/options/options.ts';
+import { integer } from '../options/options.ts';
 import { validateScenario } from '../scenario/validate.ts';
 import { defineWorkload } from './checked/checked-workload.ts';
 import { workloadKinds } from './registry.ts';

@@ -1,6 +1,6 @@
 // The registry of workloads. To add a kind, add it here. Lists, messages and docs are derived from these lists.
 
-import { Kinds } from '../result/options/options.ts';
+import { Kinds } from '../options/options.ts';
 import type { Action } from './action.ts';
 import { append } from './checked/append.ts';
 import { bank } from './checked/bank.ts';

@@ -1,7 +1,7 @@
 // Options and error codes of workloads that send requests.
 
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { aFunction, duration, integer, text } from '../result/options/options.ts';
+import { aFunction, duration, integer, text } from '../options/options.ts';
 import { CHECK_FAILED } from '../result/evidence.ts';
 
 const MAX_CONNECTIONS = 10_000;

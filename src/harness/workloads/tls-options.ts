@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { options, text, trueOrFalse } from '../result/options/options.ts';
+import { options, text, trueOrFalse } from '../options/options.ts';
 
 const pemFile = text('the path of a PEM file').optional();
 

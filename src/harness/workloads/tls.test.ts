@@ -8,7 +8,7 @@ import type { TLSSocket } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { needing } from '../../runtime/testing/loud-skips.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
-import { commandWithoutSecrets, withoutSecrets } from '../result/secrets.ts';
+import { commandWithoutSecrets, withoutSecrets } from '../result/storage/secrets.ts';
 import type { TlsOptions } from './inputs.ts';
 import { sendOnce } from './testing/servers.ts';
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
-import { ScenarioError } from '../result/options/options.ts';
+import { ScenarioError } from '../options/options.ts';
 import type { ValidTls } from './tls-options.ts';
 
 export interface TlsClientOptions {

@@ -4,7 +4,7 @@
 import type { z } from 'zod';
 import type { Random } from '../../runtime/random.ts';
 import type { Store, SystemFacts } from '../systems/system-kind.ts';
-import type { Descriptor } from '../result/options/options.ts';
+import type { Descriptor } from '../options/options.ts';
 import type { Action, NumberedAction, PlainAction } from './action.ts';
 import type { CheckedParts } from './checked/client-operation.ts';
 import type { Driver, DriverContext } from './driver.ts';

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { LatencyHistogram } from '../../../src/harness/result/histogram.ts';
+import { LatencyHistogram } from '../../../src/harness/result/statistics/histogram.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';

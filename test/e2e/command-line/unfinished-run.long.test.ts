@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { EXIT } from '../../../src/runtime/exit-code.ts';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { sleep, systemClock } from '../../../src/runtime/clock.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { loadScenarios } from '../../../src/harness/scenario/discover.ts';
 import { faultsOf } from '../../../src/harness/scenario/nemesis.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';

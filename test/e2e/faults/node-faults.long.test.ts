@@ -4,7 +4,7 @@
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { Fault } from '../../../src/harness/scenario/scenario.ts';
 import { light, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
-import { gateSchema } from '../../../src/harness/result/gate.ts';
+import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 
 function commit(repository: GatedRepository, files: Readonly<Record<string, string>>): void {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { makeProject, PROJECTS } from '../../../bench/foreign/projects.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
-import type { Gate } from '../../../src/harness/result/gate.ts';
+import type { Gate } from '../../../src/harness/result/documents/gate.ts';
 import { isRunning, startTimeOf } from '../../../src/runtime/process-identity.ts';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 

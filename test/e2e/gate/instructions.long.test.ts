@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import { valgrindVersion } from '../../../src/harness/benchmarks/micro/instructions/count.ts';
-import { gateSchema } from '../../../src/harness/result/gate.ts';
+import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
 import { isNightly } from '../../../src/runtime/testing/nightly.ts';
 import { start } from '../../../src/cli/testing/windtunnel.ts';

@@ -16,7 +16,7 @@ import {
   TestNamespace,
 } from '../../../src/harness/systems/kubernetes/testing/cluster/cluster.ts';
 import { writeTree } from '../../../src/harness/systems/packaging/testing/project.ts';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { makeTemporaryFolder } from '../../../src/runtime/temporary-folder.ts';
 import { atNight } from '../../../src/runtime/testing/loud-skips.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
 
 const PROTO = resolve(import.meta.dirname, '../../../src/reference/rpc/query.proto');

@@ -7,7 +7,7 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
 import { known } from '../../../src/runtime/assert.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';

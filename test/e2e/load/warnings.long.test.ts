@@ -3,7 +3,7 @@
 import { globSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { EXIT } from '../../../src/runtime/exit-code.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 

@@ -5,7 +5,7 @@ import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { jaegerPath } from '../../../src/harness/observe/traces/testing/jaeger-path.ts';
 import { isNightly } from '../../../src/runtime/testing/nightly.ts';
 import { type Jaeger, jaegerMissing, startJaeger, takesOtlp } from './testing/jaeger.ts';

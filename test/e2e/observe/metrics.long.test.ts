@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { parseExposition } from '../../../src/harness/observe/metrics/exposition.ts';
 import { type MetricsRecord, readMetricsRecord } from '../../../src/harness/observe/metrics/record.ts';
-import { readRun, writeRun } from '../../../src/harness/result/files.ts';
+import { readRun, writeRun } from '../../../src/harness/result/storage/files.ts';
 import { sampleRun } from '../../../src/harness/result/testing/sample-run.ts';
 import { METRICS, type MetricName } from '../../../src/telemetry/catalogue.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { Fault } from '../../../src/harness/scenario/scenario.ts';
 import { type AssembledTrace, SpanChildren, spanTitle } from '../../../src/harness/observe/traces/assembly.ts';
 import { kindOf, type ReceivedSpan } from '../../../src/harness/observe/traces/received-span.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { findEtcd } from '../../../src/harness/systems/etcd/member.ts';
 import { isStopped } from '../../../src/harness/systems/members/process-pause.ts';
-import { readRun } from '../../../src/harness/result/files.ts';
+import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
 import type { Fault } from '../../../src/harness/scenario/scenario.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';

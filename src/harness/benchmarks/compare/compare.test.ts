@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { type Comparison, comparisonSchema } from '../../result/comparison.ts';
+import { type Comparison, comparisonSchema } from '../../result/documents/comparison.ts';
 import type { Environment, Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
-import { withoutSecrets } from '../../result/secrets.ts';
+import { withoutSecrets } from '../../result/storage/secrets.ts';
 import { compareRuns } from './compare.ts';
 import { emptyRun, normal, recorded, responseTimes, sample } from './testing/recordings.ts';
 

@@ -6,7 +6,7 @@ import {
   type CorrectnessComparison,
   type CountComparison,
   perOperation,
-} from '../../result/comparison.ts';
+} from '../../result/documents/comparison.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { environmentDifferences } from './environments.ts';
 import { growthOf } from './grown-parts.ts';

@@ -1,7 +1,7 @@
 // Checks whether two runs of a scenario had the same load. The same name does not guarantee that.
 
 import type { ScenarioResult } from '../../result/schema.ts';
-import { withoutSecrets } from '../../result/secrets.ts';
+import { withoutSecrets } from '../../result/storage/secrets.ts';
 
 /** Configuration keys that do not affect the measurements. */
 const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks']);

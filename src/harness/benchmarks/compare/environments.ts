@@ -1,6 +1,6 @@
 // Checks whether two results come from the same kind of machine, and rates how much each difference matters.
 
-import type { Difference } from '../../result/comparison.ts';
+import type { Difference } from '../../result/documents/comparison.ts';
 import type { Environment } from '../../result/schema.ts';
 
 const GIB = 2 ** 30;

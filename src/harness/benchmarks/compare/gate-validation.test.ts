@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { renderValidation } from '../../report/text/gate/validation-text.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
-import type { Validation, ValidationBenchmark, ValidationGate } from '../../result/gate-validation.ts';
+import type { Validation, ValidationBenchmark, ValidationGate } from '../../result/documents/gate-validation.ts';
 import { RULE, summariseValidation, upperBound } from './gate-validation.ts';
 import { mannWhitney } from './mann-whitney.ts';
 import { normal } from './testing/recordings.ts';

@@ -14,7 +14,7 @@ import type {
   ValidationRound,
   ValidationRow,
   ValidationSummary,
-} from '../../result/gate-validation.ts';
+} from '../../result/documents/gate-validation.ts';
 import { AGREEMENT } from './agreement.ts';
 import {
   CHANGE_LEVEL,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { renderComparisonMarkdown } from '../../report/formats/comparison-markdown.ts';
 import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
-import { comparisonSchema } from '../../result/comparison.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { comparisonSchema } from '../../result/documents/comparison.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { CriticalPath, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { compareRuns } from './compare.ts';

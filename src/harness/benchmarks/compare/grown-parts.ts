@@ -1,6 +1,6 @@
 // Finds the parts of a request's time that account for a slowdown, from the breakdowns of two runs.
 
-import type { Growth } from '../../result/growth.ts';
+import type { Growth } from '../../result/documents/growth.ts';
 import type { CriticalPath, ScenarioResult } from '../../result/schema.ts';
 
 const MAX_PARTS = 3;

@@ -4,7 +4,7 @@
 // largest was 2.3. The factor for a verdict is set above that, to avoid false alarms.
 
 import { medianOf } from '../../../runtime/median.ts';
-import type { Measurement, Quantity, VerdictWord } from '../../result/comparison.ts';
+import type { Measurement, Quantity, VerdictWord } from '../../result/documents/comparison.ts';
 
 /** The verdicts 'slower' and 'faster' need the whole confidence interval of HEAD / BASE beyond this factor. */
 const CLEARLY = 2.5;

@@ -1,5 +1,5 @@
 import { medianOf as medianOfAll } from '../../../runtime/median.ts';
-import type { Allocation, CountComparison, Measurement, Quantity } from '../../result/comparison.ts';
+import type { Allocation, CountComparison, Measurement, Quantity } from '../../result/documents/comparison.ts';
 import type { Environment, Microbenchmark } from '../../result/schema.ts';
 import { countingFingerprintOf } from './environments.ts';
 import { judgeInstructions } from './instructions.ts';

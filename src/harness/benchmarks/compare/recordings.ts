@@ -5,7 +5,7 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Figure } from '../formats/figures.ts';
 import { makeCommonNames } from '../formats/names.ts';
 import type { Recording } from '../formats/recording.ts';
-import { COMPARISON_VERSION, type Comparison, type Measurement, type Quantity } from '../../result/comparison.ts';
+import { COMPARISON_VERSION, type Comparison, type Measurement, type Quantity } from '../../result/documents/comparison.ts';
 import { ON_TIMES, pair } from './compare.ts';
 import { CLEARLY_WITHOUT_YARDSTICK, judge, relate } from './judge.ts';
 

@@ -1,9 +1,9 @@
 // Compares one scenario between two results: its response times by load, operation and phase, and the figures that have a single
 // value per run.
 
-import type { Comparison, Measurement, Quantity } from '../../result/comparison.ts';
+import type { Comparison, Measurement, Quantity } from '../../result/documents/comparison.ts';
 import { failingCasualties, isAboutFailures } from '../../result/evidence.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { ScenarioResult, Statistic } from '../../result/schema.ts';
 import { findFailedSubject } from '../../verdict/decide.ts';
 import { configurationDifferences, loadOf } from './configurations.ts';

@@ -6,7 +6,7 @@
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { SwappedSides } from '../../result/gate-validation.ts';
+import type { SwappedSides } from '../../result/documents/gate-validation.ts';
 import { conclude, judgeRerun, judgeRounds, LOOKS } from './gate-rule.ts';
 
 const MAX_ROUNDS = known(LOOKS.at(-1), 'there is a last look').rounds;

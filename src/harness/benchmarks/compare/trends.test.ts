@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import type { Gate } from '../../result/gate.ts';
+import type { Gate } from '../../result/documents/gate.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
-import { trendsSchema } from '../../result/trends.ts';
+import { trendsSchema } from '../../result/documents/trends.ts';
 import { emptyRun, recorded, sample } from './testing/recordings.ts';
 import { trendsOf } from './trends.ts';
 

@@ -1,6 +1,6 @@
 // Names the benchmarks of `cargo bench`, which runs several programs (targets) whose benchmarks may have equal names.
 
-import { ResultError } from '../../result/error.ts';
+import { ResultError } from '../../result/storage/error.ts';
 import type { RunnerReading } from './format.ts';
 
 export const CARGO_BENCH = /\bcargo +(\+\S+ +)?(bench|criterion)\b(?!.* --no-run)/;

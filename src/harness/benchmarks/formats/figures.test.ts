@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { windtunnelHere } from '../../../cli/testing/windtunnel.ts';
 import { getReady } from '../micro/ready-benchmark.ts';
-import { comparisonSchema } from '../../result/comparison.ts';
-import { trendsSchema } from '../../result/trends.ts';
+import { comparisonSchema } from '../../result/documents/comparison.ts';
+import { trendsSchema } from '../../result/documents/trends.ts';
 import { formatAdvice, readFigures, whyNotTimed } from './figures.ts';
 import { scaleOf } from './units.ts';
 

@@ -1,8 +1,8 @@
 // The interface of a parser for another benchmark runner's output, and the data that it returns.
 
 import type { z } from 'zod';
-import { problems } from '../../result/checked-json.ts';
-import { ResultError } from '../../result/error.ts';
+import { problems } from '../../result/storage/checked-json.ts';
+import { ResultError } from '../../result/storage/error.ts';
 
 /** Values of one benchmark in one unit, as the runner states them. */
 export interface RunnerReading {

@@ -1,7 +1,7 @@
 // Go's benchmark format (proposal 14313, with the `Unit` lines of x/perf), also inside `go test -json`.
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
-import { ResultError } from '../../result/error.ts';
+import { ResultError } from '../../result/storage/error.ts';
 import type { Format, RunnerReading } from './format.ts';
 
 const NAME = /^Benchmark(?!\p{Ll})(\S*)/u;

@@ -1,7 +1,7 @@
 // The JSON of Google Benchmark's --benchmark_out, or of --benchmark_format=json.
 
 import { z } from 'zod';
-import { ResultError } from '../../result/error.ts';
+import { ResultError } from '../../result/storage/error.ts';
 import { fitted, type Format, hasList, type RunnerReading } from './format.ts';
 
 const entry = z.object({

@@ -1,7 +1,7 @@
 // The JSON of hyperfine --export-json.
 
 import { z } from 'zod';
-import { ResultError } from '../../result/error.ts';
+import { ResultError } from '../../result/storage/error.ts';
 import { fitted, type Format, hasList } from './format.ts';
 
 const schema = z.object({

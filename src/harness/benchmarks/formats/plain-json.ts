@@ -1,7 +1,7 @@
 // A generic JSON format for any other runner: [{ "name": "parse", "unit": "ms", "value": 1.5 }].
 
 import { z } from 'zod';
-import { ResultError } from '../../result/error.ts';
+import { ResultError } from '../../result/storage/error.ts';
 import { fitted, type Format } from './format.ts';
 import { isJmh } from './jmh.ts';
 import { scaleOf } from './units.ts';

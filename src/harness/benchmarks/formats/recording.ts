@@ -4,8 +4,8 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { readSavedText } from '../../../runtime/saved-text.ts';
-import { ResultError } from '../../result/error.ts';
-import { readRun } from '../../result/files.ts';
+import { ResultError } from '../../result/storage/error.ts';
+import { readRun } from '../../result/storage/files.ts';
 import type { Run } from '../../result/schema.ts';
 import { type Figures, formatAdvice, MAX_OUTPUT_BYTES, readFigures } from './figures.ts';
 

@@ -1,7 +1,7 @@
 // Maps between current benchmark ids and those of version 0.1, which users still have in their lists and results. A former id has
 // only ASCII letters and digits, and names with the same words are numbered in the order of the file.
 
-import type { Gate } from '../../result/gate.ts';
+import type { Gate } from '../../result/documents/gate.ts';
 import type { Run } from '../../result/schema.ts';
 import { suiteNameFor } from './names.ts';
 

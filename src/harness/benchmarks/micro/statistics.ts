@@ -4,7 +4,7 @@
 import { assert } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { quantileRanks95 } from '../../result/quantile-ranks.ts';
+import { quantileRanks95 } from '../../result/statistics/quantile-ranks.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 
 /** Minimum number of samples above a percentile. With fewer, it is mostly noise. */

@@ -6,7 +6,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { type Exclusion, EXCLUSIONS } from '../../history/promises.ts';
 import { showName } from '../../history/value.ts';
-import { CUT_OFF } from '../../result/subjects.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
 import { describeValue } from '../models/model.ts';
 import { HistoryStructureError, type Operation } from '../operation.ts';
 import type { OperationStore } from '../linearizability/operation-store.ts';

@@ -1,7 +1,12 @@
 // Converts the verdict on a recorded history into data for other programs.
 
-import type { CheckedHistory, CheckedResult, InvolvedOperation, ViolationPicture } from '../../result/checked-history.ts';
-import { CHECKED_HISTORY_VERSION } from '../../result/checked-history.ts';
+import type {
+  CheckedHistory,
+  CheckedResult,
+  InvolvedOperation,
+  ViolationPicture,
+} from '../../result/documents/checked-history.ts';
+import { CHECKED_HISTORY_VERSION } from '../../result/documents/checked-history.ts';
 import type { CheckedFile } from '../check-file.ts';
 import { countsOf, summaryOf } from '../check-file.ts';
 import type { CheckerResult } from '../checkers/checker.ts';

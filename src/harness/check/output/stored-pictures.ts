@@ -2,7 +2,7 @@
 
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { CheckResult } from '../../result/schema.ts';
-import { cut } from '../../result/text-limits.ts';
+import { cut } from '../../result/storage/text-limits.ts';
 import type { CheckerResult } from '../checkers/checker.ts';
 import { picturesOf } from './report.ts';
 

@@ -2,7 +2,12 @@
 // or a cycle of transactions.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { CheckedHistory, CheckedResult, InvolvedOperation, ViolationPicture } from '../../result/checked-history.ts';
+import type {
+  CheckedHistory,
+  CheckedResult,
+  InvolvedOperation,
+  ViolationPicture,
+} from '../../result/documents/checked-history.ts';
 
 const STYLE = `
 :root { color-scheme: light dark; --ink: #1c1e21; --dim: #626973; --line: #d5d8dd; --paper: #fff; --ok: #d6e6fa; --open: #ececec; --bad: #c62828; --on-bad: #fff; --good: #2e7d32; --doubt: #8a5a00; --soft: #fdecea; }

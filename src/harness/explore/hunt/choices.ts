@@ -7,7 +7,7 @@ import type { FaultKind } from '../../faults/fault-kind.ts';
 import { faultProblems, faultTemplate } from '../../faults/fault-options.ts';
 import { faultKind, faultKinds, isBuiltIn } from '../../faults/kinds/registry.ts';
 import { meansLeader, roleSelectors, selectorProblems, servicesOf } from '../../faults/members/selector.ts';
-import type { HuntTry } from '../../result/hunt.ts';
+import type { HuntTry } from '../../result/documents/hunt.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { impossibleOn } from '../../scenario/system-consistency.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { huntSchema } from '../../result/hunt.ts';
+import { huntSchema } from '../../result/documents/hunt.ts';
 import { exitCodeOf } from './hunt.ts';
 import { endOf, type Plan } from './plan.ts';
 import { failing, searchSpaceFor, huntModel, type Model, createHuntTarget } from './testing/model.ts';

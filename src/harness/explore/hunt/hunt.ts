@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { ConfigurationError, EXIT } from '../../../runtime/exit-code.ts';
-import { type Finding, type Hunt, HUNT_VERSION, type HuntFailure, type HuntTry } from '../../result/hunt.ts';
+import { type Finding, type Hunt, HUNT_VERSION, type HuntFailure, type HuntTry } from '../../result/documents/hunt.ts';
 import { withoutIdle } from './choices.ts';
 import { drawPlan } from './draw.ts';
 import { CUT_SHORT, type Outcome } from './outcome.ts';

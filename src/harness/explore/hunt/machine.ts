@@ -1,6 +1,6 @@
 // Leaves out the faults that this machine cannot carry out.
 
-import type { Hunt } from '../../result/hunt.ts';
+import type { Hunt } from '../../result/documents/hunt.ts';
 import { checkMachineFor, mechanismsOf } from '../../scenario/namespace-needs.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { NAMESPACES, tryMechanisms } from '../../systems/namespaces/mechanisms.ts';

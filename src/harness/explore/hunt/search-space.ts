@@ -2,7 +2,7 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { faultsOf } from '../../scenario/nemesis.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';

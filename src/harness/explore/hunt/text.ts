@@ -6,7 +6,7 @@ import { plural } from '../../../runtime/numbers.ts';
 import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from '../../report/text/layout/text.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { Hunt, HuntFailure, HuntTry } from '../../result/hunt.ts';
+import type { Hunt, HuntFailure, HuntTry } from '../../result/documents/hunt.ts';
 import type { Announced } from './hunt.ts';
 import { CUT_SHORT } from './outcome.ts';
 

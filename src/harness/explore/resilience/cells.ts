@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatShare } from '../../../runtime/numbers.ts';
-import type { MatrixCell } from '../../result/resilience.ts';
+import type { MatrixCell } from '../../result/documents/resilience.ts';
 import type { ObservedOperation, RowEvidence } from './evidence.ts';
 import { failuresAmong, tookMs } from './operations.ts';
 import { ROUND_TRIP_MS } from './rows.ts';

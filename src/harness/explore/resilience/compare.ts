@@ -1,7 +1,7 @@
 // Finds the cells that differ between two results. Times and counts are not compared, because they differ in every run.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
-import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../result/resilience.ts';
+import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../result/documents/resilience.ts';
 
 interface CellState {
   readonly text: string;

@@ -1,8 +1,8 @@
 // Divides the calls of a row's run into those before, during and after the failure. Detectors read the result.
 
-import type { Call, TrafficReading } from '../../result/details.ts';
+import type { Call, TrafficReading } from '../../result/documents/details.ts';
 import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
-import type { Tally } from '../../result/subjects.ts';
+import type { Tally } from '../../result/parts/subjects.ts';
 import type { Member } from '../../systems/running-system.ts';
 import type { Knowledge } from './knowledge.ts';
 import { groupCalls, type Operation } from './operations.ts';

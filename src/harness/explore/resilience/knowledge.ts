@@ -1,8 +1,8 @@
 // Collects what the runs so far have shown about the operations of the healthy system.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import type { Call } from '../../result/details.ts';
-import type { Tally } from '../../result/subjects.ts';
+import type { Call } from '../../result/documents/details.ts';
+import type { Tally } from '../../result/parts/subjects.ts';
 import { countCalls, failuresAmong, type OperationId, tookMs } from './operations.ts';
 import { type Dependency, ROUND_TRIP_MS, type Row } from './rows.ts';
 import type { Survey } from './survey.ts';

@@ -2,8 +2,8 @@
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { known } from '../../../runtime/assert.ts';
-import type { Call } from '../../result/details.ts';
-import type { Tally } from '../../result/subjects.ts';
+import type { Call } from '../../result/documents/details.ts';
+import type { Tally } from '../../result/parts/subjects.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 
 export interface OperationId {

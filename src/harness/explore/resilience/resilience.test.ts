@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { NO_DEMAND } from '../../faults/network/disturbance.ts';
-import type { Resilience } from '../../result/resilience.ts';
+import type { Resilience } from '../../result/documents/resilience.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { RESILIENCE_FORMATS } from '../../report/formats/resilience.ts';
 import { compareResilience } from './compare.ts';

@@ -3,8 +3,8 @@
 import { known } from '../../../runtime/assert.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { ScenarioError } from '../../result/options/options.ts';
-import type { MatrixRow, Resilience, Weakness } from '../../result/resilience.ts';
+import { ScenarioError } from '../../options/options.ts';
+import type { MatrixRow, Resilience, Weakness } from '../../result/documents/resilience.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import { operationNames } from '../../scenario/valid-scenario.ts';
 import { factsOf } from '../../systems/registry.ts';

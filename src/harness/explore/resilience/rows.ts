@@ -1,6 +1,6 @@
 // The rows of the matrix, and the faults and times of a row's run.
 
-import type { FailureName } from '../../result/resilience.ts';
+import type { FailureName } from '../../result/documents/resilience.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { durationText } from '../hunt/loads.ts';
 

@@ -1,7 +1,7 @@
 // Parses and matches the selectors of --only, --optional and --accept, such as 'db:silent' or 'cache=GET /price'.
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import type { OperationId } from './operations.ts';
 
 export interface RowSelector {

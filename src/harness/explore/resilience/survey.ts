@@ -3,7 +3,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import type { Details } from '../../result/details.ts';
+import type { Details } from '../../result/documents/details.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';

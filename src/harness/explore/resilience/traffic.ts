@@ -1,7 +1,7 @@
 // Reads the traffic between two groups of members from a run's details.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { DirectionTraffic, TrafficReading } from '../../result/details.ts';
+import type { DirectionTraffic, TrafficReading } from '../../result/documents/details.ts';
 import type { Member } from '../../systems/running-system.ts';
 
 export type TrafficTotals = Pick<DirectionTraffic, 'bytes' | 'open' | 'opened' | 'resets'>;

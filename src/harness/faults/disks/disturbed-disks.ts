@@ -3,7 +3,7 @@
 import type { z } from 'zod';
 import { sleep } from '../../../runtime/clock.ts';
 import { type DiskCounts, type DiskFaults, NO_DISK_FAULTS } from '../../systems/disk/vocabulary.ts';
-import { trueOrFalse } from '../../result/options/options.ts';
+import { trueOrFalse } from '../../options/options.ts';
 import type { SimulatedDisks } from '../../systems/parts.ts';
 import { Comeback } from '../members/comeback.ts';
 import { forAll, toEach } from '../members/each-member.ts';

@@ -1,6 +1,6 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { directionKey } from '../../systems/links/rule.ts';
-import { positive } from '../../result/options/options.ts';
+import { positive } from '../../options/options.ts';
 import { PACKET_QUEUES } from '../../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type DirectionReading, rise, withRule } from '../network/disturbance.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../runtime/duration.ts';
-import { between, signedDuration } from '../../result/options/options.ts';
+import { between, signedDuration } from '../../options/options.ts';
 import type { ClockState } from '../../systems/parts.ts';
 import { forAll, toEach } from '../members/each-member.ts';
 import type { Evidence } from '../proofs/evidence.ts';

@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { plural } from '../../../runtime/numbers.ts';
-import { integer, oneOf, text } from '../../result/options/options.ts';
+import { integer, oneOf, text } from '../../options/options.ts';
 import { Comeback } from '../members/comeback.ts';
 import { damageFiles } from '../disks/damaged-files.ts';
 import { keepsDataElsewhere, mayStop } from '../disks/disturbed-disks.ts';

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { type Direction, directionKey } from '../../systems/links/rule.ts';
-import { duration } from '../../result/options/options.ts';
+import { duration } from '../../options/options.ts';
 import { PACKET_DELAY } from '../../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type DirectionReading, rise, withRule } from '../network/disturbance.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';

@@ -1,4 +1,4 @@
-import { oneOf, trueOrFalse } from '../../result/options/options.ts';
+import { oneOf, trueOrFalse } from '../../options/options.ts';
 import { PACKET_FILTER, PACKET_REFUSAL, SOCKET_RESETS } from '../../systems/network/packet-mechanisms.ts';
 import { beginBlockage } from '../network/blockage.ts';
 import type { Side } from '../fault-kind.ts';

@@ -1,6 +1,6 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
-import { trueOrFalse } from '../../result/options/options.ts';
+import { trueOrFalse } from '../../options/options.ts';
 import type { Parts, PowerLoss } from '../../systems/parts.ts';
 import { Comeback } from '../members/comeback.ts';
 import { withRule } from '../network/disturbance.ts';

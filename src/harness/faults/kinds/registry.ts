@@ -1,6 +1,6 @@
 // The built-in fault kinds. To add one, list it here: types, messages, lists and documents are derived from this list.
 
-import { Kinds } from '../../result/options/options.ts';
+import { Kinds } from '../../options/options.ts';
 import { bandwidth } from './bandwidth.ts';
 import { clockSkew } from './clock-skew.ts';
 import { corruptFile } from './corrupt-file.ts';

@@ -1,5 +1,5 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
-import { duration } from '../../result/options/options.ts';
+import { duration } from '../../options/options.ts';
 import { SOCKET_RESETS } from '../../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, totalBefore, withRule } from '../network/disturbance.ts';
 import { evidence } from '../proofs/evidence.ts';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { duration } from '../../result/options/options.ts';
+import { duration } from '../../options/options.ts';
 import { PACKET_DELAY, SOCKET_RESETS } from '../../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, withRule } from '../network/disturbance.ts';
 import { evidence } from '../proofs/evidence.ts';

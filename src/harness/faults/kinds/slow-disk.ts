@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { duration } from '../../result/options/options.ts';
+import { duration } from '../../options/options.ts';
 import type { DiskState } from '../../systems/parts.ts';
 import { disturbDisks, idleDisk } from '../disks/disturbed-disks.ts';
 import { forAll, toEach } from '../members/each-member.ts';

@@ -1,6 +1,6 @@
 import { sleep } from '../../../runtime/clock.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { duration } from '../../result/options/options.ts';
+import { duration } from '../../options/options.ts';
 import { forAll, toEach } from '../members/each-member.ts';
 import { evidence } from '../proofs/evidence.ts';
 import { defineFault } from '../fault-kind.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { text } from '../../result/options/options.ts';
+import { text } from '../../options/options.ts';
 import { selectorProblems } from '../members/selector.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { LOAD } from './traffic.ts';

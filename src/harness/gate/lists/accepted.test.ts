@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { renderGateMarkdown } from '../../report/formats/gate-markdown.ts';
 import { renderGate } from '../../report/text/gate/gate-text.ts';
-import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../../result/gate.ts';
+import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../../result/documents/gate.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';
 import { gateExit } from '../gate.ts';

@@ -6,10 +6,10 @@ import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { MIN_CHANGE } from '../../benchmarks/compare/gate-rule.ts';
 import { MIN_COUNTED_CHANGE } from '../../benchmarks/compare/instructions.ts';
-import { readChecked } from '../../result/checked-json.ts';
+import { readChecked } from '../../result/storage/checked-json.ts';
 import { git } from '../../result/environment.ts';
-import { ResultError } from '../../result/error.ts';
-import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/gate.ts';
+import { ResultError } from '../../result/storage/error.ts';
+import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/documents/gate.ts';
 import type { Tree } from '../trees/trees.ts';
 
 /** The gate cannot determine whether an accepted slowdown applies. */

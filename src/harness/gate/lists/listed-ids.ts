@@ -1,7 +1,7 @@
 // Translates benchmark ids of version 0.1 in accepted.json and thresholds.json to current ids.
 
 import { type BenchmarkIds, splitMetricId } from '../../benchmarks/micro/former-ids.ts';
-import type { Acceptance } from '../../result/gate.ts';
+import type { Acceptance } from '../../result/documents/gate.ts';
 import { matchesThreshold, type Threshold } from './thresholds.ts';
 
 export interface GatedIds extends BenchmarkIds {

@@ -3,7 +3,7 @@
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
-import type { GateSubject } from '../../result/gate.ts';
+import type { GateSubject } from '../../result/documents/gate.ts';
 
 export interface Contest {
   readonly kind: GateSubject['kind'];

@@ -10,7 +10,7 @@ import { Random } from '../../../runtime/random.ts';
 import { countingLanes, countInstructions, requireValgrind } from '../../benchmarks/micro/instructions/count.ts';
 import type { InstructionCount } from '../../benchmarks/micro/instructions/protocol.ts';
 import { captureEnvironment } from '../../result/environment.ts';
-import type { InstructionsValidation } from '../../result/instructions-validation.ts';
+import type { InstructionsValidation } from '../../result/documents/instructions-validation.ts';
 import { ContestError } from '../rounds/contest.ts';
 import { countSides } from '../subjects/benchmarks/counted-subjects.ts';
 import { makeGateFolder } from '../gate-folder.ts';

@@ -11,16 +11,16 @@ import { entryPoint } from '../../../runtime/entry-point.ts';
 import { type Program, startProgram } from '../../../runtime/program.ts';
 import { Random } from '../../../runtime/random.ts';
 import { RULE } from '../../benchmarks/compare/gate-validation.ts';
-import { readChecked } from '../../result/checked-json.ts';
+import { readChecked } from '../../result/storage/checked-json.ts';
 import { captureEnvironment } from '../../result/environment.ts';
-import { ResultError } from '../../result/error.ts';
+import { ResultError } from '../../result/storage/error.ts';
 import {
   type Validation,
   VALIDATION_VERSION,
   type ValidationBenchmark,
   type ValidationGate,
   validationSchema,
-} from '../../result/gate-validation.ts';
+} from '../../result/documents/gate-validation.ts';
 import { pinnableCores, pinned } from '../rounds/cores.ts';
 import type { DuetSamples, Projects } from '../subjects/benchmarks/duet.ts';
 import { BenchmarkContest } from '../subjects/benchmarks/benchmark-contest.ts';

@@ -7,7 +7,7 @@ import { Random } from '../../../runtime/random.ts';
 import { NetworkRecorder } from '../statistics/network-recorder.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { HarnessMetrics } from '../../observe/metrics/harness-metrics.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Failure, Phase } from '../../result/schema.ts';
 import { type EventBatch, EventBatchReader, EventBatchWriter } from './event-batch.ts';
 

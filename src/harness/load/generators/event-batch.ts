@@ -3,7 +3,7 @@
 
 import { assert, known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { cut, cutIfAny } from '../../result/text-limits.ts';
+import { cut, cutIfAny } from '../../result/storage/text-limits.ts';
 import type { Measures, SampleKind } from '../../workloads/measures.ts';
 import type {
   Answer,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { arrivals, closedLoop, scenarioOf } from '../users/testing/fake-server.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { GeneratorInstrument } from '../../result/schema.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from './generator-verdict.ts';
 

@@ -3,7 +3,7 @@
 import { highMedianOf } from '../../../runtime/median.ts';
 import { known } from '../../../runtime/assert.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { LatencyHistogram } from '../../result/histogram.ts';
+import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { GeneratorInstrument, Instrument } from '../../result/schema.ts';
 import type { Measured } from '../statistics/ended.ts';
 import { defaultLimits, instrumentProblems, lagOf } from '../users/instrument.ts';

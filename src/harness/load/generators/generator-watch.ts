@@ -1,6 +1,6 @@
 // Records one generator's lag, event loop delay and CPU use, as totals and as a time series of limited length.
 
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { GeneratorInstrument, GeneratorMoment } from '../../result/schema.ts';
 import { lagOf, type ThreadLoad } from '../users/instrument.ts';
 import type { ThreadSample } from './protocol.ts';

@@ -25,7 +25,7 @@ import { InstrumentProbe } from '../users/instrument.ts';
 import { readBack } from '../users/final-reads.ts';
 import { readInitialData } from '../users/initial-reads.ts';
 import { OperationIds } from '../users/operation-ids.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import type { WarmUp } from '../../result/schema.ts';
 import { loadOwnKinds } from '../../scenario/discover.ts';
 import { runsUserCode } from '../../scenario/valid-scenario.ts';

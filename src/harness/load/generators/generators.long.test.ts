@@ -10,7 +10,7 @@ import { readHistory } from '../../history/reader.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { arrivals, closedLoop, scenarioOf } from '../users/testing/fake-server.ts';
 import { withoutPercentiles } from '../users/testing/virtual-run.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Second, WarmUp } from '../../result/schema.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
 import type { Load } from '../../scenario/loads.ts';

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { arrivals, scenarioOf } from '../users/testing/fake-server.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
 import type { Load } from '../../scenario/loads.ts';

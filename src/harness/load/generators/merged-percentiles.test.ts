@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Recorder } from '../statistics/recorder.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { external } from '../../scenario/scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 import { connectAgents } from './agents/agents.ts';

@@ -2,7 +2,7 @@
 // and fill caches, so response times fall for some seconds.
 
 import { medianOf } from '../../../runtime/median.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 
 /** Smallest relative decrease that counts as falling. */
 const IMPROVEMENT = 0.1;

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import { type Call, type Details, DETAILS_FILE, type TrafficReading } from '../../result/details.ts';
+import { type Call, type Details, DETAILS_FILE, type TrafficReading } from '../../result/documents/details.ts';
 import type { DirectionCounters } from '../../systems/links/rule.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 import type { Ended } from './ended.ts';

@@ -4,7 +4,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { ArrivalCounts } from './arrival-counts.ts';

@@ -1,6 +1,6 @@
 // Types for ended operations, individually and in groups.
 
-import type { LatencyHistogram } from '../../result/histogram.ts';
+import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Outcome, Phase } from '../../result/schema.ts';
 import { type EndEvent, type Exchange, isRefusal } from '../../workloads/operation.ts';
 import { isRead } from '../../workloads/registry.ts';

@@ -1,6 +1,6 @@
 // Records the steps and requests of flows. They are parts of operations, so no total includes them.
 
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Failure, Phase } from '../../result/schema.ts';
 import type { Step } from '../../workloads/operation.ts';
 import type { Ended, Measured } from './ended.ts';

@@ -1,8 +1,8 @@
 // Summarises each phase of a scenario in a few numbers.
 
 import { sum } from '../../../runtime/sum.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
-import { percentilesMs } from '../../result/latency.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import { percentilesMs } from '../../result/parts/latency.ts';
 import type { Headline, Phase } from '../../result/schema.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { Measured } from './ended.ts';

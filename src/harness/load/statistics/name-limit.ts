@@ -1,6 +1,6 @@
 // Limits how many different names a load may have, because each name costs memory and a row in results.
 
-import { cut } from '../../result/text-limits.ts';
+import { cut } from '../../result/storage/text-limits.ts';
 
 /** The name under which all names and codes beyond the limit are counted. */
 export const OTHER = '(other)';

@@ -1,12 +1,12 @@
 // Records how each load's requests used the network: the parts of their time, and their bytes.
 
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { NetworkResult, Phase } from '../../result/schema.ts';
 import { countConnections, countTlsHandshakes } from '../../workloads/operation.ts';
 import type { Ended } from './ended.ts';
 import { RedirectCounts } from './redirect-counts.ts';
 import type { Listener } from './recorder.ts';
-import { percentilesMs } from '../../result/latency.ts';
+import { percentilesMs } from '../../result/parts/latency.ts';
 
 const PARTS = ['wait', 'connect', 'tls', 'firstByte', 'body'] as const satisfies readonly (keyof NetworkResult)[];
 

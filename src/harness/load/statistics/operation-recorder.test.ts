@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { operationTimelines } from '../../result/operation-timelines.ts';
+import { operationTimelines } from '../../result/parts/operation-timelines.ts';
 import { OperationRecorder } from './operation-recorder.ts';
 
 const ended = (operation: string, atMs: number, tookMs: number, outcome: 'ok' | 'fail' = 'ok') =>

@@ -1,10 +1,10 @@
 // Records a time series for each operation name, in memory that depends neither on rate nor on duration.
 
-import { Distribution, edgeMs } from '../../result/distribution.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
-import { roundNumber } from '../../result/layout.ts';
-import type { OperationTimeline, OperationTimelines } from '../../result/operation-timelines.ts';
-import { cut } from '../../result/text-limits.ts';
+import { Distribution, edgeMs } from '../../result/statistics/distribution.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import { roundNumber } from '../../result/storage/layout.ts';
+import type { OperationTimeline, OperationTimelines } from '../../result/parts/operation-timelines.ts';
+import { cut } from '../../result/storage/text-limits.ts';
 import type { Ended } from './ended.ts';
 import { OTHER } from './name-limit.ts';
 

@@ -5,7 +5,7 @@
 // significantly more than 1 % were slow.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 
 /** The p99 counts as recovered if it is at most this many times the p99 of the baseline. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 import { PercentileWindows } from './percentile-windows.ts';
 

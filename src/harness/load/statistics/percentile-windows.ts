@@ -1,6 +1,6 @@
 // A percentile over time, in the shortest whole-second windows that have enough samples.
 
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 
 /** One window, in whole seconds from the start of the scenario. `toS` is exclusive. */

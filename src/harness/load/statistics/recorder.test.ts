@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Distribution } from '../../result/distribution.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { Distribution } from '../../result/statistics/distribution.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
 import type { EndEvent, PlannedOperation } from '../../workloads/operation.ts';
 import { Recorder } from './recorder.ts';

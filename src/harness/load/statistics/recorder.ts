@@ -2,8 +2,8 @@
 // only by a few numbers per second.
 
 import { sum } from '../../../runtime/sum.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
-import { latencyOf } from '../../result/latency.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import { latencyOf } from '../../result/parts/latency.ts';
 import { PHASES } from '../../result/schema.ts';
 import type { Failure, Outcome, Phase, ScenarioResult, Second, Statistic } from '../../result/schema.ts';
 import { ArrivalCounts } from './arrival-counts.ts';

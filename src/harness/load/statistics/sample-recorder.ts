@@ -1,7 +1,7 @@
 // Records the checks and metrics of flows, and the events of streamed responses.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
+import type { OwnMetric, StreamResult, TrendFigures } from '../../result/parts/own-metrics.ts';
 import type { Phase } from '../../result/schema.ts';
 import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../workloads/measures.ts';
 import { type Judged, MAX_OPERATIONS, NameLimit } from './name-limit.ts';

@@ -1,6 +1,6 @@
 // Records each constant-rate step of a load, in memory that does not depend on the rate.
 
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { RateStep } from '../../scenario/rate-steps.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';

@@ -2,7 +2,7 @@
 // counting period begins whenever a fault starts or ends.
 
 import { CHECK_FAILED } from '../../result/evidence.ts';
-import { identify, type Period, type Subject, type SubjectId } from '../../result/subjects.ts';
+import { identify, type Period, type Subject, type SubjectId } from '../../result/parts/subjects.ts';
 import type { PhaseTracker } from '../../scenario/phases.ts';
 import type { AnyWorkloadKind } from '../../workloads/workload-kind.ts';
 import type { Ended } from './ended.ts';

@@ -2,7 +2,7 @@
 
 import { sum } from '../../../runtime/sum.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { ThresholdResult } from '../../result/schema.ts';
 import {
   type Aggregation,

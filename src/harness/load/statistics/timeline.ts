@@ -1,7 +1,7 @@
 import { AssertionError } from '../../../runtime/assert.ts';
-import { Distribution } from '../../result/distribution.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
-import { PERCENTILES } from '../../result/latency.ts';
+import { Distribution } from '../../result/statistics/distribution.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import { PERCENTILES } from '../../result/parts/latency.ts';
 import type { Outcome, Phase, Second } from '../../result/schema.ts';
 import { PercentileWindows } from './percentile-windows.ts';
 

@@ -1,7 +1,7 @@
 // Values of any size and sign, to four significant digits. LatencyHistogram is faster, but holds
 // only times up to an hour.
 
-import { quantileRanks95 } from '../../result/quantile-ranks.ts';
+import { quantileRanks95 } from '../../result/statistics/quantile-ranks.ts';
 
 const DIGITS = 4;
 /** Minimum number of values above a percentile, as for latencies. With fewer, the percentile is only noise. */

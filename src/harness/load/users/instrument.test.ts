@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { InstrumentProbe, instrumentProblems } from './instrument.ts';
 
 const SCENARIO = { operationTimeoutMs: 2_000 };

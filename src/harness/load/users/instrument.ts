@@ -3,7 +3,7 @@
 import { type EventLoopUtilization, monitorEventLoopDelay, performance } from 'node:perf_hooks';
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import type { LatencyHistogram } from '../../result/histogram.ts';
+import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { GeneratorInstrument, GeneratorMoment, Instrument } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 

@@ -8,7 +8,7 @@ import type { Driver, Invoke } from '../../workloads/driver.ts';
 import { arrivals, closedLoop, deafServer, fakeServer, recorderOf, registerServer, scenarioOf } from './testing/fake-server.ts';
 import { run } from './testing/virtual-run.ts';
 import type { Outcome } from './testing/virtual-run.ts';
-import { CUT_OFF } from '../../result/subjects.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
 
 function totalsOf({ recorder, report }: Outcome) {
   return recorder.totals(report.durationMs);

@@ -15,7 +15,7 @@ import { workloadKind } from '../../workloads/registry.ts';
 import { Abandoned } from '../../workloads/stray-errors.ts';
 import { type VirtualUser, VirtualUsers } from './virtual-users.ts';
 import type { UserContext } from './virtual-users.ts';
-import { cut, cutIfAny } from '../../result/text-limits.ts';
+import { cut, cutIfAny } from '../../result/storage/text-limits.ts';
 import { planOf } from './plan.ts';
 import type { OperationPlan, UniqueValues } from './plan.ts';
 

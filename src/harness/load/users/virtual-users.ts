@@ -8,8 +8,8 @@ import type { User, Users } from '../../workloads/executors/executor.ts';
 import { type Answer, isRefusal, type LoadEvent, type PlannedOperation, type Step } from '../../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Caller, Driver } from '../../workloads/driver.ts';
-import { CUT_OFF } from '../../result/subjects.ts';
-import { cut, cutIfAny } from '../../result/text-limits.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
+import { cut, cutIfAny } from '../../result/storage/text-limits.ts';
 import type { OperationPlan } from './plan.ts';
 
 export interface UserContext {

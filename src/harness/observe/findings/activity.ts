@@ -1,6 +1,6 @@
 // Queries on all spans of a run, which show what each service did at any time.
 
-import type { PartKind } from '../../result/path-details.ts';
+import type { PartKind } from '../../result/parts/path-details.ts';
 import { extentOf, firstAfter, holesOf, type Interval, largestOf, lengthOf, gapsOf, overlapMs } from './intervals.ts';
 import type { Execution, SpanLog } from './span-log.ts';
 

@@ -1,7 +1,7 @@
 // Defines a detector's input and output, and the tests of significance that all detectors share.
 
-import type { FindingLink } from '../../result/findings.ts';
-import type { PartKind } from '../../result/path-details.ts';
+import type { FindingLink } from '../../result/parts/findings.ts';
+import type { PartKind } from '../../result/parts/path-details.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { Activity } from './activity.ts';
 import { type Interval, largestOf, lengthOf, totalMs } from './intervals.ts';

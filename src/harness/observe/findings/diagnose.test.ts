@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { findingLines } from '../../report/text/causes/finding-lines.ts';
 import { styleOf } from '../../report/text/layout/text.ts';
-import { diagnosis } from '../../result/findings.ts';
+import { diagnosis } from '../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { SpanLog } from './span-log.ts';
 import { diagnosed, type MadeRequest, places } from './testing/made-run.ts';

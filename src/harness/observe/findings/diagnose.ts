@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { Finding, FindingLink } from '../../result/findings.ts';
+import type { Finding, FindingLink } from '../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
 import { readTraces } from '../traces/trace-file.ts';

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
-import type { MemberProfile } from '../../result/members.ts';
+import type { MemberProfile } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';

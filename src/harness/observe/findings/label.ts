@@ -1,6 +1,6 @@
 // Gives a span of the system under test the same name that it has in the response time breakdown.
 
-import type { PartKind } from '../../result/path-details.ts';
+import type { PartKind } from '../../result/parts/path-details.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
 import { describeSpan } from '../traces/span-names.ts';
 

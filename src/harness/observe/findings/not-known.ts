@@ -1,6 +1,6 @@
 // Describes what the detectors left unexplained, and how the user can find it out.
 
-import type { OpenQuestion } from '../../result/findings.ts';
+import type { OpenQuestion } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import { costOf, type Evidence, isBeyondNoise, languageOf, MIN_MS, shareOf, silentSteps } from './detector.ts';
 import { SERVER_ERROR } from './detectors/exception.ts';

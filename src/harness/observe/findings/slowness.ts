@@ -1,7 +1,7 @@
 // Decides whether a statement, call or span is slow by itself.
 
 import { plural } from '../../../runtime/numbers.ts';
-import type { MemberResources } from '../../result/members.ts';
+import type { MemberResources } from '../../result/parts/members.ts';
 import {
   costOf,
   type Evidence,

@@ -1,7 +1,7 @@
 // Reads the members' resource figures for a part of a run.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { MemberFigure, MemberResources } from '../../result/members.ts';
+import type { MemberFigure, MemberResources } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { type Interval, lengthOf, overlapMs, totalMs } from './intervals.ts';
 

@@ -3,7 +3,7 @@
 
 import { plural } from '../../../runtime/numbers.ts';
 import { gapOf } from '../traces/trace-gap.ts';
-import type { Diagnosis } from '../../result/findings.ts';
+import type { Diagnosis } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { costOf, type Evidence, MIN_MS, shareOf } from './detector.ts';

@@ -4,7 +4,7 @@
 import { createReadStream } from 'node:fs';
 import { relative } from 'node:path';
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import type { LogPattern } from '../../result/members.ts';
+import type { LogPattern } from '../../result/parts/members.ts';
 import { readLines } from '../../systems/members/output-lines.ts';
 import { EntryReader } from './log-entries.ts';
 import { type Course, occasionFor, occasionsOf } from './occasions.ts';

@@ -1,7 +1,7 @@
 // Finds the faults, failures and slow periods of a run, and decides whether a log pattern coincides with one of them.
 
 import { medianOf } from '../../../runtime/median.ts';
-import type { LogOccasion } from '../../result/members.ts';
+import type { LogOccasion } from '../../result/parts/members.ts';
 import type { FaultWindow, Second } from '../../result/schema.ts';
 import type { Tally } from './pattern-tally.ts';
 

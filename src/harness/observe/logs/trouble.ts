@@ -1,7 +1,7 @@
 // Tells errors and warnings from other lines of a log, in the formats that common programs write.
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
-import type { LogPattern } from '../../result/members.ts';
+import type { LogPattern } from '../../result/parts/members.ts';
 
 export type Level = LogPattern['level'];
 

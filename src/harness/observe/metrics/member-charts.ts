@@ -1,6 +1,6 @@
 // Chooses the metrics of members that the page draws: counters as rates, histograms as percentiles.
 
-import { isOfRuntime } from '../../result/members.ts';
+import { isOfRuntime } from '../../result/parts/members.ts';
 import type { MemberMetric } from '../../result/schema.ts';
 import type { Threshold } from '../../scenario/thresholds.ts';
 import { bucketPercentiles } from './bucket-percentiles.ts';

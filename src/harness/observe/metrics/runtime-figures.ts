@@ -3,7 +3,7 @@
 import { sum } from '../../../runtime/sum.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
-import type { MemberFigure } from '../../result/members.ts';
+import type { MemberFigure } from '../../result/parts/members.ts';
 
 interface Source {
   readonly name: string;

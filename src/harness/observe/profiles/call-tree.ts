@@ -1,7 +1,7 @@
 // Adds up sampled stacks, and makes the hottest functions and the tree of a flame graph from them.
 
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import type { MemberProfile, ProfiledFunction } from '../../result/members.ts';
+import type { MemberProfile, ProfiledFunction } from '../../result/parts/members.ts';
 
 interface Call {
   readonly function: Counted;

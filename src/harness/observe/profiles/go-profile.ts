@@ -6,7 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { Profile } from 'pprof-format';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { ProfiledFunction } from '../../result/members.ts';
+import type { ProfiledFunction } from '../../result/parts/members.ts';
 import { CallTree } from './call-tree.ts';
 import type { Taken } from './taken.ts';
 

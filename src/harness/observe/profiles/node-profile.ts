@@ -10,7 +10,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { poll } from '../../../runtime/wait.ts';
-import type { ProfiledFunction } from '../../result/members.ts';
+import type { ProfiledFunction } from '../../result/parts/members.ts';
 import { CallTree } from './call-tree.ts';
 import type { Period, Taken } from './taken.ts';
 

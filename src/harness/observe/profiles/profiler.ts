@@ -7,7 +7,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
-import type { MemberProfile } from '../../result/members.ts';
+import type { MemberProfile } from '../../result/parts/members.ts';
 import { profileGo } from './go-profile.ts';
 import { NodeProfile } from './node-profile.ts';
 import type { Period, Taken } from './taken.ts';

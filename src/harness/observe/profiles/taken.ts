@@ -1,6 +1,6 @@
 // Types that the profilers of all runtimes share.
 
-import type { MemberProfile } from '../../result/members.ts';
+import type { MemberProfile } from '../../result/parts/members.ts';
 import type { CallTree } from './call-tree.ts';
 
 export interface Period {

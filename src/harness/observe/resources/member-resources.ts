@@ -2,7 +2,7 @@
 
 import { sum } from '../../../runtime/sum.ts';
 import type { MemberSeries } from '../metrics/member-series.ts';
-import type { MachineUse, MemberFigure, MemberResources } from '../../result/members.ts';
+import type { MachineUse, MemberFigure, MemberResources } from '../../result/parts/members.ts';
 import type { MachineReading } from './resource-watch.ts';
 import { runtimeFigures } from '../metrics/runtime-figures.ts';
 import type { UsageSeries } from './usage-series.ts';

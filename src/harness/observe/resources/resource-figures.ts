@@ -2,7 +2,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { MemberResources } from '../../result/members.ts';
+import type { MemberResources } from '../../result/parts/members.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import { RESOURCE_METRICS } from '../../scenario/resource-metrics.ts';
 import { type Aggregation, holds } from '../../scenario/thresholds.ts';

@@ -5,7 +5,7 @@ import { attempt } from '../../../runtime/attempt.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { MEMBER_METRICS } from '../../../telemetry/harness-metrics.ts';
 import { type Family, labelsText } from '../metrics/exposition.ts';
-import type { MemberResources } from '../../result/members.ts';
+import type { MemberResources } from '../../result/parts/members.ts';
 import { listWithPs } from '../../systems/members/ps.ts';
 import type { SeenMember, UsageStream } from '../../systems/members/seen-member.ts';
 import { FamilyUsage } from './family-usage.ts';

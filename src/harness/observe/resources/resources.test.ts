@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseExposition } from '../metrics/exposition.ts';
-import type { MemberResources } from '../../result/members.ts';
+import type { MemberResources } from '../../result/parts/members.ts';
 import type { ResourceMetric } from '../../scenario/resource-metrics.ts';
 import { parseExpression, parseMetric } from '../../scenario/thresholds.ts';
 import { usageOf } from '../../systems/docker/container-usage.ts';

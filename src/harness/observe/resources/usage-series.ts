@@ -1,6 +1,6 @@
 // The readings of one member, turned into figures for each interval between them.
 
-import type { MemberFigure, MemberResources } from '../../result/members.ts';
+import type { MemberFigure, MemberResources } from '../../result/parts/members.ts';
 import type { Usage, UsageLimits } from '../../systems/members/seen-member.ts';
 
 export type Figures = Partial<Record<MemberFigure, number>>;

@@ -8,7 +8,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { readSavedText } from '../../../runtime/saved-text.ts';
 import { isJaeger } from '../../../telemetry/jaeger-page.ts';
-import { writeWhole } from '../../result/whole-file.ts';
+import { writeWhole } from '../../result/storage/whole-file.ts';
 
 /**
  * A label in the configuration of the stack's Prometheus. It shows that the program on the port is this Prometheus, and not some

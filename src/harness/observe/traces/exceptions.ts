@@ -1,6 +1,6 @@
 // Collects the exceptions and error messages that the system's spans recorded.
 
-import type { RecordedException } from '../../result/path-details.ts';
+import type { RecordedException } from '../../result/parts/path-details.ts';
 import type { AssembledTrace } from './assembly.ts';
 import { nameWithoutLiterals } from './literals.ts';
 import type { ReceivedSpan } from './received-span.ts';

@@ -1,7 +1,7 @@
 // Computes the response time percentiles of each load and phase. Traces are chosen near these values.
 
-import { LatencyHistogram } from '../../result/histogram.ts';
-import { SHOWN_PERCENTILES } from '../../result/latency.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import { SHOWN_PERCENTILES } from '../../result/parts/latency.ts';
 import { PHASES, type PathBucket, type Phase, type Statistic } from '../../result/schema.ts';
 
 export interface PhasePercentiles {

@@ -3,7 +3,7 @@
 
 import { isIP } from 'node:net';
 import { OWN_SCOPE } from '../../../telemetry/readable-span.ts';
-import type { PartKind } from '../../result/path-details.ts';
+import type { PartKind } from '../../result/parts/path-details.ts';
 import type { PathShare } from '../../result/schema.ts';
 import { commandWithoutLiterals, nameWithoutLiterals, pathWithoutLiterals, sqlWithoutLiterals } from './literals.ts';
 import type { ReceivedSpan } from './received-span.ts';

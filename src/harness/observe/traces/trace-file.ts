@@ -3,7 +3,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { writeWhole } from '../../result/whole-file.ts';
+import { writeWhole } from '../../result/storage/whole-file.ts';
 import { type AssembledTrace, assemble } from './assembly.ts';
 import { OtlpError } from '../otlp/otlp-error.ts';
 import { decodeJson } from '../otlp/encoding.ts';

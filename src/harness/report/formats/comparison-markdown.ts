@@ -1,6 +1,6 @@
 // Renders a comparison as Markdown, for a comment on a pull request.
 
-import type { Comparison } from '../../result/comparison.ts';
+import type { Comparison } from '../../result/documents/comparison.ts';
 import { comparisonBlocks } from '../text/blocks/comparison.ts';
 import { COMMENT, renderMarkdown } from './markdown-renderer.ts';
 

@@ -1,6 +1,6 @@
 // Renders a gate as Markdown, for a comment on a pull request.
 
-import type { Gate } from '../../result/gate.ts';
+import type { Gate } from '../../result/documents/gate.ts';
 import { gateBlocks, isQuiet } from '../text/blocks/gate.ts';
 import { COMMENT, renderMarkdown } from './markdown-renderer.ts';
 

@@ -10,7 +10,7 @@ import { describeReason } from '../text/verdict/reason-sentences.ts';
 import { nameSubject } from '../text/verdict/subject-sentences.ts';
 import { observedText, shownThresholds, thresholdNote } from '../text/verdict/threshold-table.ts';
 import { nameOfCheck } from '../../result/evidence.ts';
-import type { Reason } from '../../result/reasons.ts';
+import type { Reason } from '../../result/parts/reasons.ts';
 import type { CheckResult, FaultWindow, Microbenchmark, Run, ScenarioResult, ThresholdResult } from '../../result/schema.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Reporter } from './reporter.ts';

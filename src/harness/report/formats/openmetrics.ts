@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type LabelledRecord, openMetricsOf } from '../../observe/metrics/openmetrics.ts';
 import { readMetricsRecord } from '../../observe/metrics/record.ts';
-import { ResultError } from '../../result/error.ts';
+import { ResultError } from '../../result/storage/error.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Approximate number of characters per write. */

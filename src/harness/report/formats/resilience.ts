@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { dirname, relative } from 'node:path';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { type MatrixRow, type Resilience, resilienceSchema } from '../../result/resilience.ts';
+import { type MatrixRow, type Resilience, resilienceSchema } from '../../result/documents/resilience.ts';
 import { resilienceBlocks, resilienceOutcome } from '../text/blocks/resilience.ts';
 import { renderForTerminal } from '../text/layout/terminal-renderer.ts';
 import { html } from './html.ts';

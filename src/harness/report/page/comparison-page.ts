@@ -15,7 +15,7 @@ import {
 } from '../text/comparison/comparison-format.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { VERDICT_MARKS } from '../text/verdict/verdict-lines.ts';
-import type { Comparison, Measurement } from '../../result/comparison.ts';
+import type { Comparison, Measurement } from '../../result/documents/comparison.ts';
 import type { Run } from '../../result/schema.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { overlays, type Side } from './charts/comparison-charts.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { compareRuns } from '../../benchmarks/compare/compare.ts';
-import { LatencyHistogram } from '../../result/histogram.ts';
-import { latencyOf } from '../../result/latency.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import { latencyOf } from '../../result/parts/latency.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import type { PageData } from './client/chart-data.ts';

@@ -1,7 +1,7 @@
 // The page of `windtunnel resilience`: the matrix with a link to each run, and the weaknesses.
 
-import { piecesOf } from '../../result/findings.ts';
-import type { MatrixRow, Resilience, Weakness } from '../../result/resilience.ts';
+import { piecesOf } from '../../result/parts/findings.ts';
+import type { MatrixRow, Resilience, Weakness } from '../../result/documents/resilience.ts';
 import {
   cellText,
   groupWeaknesses,

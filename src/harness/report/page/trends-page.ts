@@ -5,7 +5,7 @@ import { formatPercent } from '../../../runtime/numbers.ts';
 import { stepText } from '../text/comparison/comparison-format.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { trendName, trendValueText } from '../text/comparison/trend-format.ts';
-import type { Trend, TrendPoint, Trends } from '../../result/trends.ts';
+import type { Trend, TrendPoint, Trends } from '../../result/documents/trends.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import type { ChartData } from './client/chart-data.ts';
 import { renderDocument } from './html/document.ts';

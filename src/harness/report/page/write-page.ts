@@ -1,8 +1,8 @@
 // Writes a page to disk.
 
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { ResultError } from '../../result/error.ts';
-import { writeWhole } from '../../result/whole-file.ts';
+import { ResultError } from '../../result/storage/error.ts';
+import { writeWhole } from '../../result/storage/whole-file.ts';
 
 /** Writes the file atomically. @throws ResultError 'not-written' if that fails */
 export async function writePageFile(path: string, page: string): Promise<void> {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { readRun } from '../../result/files.ts';
+import { readRun } from '../../result/storage/files.ts';
 import type { Failure, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { exitOf } from './verdict/exit.ts';

@@ -2,13 +2,13 @@
 // published-schema.test.ts fails, and rewrites it with UPDATE_SCHEMA=1.
 
 import { z } from 'zod';
-import { CHECKED_HISTORY_VERSION, checkedHistorySchema } from '../checked-history.ts';
-import { COMPARISON_VERSION, comparisonSchema } from '../comparison.ts';
-import { GATE_VERSION, gateSchema } from '../gate.ts';
-import { HUNT_VERSION, huntSchema } from '../hunt.ts';
-import { RESILIENCE_VERSION, resilienceSchema } from '../resilience.ts';
+import { CHECKED_HISTORY_VERSION, checkedHistorySchema } from '../documents/checked-history.ts';
+import { COMPARISON_VERSION, comparisonSchema } from '../documents/comparison.ts';
+import { GATE_VERSION, gateSchema } from '../documents/gate.ts';
+import { HUNT_VERSION, huntSchema } from '../documents/hunt.ts';
+import { RESILIENCE_VERSION, resilienceSchema } from '../documents/resilience.ts';
 import { runSchema, SCHEMA_VERSION } from '../schema.ts';
-import { TRENDS_VERSION, trendsSchema } from '../trends.ts';
+import { TRENDS_VERSION, trendsSchema } from '../documents/trends.ts';
 
 interface Published {
   readonly schema: z.ZodType;

@@ -1,9 +1,9 @@
 // A made-up but realistic run, the same on every call. One of its scenarios loses its leader.
 
 import { Random } from '../../../runtime/random.ts';
-import { Distribution } from '../distribution.ts';
-import { LatencyHistogram } from '../histogram.ts';
-import { latencyOf, percentilesMs } from '../latency.ts';
+import { Distribution } from '../statistics/distribution.ts';
+import { LatencyHistogram } from '../statistics/histogram.ts';
+import { latencyOf, percentilesMs } from '../parts/latency.ts';
 import type { Headline, Microbenchmark, Outcome, Phase, Run, ScenarioResult, Second, Statistic } from '../schema.ts';
 
 let built: Run | undefined;

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { withPackage } from '../../../runtime/optional-package.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { metricsAt } from '../found/metrics-paths.ts';
 import { LaunchError } from '../running-system.ts';
 import { launchedServices } from '../services/facts.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
-import { duration, integer, options, text, trueOrFalse } from '../../result/options/options.ts';
+import { duration, integer, options, text, trueOrFalse } from '../../options/options.ts';
 import { type MetricsPaths, metricsPaths } from '../found/metrics-paths.ts';
 import type { Member as KnownMember } from '../running-system.ts';
 import {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { chooseMembers } from '../../faults/members/selector.ts';
 import { trafficBetween } from '../../faults/network/traffic.ts';
-import { problemsOf } from '../../result/options/options.ts';
+import { problemsOf } from '../../options/options.ts';
 import { definition } from '../services/options.ts';
 import { frontOf } from './front.ts';
 import { parseComposeModel } from './model.ts';

@@ -1,7 +1,7 @@
 // Options for systems of containers, as scenarios write them.
 
 import { z } from 'zod';
-import { aFunction, integer, oneOf, options, text } from '../../result/options/options.ts';
+import { aFunction, integer, oneOf, options, text } from '../../options/options.ts';
 import {
   COMMAND,
   command,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { start } from '../../../cli/testing/windtunnel.ts';
-import { readRun } from '../../result/files.ts';
+import { readRun } from '../../result/storage/files.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { FUSE } from './mechanism.ts';
 

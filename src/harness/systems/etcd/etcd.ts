@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { options, text } from '../../result/options/options.ts';
+import { options, text } from '../../options/options.ts';
 import { offersOfLocalProcesses, type SystemKind } from '../system-kind.ts';
 import { alikeMembers, launchedAlike, launchedWithLinks, offersOfAlike, LINKED } from '../members/alike-members.ts';
 

@@ -1,7 +1,7 @@
 // Options for systems that already run.
 
 import { z } from 'zod';
-import { matching, oneOf, options, text } from '../../result/options/options.ts';
+import { matching, oneOf, options, text } from '../../options/options.ts';
 import type { FoundPlace } from '../found/found-place.ts';
 import { type MetricsPaths, metricsPaths, strangersIn } from '../found/metrics-paths.ts';
 import { isOwnNodeHere } from './own-node-here.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
-import { duration, integer, matching, oneOf, options, text, trueOrFalse } from '../../result/options/options.ts';
+import { duration, integer, matching, oneOf, options, text, trueOrFalse } from '../../options/options.ts';
 import { serviceName } from '../services/options.ts';
 
 export interface KubernetesService {

@@ -9,7 +9,7 @@ import { start } from '../../../cli/testing/windtunnel.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { cluster, hasCluster, type Rule, TestNamespace } from './testing/cluster/cluster.ts';
 import { pathOf } from './testing/cluster/layout.ts';
-import { readRun } from '../../result/files.ts';
+import { readRun } from '../../result/storage/files.ts';
 import { FailedStartError } from '../running-system.ts';
 import type { IntendedFault } from '../system-kind.ts';
 import { kubernetes, type KubernetesOptions, kubernetesSchema } from './options.ts';

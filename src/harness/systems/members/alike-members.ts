@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { freshSeed, Random } from '../../../runtime/random.ts';
-import { integer, trueOrFalse } from '../../result/options/options.ts';
+import { integer, trueOrFalse } from '../../options/options.ts';
 import type { RunningSystem } from '../running-system.ts';
 import type { LaunchContext, Launched, Offers, SystemAddresses, SystemData, SystemFacts } from '../system-kind.ts';
 

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
-import { ScenarioError, text } from '../../result/options/options.ts';
+import { ScenarioError, text } from '../../options/options.ts';
 import { defineSystem } from '../made-system.ts';
 import { processes, type Service } from './options.ts';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { withPackage } from '../../../runtime/optional-package.ts';
-import { between, byteSize, integer, oneOf, options, positive, text, trueOrFalse } from '../../result/options/options.ts';
+import { between, byteSize, integer, oneOf, options, positive, text, trueOrFalse } from '../../options/options.ts';
 import type { KeptSpans } from '../running-system.ts';
 import {
   type LaunchContext,

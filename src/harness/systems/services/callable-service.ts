@@ -1,7 +1,7 @@
 // Types that keep older user code compiling. Code written for earlier releases may call a service's functions with a hand-written
 // member object that lacks newer fields.
 
-import type { Released } from '../../result/options/released.ts';
+import type { Released } from '../../options/released.ts';
 
 /** Fields of a member that earlier releases did not have. */
 type Added = 'endpoints' | 'host' | 'onStop';

@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { problemsOf } from '../../result/options/options.ts';
+import { problemsOf } from '../../options/options.ts';
 import type { ForMember, Member } from './options.ts';
 import { LaunchError } from '../running-system.ts';
 

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
-import { aFunction, duration, integer, matching, oneOf, options, text } from '../../result/options/options.ts';
+import { aFunction, duration, integer, matching, oneOf, options, text } from '../../options/options.ts';
 
 /** The member that a service's functions receive. */
 export interface Member {

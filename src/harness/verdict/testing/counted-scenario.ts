@@ -1,7 +1,7 @@
 // Builds the result of a scenario from a short story of what was tried, with the product's own counting.
 
 import type { Casualty, FaultWindow, LoadResult, ScenarioResult } from '../../result/schema.ts';
-import { isOperation, type SubjectId, tally } from '../../result/subjects.ts';
+import { isOperation, type SubjectId, tally } from '../../result/parts/subjects.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
 import { NOTHING_JUDGED } from '../../load/statistics/name-limit.ts';

@@ -1,5 +1,5 @@
 import { known } from '../../../runtime/assert.ts';
-import { integer, notNegative, options } from '../../result/options/options.ts';
+import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numbersFrom } from './checked-workload.ts';
 import { chooser, distribution } from './choose-key.ts';
 import { consistencyModel, finalReadOptions, promised } from './promise-options.ts';

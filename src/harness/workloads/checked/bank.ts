@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { WHOLE_SNAPSHOTS } from '../../history/promises.ts';
-import { integer, notNegative, oneOf, options } from '../../result/options/options.ts';
+import { integer, notNegative, oneOf, options } from '../../options/options.ts';
 import { defineWorkload, numberFrom } from './checked-workload.ts';
 import { ordered } from './databases.ts';
 import { finalReadOptions, promised } from './promise-options.ts';

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { HistoryHeader } from '../../history/event.ts';
 import type { Check } from '../checks.ts';
-import { options as strictOptions } from '../../result/options/options.ts';
+import { options as strictOptions } from '../../options/options.ts';
 import type { Call } from '../action.ts';
 import { AwaitedWrites } from './awaited-writes.ts';
 import type { ClientFactory } from './client.ts';

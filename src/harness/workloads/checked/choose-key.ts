@@ -1,5 +1,5 @@
 import type { Random } from '../../../runtime/random.ts';
-import { oneOf } from '../../result/options/options.ts';
+import { oneOf } from '../../options/options.ts';
 import { Zipfian } from './zipfian.ts';
 
 /** Schema of the option `distribution`. 'zipfian' has the exponent 0.99, as in YCSB. */

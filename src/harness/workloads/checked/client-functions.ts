@@ -1,7 +1,7 @@
 // Finds out which functions a user's client has, and which it lacks.
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { type CheckedParts, functionsOf } from './client-operation.ts';
 
 const OF_ALL = ['setup', 'close'];

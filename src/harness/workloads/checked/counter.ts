@@ -1,4 +1,4 @@
-import { integer, notNegative, options } from '../../result/options/options.ts';
+import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { finalReadOptions } from './promise-options.ts';
 

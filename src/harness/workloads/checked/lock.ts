@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { EXCLUSIONS } from '../../history/promises.ts';
-import { between, duration, integer, oneOf } from '../../result/options/options.ts';
+import { between, duration, integer, oneOf } from '../../options/options.ts';
 import { defineWorkload, numberFrom } from './checked-workload.ts';
 import { promised } from './promise-options.ts';
 

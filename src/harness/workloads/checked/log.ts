@@ -1,7 +1,7 @@
 import { UNKNOWN_RECORDS } from '../../history/initial-reads.ts';
 import { highestOffset, type Offset } from '../../history/offsets.ts';
 import { DELIVERIES } from '../../history/promises.ts';
-import { integer, notNegative, oneOf, options } from '../../result/options/options.ts';
+import { integer, notNegative, oneOf, options } from '../../options/options.ts';
 import { defineWorkload } from './checked-workload.ts';
 import { type LogClient, offsetFrom, readAll, readOn, type Records } from './log-client.ts';
 import { finalReadOptions, promised } from './promise-options.ts';

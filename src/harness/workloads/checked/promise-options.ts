@@ -2,7 +2,7 @@
 
 import type { HistoryHeader } from '../../history/event.ts';
 import { CONSISTENCY_MODELS, type ConsistencyName, consistencyNamed } from '../../history/promises.ts';
-import { duration, oneOf, trueOrFalse } from '../../result/options/options.ts';
+import { duration, oneOf, trueOrFalse } from '../../options/options.ts';
 
 export const CONVERGE_WITHIN_MS = 10_000;
 

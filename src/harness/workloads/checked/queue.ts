@@ -1,5 +1,5 @@
 import { DELIVERIES } from '../../history/promises.ts';
-import { duration, notNegative, oneOf, options } from '../../result/options/options.ts';
+import { duration, notNegative, oneOf, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { promised } from './promise-options.ts';
 

@@ -1,4 +1,4 @@
-import { integer, notNegative, options } from '../../result/options/options.ts';
+import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { chooser, distribution } from './choose-key.ts';
 import { consistencyModel, finalReadOptions, promised } from './promise-options.ts';

@@ -1,7 +1,7 @@
 // The client interface of the `transactions` workload, and a ready-made client for SQL databases.
 
 import { inspect } from 'node:util';
-import { aFunction, matching, oneOf, options, problemsOf, ScenarioError } from '../../result/options/options.ts';
+import { aFunction, matching, oneOf, options, problemsOf, ScenarioError } from '../../options/options.ts';
 import type { ClientLife } from './client.ts';
 
 export type TransactionStep =

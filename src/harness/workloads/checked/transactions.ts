@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { known } from '../../../runtime/assert.ts';
-import { between, integer } from '../../result/options/options.ts';
+import { between, integer } from '../../options/options.ts';
 import { defineWorkload, numbersFrom } from './checked-workload.ts';
 import { chooser, distribution } from './choose-key.ts';
 import { consistencyModel, finalReadOptions, promised } from './promise-options.ts';

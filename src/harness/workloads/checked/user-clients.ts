@@ -5,7 +5,7 @@ import { LONGEST_TIMER_MS, sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { asParentOfUserSpans } from '../../../telemetry/user-spans.ts';
 import type { Answer } from '../operation.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import type { Call } from '../action.ts';
 import { addressBook, servicesOf } from '../addresses.ts';
 import type { Driver, DriverContext, FailureListener, KnownMember, MemberReader } from '../driver.ts';

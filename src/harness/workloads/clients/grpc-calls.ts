@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { addressBook, inTurn, servicesOf } from '../addresses.ts';
 import type { SharedContext } from '../driver.ts';
 import { callGrpc } from '../grpc/call.ts';

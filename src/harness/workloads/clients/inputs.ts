@@ -1,7 +1,7 @@
 // The clients that flows, `setup`, `teardown` and checked workloads get.
 
 import type { Duration } from '../../../runtime/duration.ts';
-import type { Released } from '../../result/options/released.ts';
+import type { Released } from '../../options/released.ts';
 import type { GrpcMessage } from '../grpc/inputs.ts';
 import type { GrpcTransportOptions } from '../grpc/transport-options.ts';
 import type { HttpTransportOptions } from '../http/transport-options.ts';

@@ -1,7 +1,7 @@
 // Schemas of the scenario's option `clients`.
 
 import { z } from 'zod';
-import { duration, matching, oneOf, options, trueOrFalse } from '../../result/options/options.ts';
+import { duration, matching, oneOf, options, trueOrFalse } from '../../options/options.ts';
 import {
   grpcTransportOptions,
   listGrpcFiles,

@@ -1,5 +1,5 @@
 import type { Random } from '../../../runtime/random.ts';
-import { duration, integer, oneOf } from '../../result/options/options.ts';
+import { duration, integer, oneOf } from '../../options/options.ts';
 import type { Executor, ExecutorContext, User } from './executor.ts';
 import type { LoadData } from './executor-kind.ts';
 import { DUE_TOLERANCE_MS, Pacer } from './pacer.ts';

@@ -1,4 +1,4 @@
-import { duration, integer } from '../../result/options/options.ts';
+import { duration, integer } from '../../options/options.ts';
 import { ClosedLoop } from './closed-loop.ts';
 import type { Executor, ExecutorContext, User } from './executor.ts';
 import { defineExecutor, type LoadData } from './executor-kind.ts';

@@ -1,4 +1,4 @@
-import { duration, positive } from '../../result/options/options.ts';
+import { duration, positive } from '../../options/options.ts';
 import {
   ARRIVAL_OPTIONS,
   type ArrivalData,

@@ -2,7 +2,7 @@
 // registry.
 
 import type { z } from 'zod';
-import type { OptionsInput } from '../../result/options/options.ts';
+import type { OptionsInput } from '../../options/options.ts';
 import type { Executor, ExecutorContext } from './executor.ts';
 import type { Share } from './share.ts';
 

@@ -1,4 +1,4 @@
-import { notNegative } from '../../result/options/options.ts';
+import { notNegative } from '../../options/options.ts';
 import {
   ARRIVAL_OPTIONS,
   type ArrivalData,

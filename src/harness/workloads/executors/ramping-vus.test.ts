@@ -6,7 +6,7 @@ import type { LoadEvent } from '../operation.ts';
 import { userSteps } from './ramping-vus.ts';
 import { deafServer, fakeServer, rampingUsers, registerServer, scenarioOf } from '../../load/users/testing/fake-server.ts';
 import { run } from '../../load/users/testing/virtual-run.ts';
-import { CUT_OFF } from '../../result/subjects.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
 
 /** Number of operations that run right after an instant. */
 function busyAt(ms: number, events: readonly LoadEvent[]): number {

@@ -1,6 +1,6 @@
 import { known } from '../../../runtime/assert.ts';
 import type { Cancel } from '../../../runtime/clock.ts';
-import { duration, integer } from '../../result/options/options.ts';
+import { duration, integer } from '../../options/options.ts';
 import { MAX_VIRTUAL_USERS } from './arrival-rate.ts';
 import { ClosedLoop } from './closed-loop.ts';
 import type { Executor, ExecutorContext, User } from './executor.ts';

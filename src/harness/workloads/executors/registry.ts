@@ -1,7 +1,7 @@
 // The registry of executors. To add an executor, add a line to BUILT_IN. Types, messages, lists and docs are derived from
 // BUILT_IN. All kinds except autocannon are the same as in k6.
 
-import { Kinds } from '../../result/options/options.ts';
+import { Kinds } from '../../options/options.ts';
 import { autocannon } from './autocannon.ts';
 import { constantArrivalRate } from './constant-arrival-rate.ts';
 import { constantVus } from './constant-vus.ts';

@@ -5,7 +5,7 @@ import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { Invoke } from '../driver.ts';
 import { arrivals, fakeServer, scenarioOf, shared } from '../../load/users/testing/fake-server.ts';
 import { run } from '../../load/users/testing/virtual-run.ts';
-import { CUT_OFF } from '../../result/subjects.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
 
 describe('shared iterations', () => {
   test('are exactly as many as there should be, and the load ends with the last one', async () => {

@@ -1,4 +1,4 @@
-import { duration, integer } from '../../result/options/options.ts';
+import { duration, integer } from '../../options/options.ts';
 import { MAX_VIRTUAL_USERS } from './arrival-rate.ts';
 import { beginAll, ClosedLoop } from './closed-loop.ts';
 import { defineExecutor } from './executor-kind.ts';

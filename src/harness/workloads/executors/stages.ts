@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { duration, options } from '../../result/options/options.ts';
+import { duration, options } from '../../options/options.ts';
 
 /** Part of a ramp: a straight line from the previous target to this one. */
 export interface Stage {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { known } from '../../../runtime/assert.ts';
-import { options } from '../../result/options/options.ts';
+import { options } from '../../options/options.ts';
 import { maxAnswerBytes } from '../request-options.ts';
 import type { NumberedAction } from '../action.ts';
 import { numbered, type WorkloadKind } from '../workload-kind.ts';

@@ -1,6 +1,6 @@
 // The functions with which a flow records checks and metrics of its own.
 
-import { cut } from '../../result/text-limits.ts';
+import { cut } from '../../result/storage/text-limits.ts';
 import type { Measures, OwnKind } from '../measures.ts';
 import { failCurrentCall } from '../user-call.ts';
 import { findConditionProblem, isDoubtful } from './conditions.ts';

@@ -13,7 +13,7 @@ import type { Answer, RequestLine } from '../operation.ts';
 import { REQUEST_FAILED } from '../request-options.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { encodeRequest, findMethod } from './method.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import type { Method } from './protobuf-schema.ts';
 import type { GrpcWorkload } from './inputs.ts';
 import type { ValidGrpc } from './options.ts';

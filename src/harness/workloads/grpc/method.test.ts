@@ -5,7 +5,7 @@ import { loadSync } from '@grpc/proto-loader';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadScenarios } from '../../scenario/discover.ts';
 import { encodeRequest, findMethod, loadProtoServices } from './method.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 
 const CALLS = join(import.meta.dirname, 'testing/calls.proto');
 

@@ -1,5 +1,5 @@
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { encodeMessage } from './protobuf-encode.ts';
 import { readProto } from './protobuf-files.ts';
 import type { Method, Services } from './protobuf-schema.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { aFunction, integer, matching, options } from '../../result/options/options.ts';
+import { aFunction, integer, matching, options } from '../../options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
 import { grpcTransportOptions, normalizeTls, type ValidGrpcTransport } from './transport-options.ts';
 

@@ -2,7 +2,7 @@
 // `grpc` workload and `clients.grpc` share them.
 
 import { z } from 'zod';
-import { text } from '../../result/options/options.ts';
+import { text } from '../../options/options.ts';
 import type { TlsOptions } from '../inputs.ts';
 import { requestOptions } from '../request-options.ts';
 import { pemFiles, tlsAt, tlsOptions, type ValidTls } from '../tls-options.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type HttpBody, httpBodyOf, isStream } from './body.ts';
-import { aFunction, integer, matching, options, trueOrFalse } from '../../result/options/options.ts';
+import { aFunction, integer, matching, options, trueOrFalse } from '../../options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
 import { httpTransportOptions, type ValidHttpTransport } from './transport-options.ts';
 

@@ -1,7 +1,7 @@
 // Finds the URLs to which an http workload sends its requests.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { serversOf } from '../addresses.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ValidHttp } from './options.ts';

@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { HIDDEN } from '../../../runtime/secrets.ts';
-import { text, trueOrFalse } from '../../result/options/options.ts';
+import { text, trueOrFalse } from '../../options/options.ts';
 import type { TlsOptions } from '../inputs.ts';
 import { requestOptions } from '../request-options.ts';
 import { tlsOptions, type ValidTls } from '../tls-options.ts';

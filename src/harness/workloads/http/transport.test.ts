@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { exchangeLines } from '../../report/text/exchange-lines.ts';
-import { withoutSecrets } from '../../result/secrets.ts';
+import { withoutSecrets } from '../../result/storage/secrets.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 import type { Call } from '../action.ts';
 import { PinnedHttp } from '../checked/members.ts';

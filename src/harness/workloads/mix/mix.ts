@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { known } from '../../../runtime/assert.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { Kinds, options, positive } from '../../result/options/options.ts';
+import { Kinds, options, positive } from '../../options/options.ts';
 import type { NumberedAction } from '../action.ts';
 import { userFunction } from '../function/function.ts';
 import { grpc } from '../grpc/grpc.ts';

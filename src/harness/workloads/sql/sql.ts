@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { known } from '../../../runtime/assert.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { options, positive, text } from '../../result/options/options.ts';
+import { options, positive, text } from '../../options/options.ts';
 import type { PlainAction } from '../action.ts';
 import type { ErrorCodes, WorkloadKind } from '../workload-kind.ts';
 import type { SqlParameter, SqlStatement, SqlWorkload } from './inputs.ts';

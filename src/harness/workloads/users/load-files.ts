@@ -5,7 +5,7 @@ import { basename, extname, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { sharedBytes } from './file-text.ts';
 import type { RowOptions, ValidDataFile, ValidLoadFiles } from './options.ts';
 import { type FileContent, type IndexedFile, openRows, readContent, type Rows } from './rows.ts';

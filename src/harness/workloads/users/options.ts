@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { attempt } from '../../../runtime/attempt.ts';
-import { integer, oneOf, options, text } from '../../result/options/options.ts';
+import { integer, oneOf, options, text } from '../../options/options.ts';
 
 const names = z.array(text('the name of a column'), 'must be a list of names of columns');
 

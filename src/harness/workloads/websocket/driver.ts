@@ -4,7 +4,7 @@ import type { ClientOptions } from 'ws';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
-import { ScenarioError } from '../../result/options/options.ts';
+import { ScenarioError } from '../../options/options.ts';
 import type { NumberedAction } from '../action.ts';
 import { inTurn, serversOf } from '../addresses.ts';
 import type { Driver, DriverContext, FailureListener } from '../driver.ts';

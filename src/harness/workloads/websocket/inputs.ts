@@ -1,5 +1,5 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { Released } from '../../result/options/released.ts';
+import type { Released } from '../../options/released.ts';
 import type { RequestOptions } from '../clients/inputs.ts';
 import type { IterationContext, TlsOptions } from '../inputs.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { aFunction, duration, matching, options, text } from '../../result/options/options.ts';
+import { aFunction, duration, matching, options, text } from '../../options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
 import { tlsOptions, type ValidTls } from '../tls-options.ts';
 

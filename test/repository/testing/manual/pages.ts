@@ -4,7 +4,7 @@ import type { Type } from 'typescript/unstable/sync';
 import type { z } from 'zod';
 import { executors } from '../../../../src/harness/workloads/executors/registry.ts';
 import { faultKinds } from '../../../../src/harness/faults/kinds/registry.ts';
-import type { Descriptor } from '../../../../src/harness/result/options/options.ts';
+import type { Descriptor } from '../../../../src/harness/options/options.ts';
 import { MEANINGS } from '../../../../src/harness/report/page/traces/part-meanings.ts';
 import { REPORTERS } from '../../../../src/harness/report/formats/registry.ts';
 import { METRICS } from '../../../../src/harness/scenario/thresholds.ts';

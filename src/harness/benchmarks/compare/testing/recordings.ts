@@ -1,8 +1,8 @@
 // Recordings of made-up benchmarks and scenarios, whose true speed is known.
 
 import type { Random } from '../../../../runtime/random.ts';
-import { LatencyHistogram } from '../../../result/histogram.ts';
-import { latencyOf } from '../../../result/latency.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { latencyOf } from '../../../result/parts/latency.ts';
 import type { Microbenchmark, Run, Statistic } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { summarise } from '../../micro/statistics.ts';

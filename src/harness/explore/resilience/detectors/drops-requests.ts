@@ -1,5 +1,5 @@
 import { plural } from '../../../../runtime/numbers.ts';
-import type { Call } from '../../../result/details.ts';
+import type { Call } from '../../../result/documents/details.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type ObservedOperation, type RowEvidence } from '../evidence.ts';

@@ -1,7 +1,7 @@
 // A pool or a heap grows in a failure too, but only once. So growth counts as a leak only if a second failure repeats it.
 
 import { formatBytes, formatCount } from '../../../../runtime/numbers.ts';
-import type { MemberFigure } from '../../../result/members.ts';
+import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { FaultWindow } from '../../../result/schema.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
 import type { RowEvidence } from '../evidence.ts';

@@ -1,7 +1,7 @@
 // A model of a shop, in place of real runs. It reads a variant's loads and faults, and makes up the requests and the traffic.
 
 import { known } from '../../../../runtime/assert.ts';
-import type { Call, TrafficReading } from '../../../result/details.ts';
+import type { Call, TrafficReading } from '../../../result/documents/details.ts';
 import type { FaultWindow, ScenarioResult } from '../../../result/schema.ts';
 import { defineScenario, processes, type Scenario, type Variant } from '../../../scenario/scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';

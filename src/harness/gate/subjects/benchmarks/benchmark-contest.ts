@@ -4,7 +4,7 @@
 import { assert } from '../../../../runtime/assert.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 import type { CountedBenchmark } from '../../../benchmarks/micro/instructions/protocol.ts';
-import type { CountComparison } from '../../../result/comparison.ts';
+import type { CountComparison } from '../../../result/documents/comparison.ts';
 import { compareCounts } from '../../../benchmarks/compare/microbenchmarks.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
 import type { Contest, Metric, Pair, RoundKind, Surroundings } from '../../rounds/contest.ts';

@@ -6,7 +6,7 @@ import { known } from '../../../../runtime/assert.ts';
 import type { Counts } from '../../../benchmarks/micro/benchmark.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
 import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
-import type { BrokenSuite } from '../../../result/gate.ts';
+import type { BrokenSuite } from '../../../result/documents/gate.ts';
 import { IdleError, type Surroundings } from '../../rounds/contest.ts';
 import type { Duet, DuetSide, Projects, Side } from './duet.ts';
 import { DuetError, DuetProcess } from './duet-process.ts';

@@ -7,7 +7,7 @@ import { HARMLESS } from '../../../benchmarks/compare/gate-rule.ts';
 import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../benchmarks/compare/instructions.ts';
 import { countingLanes, countInstructions } from '../../../benchmarks/micro/instructions/count.ts';
 import type { InstructionCount } from '../../../benchmarks/micro/instructions/protocol.ts';
-import type { GateSubject } from '../../../result/gate.ts';
+import type { GateSubject } from '../../../result/documents/gate.ts';
 import type { BenchmarkContest } from './benchmark-contest.ts';
 import { ContestError, IdleError } from '../../rounds/contest.ts';
 import { type Side, SIDES } from './duet.ts';

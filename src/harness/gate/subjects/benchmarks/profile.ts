@@ -4,7 +4,7 @@ import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Profiler } from 'node:inspector';
 import { sum } from '../../../../runtime/sum.ts';
-import type { GrownFunction } from '../../../result/gate.ts';
+import type { GrownFunction } from '../../../result/documents/gate.ts';
 import type { Surroundings } from '../../rounds/contest.ts';
 import type { Duet, Side } from './duet.ts';
 import { DuetProcess } from './duet-process.ts';

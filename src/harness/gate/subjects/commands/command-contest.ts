@@ -7,7 +7,7 @@ import { LOOKS } from '../../../benchmarks/compare/gate-rule.ts';
 import { CARGO_BENCH } from '../../../benchmarks/formats/cargo.ts';
 import type { Figure, Figures } from '../../../benchmarks/formats/figures.ts';
 import { figureId, makeCommonNames } from '../../../benchmarks/formats/names.ts';
-import type { BrokenSuite } from '../../../result/gate.ts';
+import type { BrokenSuite } from '../../../result/documents/gate.ts';
 import { type Contest, ContestError, type Metric, type Pair } from '../../rounds/contest.ts';
 import { type Side, SIDES } from '../benchmarks/duet.ts';
 import type { Renaming } from '../benchmarks/pairing.ts';

@@ -9,7 +9,7 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { describeEnd, startProgram } from '../../../../runtime/program.ts';
 import { readSavedText } from '../../../../runtime/saved-text.ts';
 import { type Figures, formatAdvice, MAX_OUTPUT_BYTES, readFigures } from '../../../benchmarks/formats/figures.ts';
-import { ResultError } from '../../../result/error.ts';
+import { ResultError } from '../../../result/storage/error.ts';
 import { ContestError } from '../../rounds/contest.ts';
 import type { Tree } from '../../trees/trees.ts';
 

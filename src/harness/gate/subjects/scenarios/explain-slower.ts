@@ -1,6 +1,6 @@
 // For scenarios that the gate found slower, finds the parts of a request that take more time in HEAD.
 
-import type { GateSubject } from '../../../result/gate.ts';
+import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ContestError, type Surroundings } from '../../rounds/contest.ts';
 import type { ScenarioContest } from './scenario-contest.ts';
 

@@ -4,7 +4,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { systemClock } from '../../../../runtime/clock.ts';
-import { LatencyHistogram } from '../../../result/histogram.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 
 /** Times are in milliseconds. */
 export interface ServerMeasured {

@@ -2,7 +2,7 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import type { RecordedException } from '../../../result/path-details.ts';
+import type { RecordedException } from '../../../result/parts/path-details.ts';
 import { failuresOf } from '../../traces/exceptions.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
 import { overlapMs } from '../intervals.ts';

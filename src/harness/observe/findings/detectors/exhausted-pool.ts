@@ -2,8 +2,8 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import type { MemberResources } from '../../../result/members.ts';
-import type { RecordedException } from '../../../result/path-details.ts';
+import type { MemberResources } from '../../../result/parts/members.ts';
+import type { RecordedException } from '../../../result/parts/path-details.ts';
 import { exceptionsOf } from '../../traces/exceptions.ts';
 import {
   costOf,

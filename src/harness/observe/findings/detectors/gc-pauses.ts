@@ -1,6 +1,6 @@
 // Detects garbage collections that stop a service for a long time, or take much of its time.
 
-import type { MemberResources } from '../../../result/members.ts';
+import type { MemberResources } from '../../../result/parts/members.ts';
 import {
   costOf,
   type Detection,

@@ -2,7 +2,7 @@
 
 import { formatBytes } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import type { MemberResources } from '../../../result/members.ts';
+import type { MemberResources } from '../../../result/parts/members.ts';
 import { type Detection, type Detector, type Evidence, languageOf } from '../detector.ts';
 import { type Interval, largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { isStore } from '../service-names.ts';

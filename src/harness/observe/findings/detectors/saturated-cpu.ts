@@ -2,7 +2,7 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import type { MemberResources } from '../../../result/members.ts';
+import type { MemberResources } from '../../../result/parts/members.ts';
 import { type Detection, type Detector, type Evidence, languageOf, MIN_MS, matters, windowsOf } from '../detector.ts';
 import { holesOf, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { holderOf } from '../queues.ts';

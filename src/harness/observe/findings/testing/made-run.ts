@@ -1,7 +1,7 @@
 // Makes up the run of a traced service `api` from a description of each request, and diagnoses it.
 
 import { OWN_SCOPE } from '../../../../telemetry/readable-span.ts';
-import type { MemberFigure } from '../../../result/members.ts';
+import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { KeptTrace, Phase, ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import type { ReceivedSpan } from '../../traces/received-span.ts';

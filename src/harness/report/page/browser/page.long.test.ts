@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
-import { readRun } from '../../../result/files.ts';
+import { readRun } from '../../../result/storage/files.ts';
 import type { Run, ScenarioResult, Second } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { isThereChromium, WITHIN } from '../testing/chromium.ts';

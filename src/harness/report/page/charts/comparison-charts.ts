@@ -1,8 +1,8 @@
 // Overlays the results of one scenario in charts of their distributions and of their values over time.
 
 import { sum } from '../../../../runtime/sum.ts';
-import { Distribution, edgeMs } from '../../../result/distribution.ts';
-import { roundNumber } from '../../../result/layout.ts';
+import { Distribution, edgeMs } from '../../../result/statistics/distribution.ts';
+import { roundNumber } from '../../../result/storage/layout.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ChartPlaces } from './chart-places.ts';
 import type { ChartData, ChartSeries } from '../client/chart-data.ts';

@@ -1,6 +1,6 @@
 // Heat map of latency over time. It shows what percentiles hide, such as two groups of response times.
 
-import { Distribution } from '../../../result/distribution.ts';
+import { Distribution } from '../../../result/statistics/distribution.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ChartPlaces } from './chart-places.ts';
 import type { HeatMap } from '../client/chart-data.ts';

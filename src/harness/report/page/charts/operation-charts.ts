@@ -1,7 +1,7 @@
 // The charts over time, split by operation and by the steps of user flows.
 
-import { roundNumber } from '../../../result/layout.ts';
-import type { OperationTimeline } from '../../../result/operation-timelines.ts';
+import { roundNumber } from '../../../result/storage/layout.ts';
+import type { OperationTimeline } from '../../../result/parts/operation-timelines.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ChartData } from '../client/chart-data.ts';
 import { markup, type Part } from '../html/markup.ts';

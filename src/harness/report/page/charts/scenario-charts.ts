@@ -5,8 +5,8 @@ import { sum } from '../../../../runtime/sum.ts';
 import { namesInShort } from '../../text/verdict/reasons.ts';
 import { percentileOf } from '../../text/figures/seconds.ts';
 import { nameOfCheck } from '../../../result/evidence.ts';
-import { LatencyHistogram } from '../../../result/histogram.ts';
-import { roundNumber } from '../../../result/layout.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { roundNumber } from '../../../result/storage/layout.ts';
 import {
   type GeneratorInstrument,
   type KeptTrace,

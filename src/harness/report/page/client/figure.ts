@@ -1,7 +1,7 @@
 // A chart or heat map on the page, with mouse and keyboard control and updates.
 
 import type Plot from 'uplot';
-import { edgeMs } from '../../../result/distribution.ts';
+import { edgeMs } from '../../../result/statistics/distribution.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { chartNumbers, createChart } from './chart.ts';
 import type { ChartData, HeatMap, Moments, Shown } from './chart-data.ts';

@@ -1,7 +1,7 @@
 // Draws a heat map on uPlot's axes. The colour shows how many operations had this response time.
 
 import type Plot from 'uplot';
-import { Distribution, edgeMs } from '../../../result/distribution.ts';
+import { Distribution, edgeMs } from '../../../result/statistics/distribution.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { HeatMap, Shown } from './chart-data.ts';
 import { frameOf, timeScale, xAxis, yAxis } from './chart.ts';

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { trendValueText } from '../../text/comparison/trend-format.ts';
-import { edgeMs } from '../../../result/distribution.ts';
+import { edgeMs } from '../../../result/statistics/distribution.ts';
 import type { ChartData } from './chart-data.ts';
 
 export function valueText(chart: ChartData, value: number | null | undefined): string {

@@ -1,8 +1,8 @@
 // The findings of a scenario, each with its evidence and a link to it, and what is not known.
 
 import { linkWords } from '../../text/causes/finding-lines.ts';
-import { type Finding, type FindingLink, piecesOf } from '../../../result/findings.ts';
-import type { MemberFigure } from '../../../result/members.ts';
+import { type Finding, type FindingLink, piecesOf } from '../../../result/parts/findings.ts';
+import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';

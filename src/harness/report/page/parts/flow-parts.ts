@@ -2,7 +2,7 @@
 
 import { formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/own-metrics.ts';
+import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { successTimes } from './key-figures.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';

@@ -3,8 +3,8 @@
 import { percentileText } from '../../text/figures/headline.ts';
 import { formatCount, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { percentileOf } from '../../text/figures/seconds.ts';
-import { LatencyHistogram } from '../../../result/histogram.ts';
-import { percentilesMs } from '../../../result/latency.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { percentilesMs } from '../../../result/parts/latency.ts';
 import type { Headline, ScenarioResult, Second } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { pointsOf } from '../charts/scenario-charts.ts';

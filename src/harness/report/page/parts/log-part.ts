@@ -1,7 +1,7 @@
 // The errors and warnings that members logged, by pattern.
 
 import { logTimesWords } from '../../text/causes/member-format.ts';
-import type { LogPattern } from '../../../result/members.ts';
+import type { LogPattern } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { FileLink } from '../html/file-link.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';

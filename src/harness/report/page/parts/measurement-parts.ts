@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { failureRows, phasesOfFailures } from '../../text/figures/failures.ts';
 import { countOf, groupsOf, noteOf, numbers } from '../../text/figures/latency-table.ts';
-import { SHOWN_PERCENTILES } from '../../../result/latency.ts';
+import { SHOWN_PERCENTILES } from '../../../result/parts/latency.ts';
 import { formatCount, formatLatency, formatRate } from '../../../../runtime/numbers.ts';
 import { kneeWords } from '../../text/figures/saturation-table.ts';
 import { CERTAINTY } from '../../text/scenario-sections.ts';

@@ -1,6 +1,6 @@
 // The metrics that members report: those of the services, then those of their runtimes.
 
-import { isOfRuntime } from '../../../result/members.ts';
+import { isOfRuntime } from '../../../result/parts/members.ts';
 import type { MemberMetric, ScenarioResult } from '../../../result/schema.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { memberCharts } from '../charts/scenario-charts.ts';

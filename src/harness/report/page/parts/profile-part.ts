@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { placeOf } from '../../text/causes/member-format.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
-import type { MemberProfile } from '../../../result/members.ts';
+import type { MemberProfile } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import type { FlameData } from '../client/chart-data.ts';

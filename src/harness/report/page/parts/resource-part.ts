@@ -2,7 +2,7 @@
 
 import { resourceRows } from '../../text/causes/member-format.ts';
 import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
-import type { MemberFigure, MemberResources } from '../../../result/members.ts';
+import type { MemberFigure, MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import type { ChartData, ChartSeries } from '../client/chart-data.ts';

@@ -1,6 +1,6 @@
 // Explains each part of a request's time, for the page and the manual.
 
-import type { PartKind } from '../../../result/path-details.ts';
+import type { PartKind } from '../../../result/parts/path-details.ts';
 import { isKnownPart, type KnownPart } from '../../../result/path-parts.ts';
 import type { PathShare } from '../../../result/schema.ts';
 

@@ -1,7 +1,7 @@
 // The blocks of a comparison of two results.
 
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
-import type { Allocation, Comparison, Measurement } from '../../../result/comparison.ts';
+import type { Allocation, Comparison, Measurement } from '../../../result/documents/comparison.ts';
 import {
   byEffect,
   causePhrases,

@@ -1,6 +1,6 @@
 // The table of deterministic counts, which comparisons and gates share.
 
-import { type CountComparison, perOperation } from '../../../result/comparison.ts';
+import { type CountComparison, perOperation } from '../../../result/documents/comparison.ts';
 import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
 import { quote } from './phrase.ts';
 

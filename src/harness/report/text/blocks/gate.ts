@@ -2,7 +2,7 @@
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
-import type { Acceptance, Gate, GateSubject } from '../../../result/gate.ts';
+import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { countsText, quantityText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
 import {

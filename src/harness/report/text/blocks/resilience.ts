@@ -5,8 +5,8 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { fit, plain } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { piecesOf } from '../../../result/findings.ts';
-import type { CellChange, MatrixRow, Resilience, ResilienceComparison, Weakness } from '../../../result/resilience.ts';
+import { piecesOf } from '../../../result/parts/findings.ts';
+import type { CellChange, MatrixRow, Resilience, ResilienceComparison, Weakness } from '../../../result/documents/resilience.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import {
   type Block,

@@ -1,6 +1,6 @@
 // The findings of a scenario as text.
 
-import type { Finding, FindingLink, OpenQuestion } from '../../../result/findings.ts';
+import type { Finding, FindingLink, OpenQuestion } from '../../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { Item, List } from '../blocks/block.ts';
 import { quote } from '../blocks/phrase.ts';

@@ -1,7 +1,7 @@
 // Formats the members' resource use and log patterns, for the text and the page.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import type { LogPattern, MemberFigure, MemberResources, ProfiledFunction } from '../../../result/members.ts';
+import type { LogPattern, MemberFigure, MemberResources, ProfiledFunction } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatBytes, formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';

@@ -1,6 +1,6 @@
 // Notes below the table of where the time went: calls for each request, failed calls and exceptions.
 
-import type { RecordedException } from '../../../result/path-details.ts';
+import type { RecordedException } from '../../../result/parts/path-details.ts';
 import type { CriticalPath, PathShare } from '../../../result/schema.ts';
 import { formatCount, formatLatency } from '../../../../runtime/numbers.ts';
 

@@ -1,7 +1,7 @@
 // Formats the numbers and sentences of a comparison, for its blocks and its page.
 
-import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/comparison.ts';
-import type { Trend } from '../../../result/trends.ts';
+import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
+import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
 import { growthPhrase } from './growth-format.ts';
 import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';

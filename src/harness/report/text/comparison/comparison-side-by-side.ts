@@ -1,6 +1,6 @@
 // Renders three or more results for the terminal: the first in its units, the others as ratios.
 
-import type { Comparison, Measurement } from '../../../result/comparison.ts';
+import type { Comparison, Measurement } from '../../../result/documents/comparison.ts';
 import type { ComparisonTextOptions } from './comparison-text.ts';
 import { quantityText, ratioText, sideText } from './comparison-format.ts';
 import { nameTable } from '../layout/name-table.ts';

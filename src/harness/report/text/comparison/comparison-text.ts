@@ -1,6 +1,6 @@
 // Renders a comparison for the terminal.
 
-import type { Comparison } from '../../../result/comparison.ts';
+import type { Comparison } from '../../../result/documents/comparison.ts';
 import { comparisonBlocks } from '../blocks/comparison.ts';
 import { renderForTerminal } from '../layout/terminal-renderer.ts';
 import type { TextOptions } from '../layout/text.ts';

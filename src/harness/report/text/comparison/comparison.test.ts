@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { COMPARISON_VERSION, type Comparison, type Measurement } from '../../../result/comparison.ts';
+import { COMPARISON_VERSION, type Comparison, type Measurement } from '../../../result/documents/comparison.ts';
 import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
 import { renderSideBySide } from './comparison-side-by-side.ts';
 import { renderComparison } from './comparison-text.ts';

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatRate } from '../../../../runtime/numbers.ts';
-import type { Growth } from '../../../result/growth.ts';
+import type { Growth } from '../../../result/documents/growth.ts';
 import { type Phrase, phrase, quoteName, series } from '../blocks/phrase.ts';
 
 /** Describes one growth, such as '`shop` p99 +95ms: 92ms in `pricing: own time in GET /prices`'. */

@@ -1,7 +1,7 @@
 // Formats names and values of trends.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import type { Trend, TrendUnit } from '../../../result/trends.ts';
+import type { Trend, TrendUnit } from '../../../result/documents/trends.ts';
 import { formatBytes, formatNanoseconds, formatRate } from '../../../../runtime/numbers.ts';
 
 /** @param metric the name of the quantity. A rate whose name has 'B/s' is shown in multiples of bytes. */

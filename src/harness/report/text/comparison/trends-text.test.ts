@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { type Trend, type Trends, TRENDS_VERSION } from '../../../result/trends.ts';
+import { type Trend, type Trends, TRENDS_VERSION } from '../../../result/documents/trends.ts';
 import { renderTrends } from './trends-text.ts';
 
 const point = (value: number, day: number) => ({

@@ -1,7 +1,7 @@
 // Renders the trends of all results for the terminal.
 
 import { plural, formatPercent } from '../../../../runtime/numbers.ts';
-import type { Trend, Trends } from '../../../result/trends.ts';
+import type { Trend, Trends } from '../../../result/documents/trends.ts';
 import { bar } from '../layout/bars.ts';
 import { stepText } from './comparison-format.ts';
 import { nameTable } from '../layout/name-table.ts';

@@ -1,7 +1,7 @@
 // Describes how often each operation, request and check failed during a fault.
 
 import type { FaultWindow, ScenarioResult } from '../../../result/schema.ts';
-import { isDisturbed, type Subject, type Tally, tally } from '../../../result/subjects.ts';
+import { isDisturbed, type Subject, type Tally, tally } from '../../../result/parts/subjects.ts';
 import { formatCount } from '../../../../runtime/numbers.ts';
 import { listInShort, nameSubject } from '../verdict/subject-sentences.ts';
 

@@ -1,7 +1,7 @@
 // The table of a scenario's main figures, for the screen and for Markdown.
 
-import { LatencyHistogram } from '../../../result/histogram.ts';
-import { percentilesMs } from '../../../result/latency.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { percentilesMs } from '../../../result/parts/latency.ts';
 import { metricNameOf } from '../../../result/metric-names.ts';
 import type { Headline, ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { headlineRows, headlineTitle, percentileText } from './headline.ts';

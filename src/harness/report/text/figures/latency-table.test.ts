@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { LatencyHistogram } from '../../../result/histogram.ts';
-import { latencyOf } from '../../../result/latency.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { latencyOf } from '../../../result/parts/latency.ts';
 import type { Outcome, Phase, ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { groupsOf, latencyTable, numbers } from './latency-table.ts';
 import { styleOf } from '../layout/text.ts';

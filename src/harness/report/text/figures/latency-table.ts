@@ -1,7 +1,7 @@
 // Latencies of successful operations, by phase, load and operation, with the numbers of failures.
 
-import { LatencyHistogram } from '../../../result/histogram.ts';
-import { SHOWN_PERCENTILES } from '../../../result/latency.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { SHOWN_PERCENTILES } from '../../../result/parts/latency.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../../../result/schema.ts';
 import { formatCount, formatLatency } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';

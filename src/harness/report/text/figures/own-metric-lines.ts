@@ -1,7 +1,7 @@
 // Describes each check, metric and streamed response of a flow in one sentence.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/own-metrics.ts';
+import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate, formatShare, formatValue } from '../../../../runtime/numbers.ts';
 import type { Item, List } from '../blocks/block.ts';

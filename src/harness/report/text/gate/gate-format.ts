@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { type Gate, GATE_WORDS, type GateSubject } from '../../../result/gate.ts';
+import { type Gate, GATE_WORDS, type GateSubject } from '../../../result/documents/gate.ts';
 
 /** Formats a ratio as '+5.2%', or as 'x2.1' if it is 2 or more. */
 export function changeText(ratio: number | undefined): string {

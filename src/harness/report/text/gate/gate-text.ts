@@ -1,6 +1,6 @@
 // Renders a gate for the terminal.
 
-import type { Gate } from '../../../result/gate.ts';
+import type { Gate } from '../../../result/documents/gate.ts';
 import { gateBlocks } from '../blocks/gate.ts';
 import { renderForTerminal } from '../layout/terminal-renderer.ts';
 import type { TextOptions } from '../layout/text.ts';

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import type { GateSubject } from '../../../result/gate.ts';
+import type { GateSubject } from '../../../result/documents/gate.ts';
 import { renderGateMarkdown } from '../../formats/gate-markdown.ts';
 import { renderGate } from './gate-text.ts';
 import { sampleGate } from '../testing/sample-gate.ts';

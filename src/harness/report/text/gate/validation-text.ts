@@ -6,7 +6,7 @@ import {
   type SwappedSides,
   type ValidationRow,
   type ValidationSummary,
-} from '../../../result/gate-validation.ts';
+} from '../../../result/documents/gate-validation.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
 
 export function renderValidation({ rows, alarms, alarmedGates, swapped }: ValidationSummary): string {

@@ -1,6 +1,6 @@
 // A gate that has one of everything that its report can show.
 
-import type { Gate, GateSubject } from '../../../result/gate.ts';
+import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 
 function subject(id: string, verdict: GateSubject['verdict'], ratio: number, more: Partial<GateSubject> = {}): GateSubject {

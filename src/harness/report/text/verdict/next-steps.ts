@@ -2,7 +2,7 @@
 
 import { metricNameOf } from '../../../result/metric-names.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';
-import { hasHiddenValues } from '../../../result/secrets.ts';
+import { hasHiddenValues } from '../../../result/storage/secrets.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
 
 export interface NextStep {

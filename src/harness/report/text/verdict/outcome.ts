@@ -1,7 +1,7 @@
 // Describes in a few words how a run ended.
 
 import { hasNoSuccess } from '../../../result/evidence.ts';
-import type { Reason } from '../../../result/reasons.ts';
+import type { Reason } from '../../../result/parts/reasons.ts';
 import type { Run } from '../../../result/schema.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { decideRun } from '../../../verdict/run-verdict.ts';

@@ -3,7 +3,7 @@
 import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { nameOfCheck } from '../../../result/evidence.ts';
-import type { Reason, ReasonOf } from '../../../result/reasons.ts';
+import type { Reason, ReasonOf } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { parseExpression, parseMetric, percentileWarning } from '../../../scenario/thresholds.ts';
 import { isWarning, reasonsFor } from '../../../verdict/decide.ts';

@@ -3,9 +3,9 @@
 import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import type { ReasonOf } from '../../../result/reasons.ts';
+import type { ReasonOf } from '../../../result/parts/reasons.ts';
 import type { Phase, ScenarioResult } from '../../../result/schema.ts';
-import { ABORTED, isOperation, type Subject, type SubjectId } from '../../../result/subjects.ts';
+import { ABORTED, isOperation, type Subject, type SubjectId } from '../../../result/parts/subjects.ts';
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
 
 type SubjectReason = ReasonOf<'never-succeeded' | 'too-many-failures' | 'not-recovered' | 'recovery-unknown'>;

@@ -2,7 +2,7 @@
 
 import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../../../result/evidence.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../../result/schema.ts';
-import { ABORTED } from '../../../result/subjects.ts';
+import { ABORTED } from '../../../result/parts/subjects.ts';
 import { formatCount, formatPercent } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { Marker } from '../blocks/block.ts';

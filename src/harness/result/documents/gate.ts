@@ -1,0 +1,187 @@
+// Schema of gate.json, from which text and markdown are made.
+
+import { z } from 'zod';
+import { countComparison } from './comparison.ts';
+import { growth } from './growth.ts';
+import { environment } from '../schema.ts';
+
+/** Raise this version when a reader of the old format would misread the new one. */
+export const GATE_VERSION = 2;
+
+export const GATE_FILE = 'gate.json';
+
+/** Verdicts, with those that need attention first. */
+export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed', 'same'] as const;
+
+/** The quantities that the gate measures for a benchmark. Time is always shown, and the others only if they changed. */
+const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions'] as const;
+
+const tree = z.strictObject({
+  ref: z.string().optional().describe('The git ref as the user gave it. Absent: the working tree'),
+  commit: z.string(),
+  dirty: z.boolean().describe('Whether uncommitted changes were measured with it'),
+});
+
+const ratios = z.strictObject({
+  rounds: z
+    .array(z.number())
+    .describe('ln(HEAD / BASE) of each round, in their order: the data that everything is judged by, also later'),
+  judged: z
+    .int()
+    .min(0)
+    .describe(
+      'Number of rounds on which the verdict is based: 10, 20 or 30, fewer for a huge change or close agreement, 1 or 3 for counted instructions, or 0',
+    ),
+  ratio: z.number().positive().optional().describe('HEAD / BASE: the Hodges-Lehmann estimate. Absent without a round'),
+  interval: z
+    .tuple([z.number().positive(), z.number().positive()])
+    .optional()
+    .describe('Exact, from the signed-rank distribution'),
+  confidence: z.number().min(0).max(1).optional().describe('Confidence level of the interval'),
+  pSlower: z
+    .number()
+    .min(0)
+    .max(1)
+    .describe(
+      'One-sided p-value, over all interim analyses and all benchmarks together. Counted instructions have no test: 0 or 1',
+    ),
+  pFaster: z.number().min(0).max(1),
+});
+export type GateRatios = z.infer<typeof ratios>;
+
+export const acceptanceSchema = z.strictObject({
+  benchmark: z.string().describe('The id of the benchmark, or scenario and metric as the gate prints them'),
+  ratio: z.number().positive().describe('HEAD / BASE up to which it is accepted, and 3 % beyond it'),
+  reason: z.string().min(1),
+  commit: z
+    .string()
+    .regex(/^[0-9a-f]{7,40}$/, 'a commit is 7 to 40 hexadecimal digits')
+    .describe('The commit that made it slower. It must be part of HEAD and not of BASE'),
+});
+export type Acceptance = z.infer<typeof acceptanceSchema>;
+
+const grownFunction = z.strictObject({
+  name: z.string().describe('Name of the function, with its file'),
+  base: z.number().min(0).describe('Nanoseconds per operation in the function itself'),
+  head: z.number().min(0),
+});
+export type GrownFunction = z.infer<typeof grownFunction>;
+
+const subject = z.strictObject({
+  kind: z.enum(['microbenchmark', 'scenario', 'command']),
+  id: z.string().describe('suite/name, or scenario and metric'),
+  formerId: z.string().optional().describe('The id of the benchmark in version 0.1, if that was another one'),
+  measure: z
+    .enum(MEASURES)
+    .describe(
+      'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. instructions: counted for an operation, instead of all these. Others than time and instructions are listed when they changed',
+    ),
+  unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation', 'instructions']),
+  better: z.enum(['lower', 'higher']),
+  verdict: z.enum(GATE_WORDS),
+  reason: z.string().optional().describe('Why there is no clearer verdict, or why it does not count'),
+  harmless: z
+    .literal(true)
+    .optional()
+    .describe('The subject is undecided, but HEAD is not slower by more than 20 %, with 93 % confidence'),
+  unaffected: z
+    .literal(true)
+    .optional()
+    .describe('The benchmark uses no file that differs, so it is the same and was not measured'),
+  edited: z.literal(true).optional().describe('The file of the benchmark differs between the commits'),
+  violated: z.literal(true).optional().describe('The subject failed because a cluster violated correctness'),
+  base: z.number().min(0).optional().describe('The median of all rounds, in its unit'),
+  head: z.number().min(0).optional(),
+  first: ratios,
+  rerun: ratios.optional().describe('The fresh rounds that confirm a slowdown. Absent when there was none to confirm'),
+  callsPerSample: z.int().min(1).optional(),
+  seconds: z.number().min(0).describe('How long it was measured'),
+  grown: z.array(grownFunction).optional().describe('Functions that take more time in HEAD. Only with --cpu-profile'),
+  growth: z.array(growth).optional().describe('For a slower scenario, the parts that grew, from one further round with traces'),
+  acceptance: acceptanceSchema.optional().describe('The entry of results/accepted.json that accepts the slowdown'),
+});
+export type GateSubject = z.infer<typeof subject>;
+
+const brokenSuite = z.strictObject({
+  side: z.enum(['base', 'head']),
+  file: z.string(),
+  error: z.string(),
+  unchanged: z
+    .literal(true)
+    .optional()
+    .describe('Only BASE cannot use it, though HEAD has the same file: nothing says that it was repaired'),
+});
+export type BrokenSuite = z.infer<typeof brokenSuite>;
+
+export const gateSchema = z.strictObject({
+  schema: z.literal('windtunnel-gate'),
+  schemaVersion: z.literal(GATE_VERSION),
+  id: z.string(),
+  status: z.enum(['complete', 'interrupted']),
+  startedAt: z.string(),
+  finishedAt: z.string(),
+  command: z.array(z.string()),
+  environment,
+  base: tree,
+  head: tree,
+  seed: z.int().min(0),
+  budgetSeconds: z.number().positive(),
+  setUpSeconds: z.number().min(0).optional().describe('Time before the first round, which does not count against the budget'),
+  pinnedTo: z.array(z.int().min(0)).describe('The cores that rounds took turns on; empty where nothing can be pinned'),
+  injected: z
+    .strictObject({ kind: z.string(), share: z.number().positive() })
+    .optional()
+    .describe('The slowdown that HEAD was given on purpose, to prove the gate'),
+  shard: z
+    .strictObject({ index: z.int().min(1), of: z.int().min(1) })
+    .optional()
+    .describe('The part of the benchmarks and scenarios that this gate had. Absent: all'),
+  counting: z
+    .strictObject({
+      valgrind: z.string().describe('Its version'),
+      timed: z.array(z.string()).describe('Benchmarks that were timed instead, because they are not synchronous functions'),
+    })
+    .optional()
+    .describe('Present if instructions were counted'),
+  subjects: z.array(subject),
+  counts: z.array(countComparison).describe('Deterministic, compared exactly'),
+  added: z.array(z.string()).describe('In HEAD only'),
+  removed: z.array(z.string()).describe('In BASE only'),
+  broken: z.array(brokenSuite).describe('Files of benchmarks that cannot be loaded or prepared'),
+  skipped: z
+    .array(z.strictObject({ file: z.string(), reason: z.string() }))
+    .optional()
+    .describe(
+      'Files of HEAD that look like benchmarks and were not run, or not as their runner would. They do not fail the gate',
+    ),
+  lapsed: z.array(acceptanceSchema).optional().describe('Acceptances whose commit is not part of HEAD, as after a rebase'),
+  unused: z
+    .array(acceptanceSchema)
+    .describe('Entries of results/accepted.json that accepted nothing. One whose subject is undecided may still be needed'),
+  exit: z.strictObject({
+    code: z.int().describe('0, 94 slower, 96 undecided, 105 interrupted, 1 failed'),
+    reasons: z.array(z.string()),
+  }),
+});
+export type Gate = z.infer<typeof gateSchema>;
+
+/** Version 1 measured only times, said 'inconclusive' for 'undecided', and had no `broken`. */
+const gateVersion1 = gateSchema
+  .omit({ broken: true })
+  .extend({
+    schemaVersion: z.literal(1),
+    subjects: z.array(subject.omit({ measure: true }).extend({ verdict: z.enum([...GATE_WORDS, 'inconclusive']) })),
+  })
+  .transform((gate): Gate => ({
+    ...gate,
+    schemaVersion: GATE_VERSION,
+    subjects: gate.subjects.map(({ verdict, ...same }) => ({
+      ...same,
+      measure: 'time',
+      verdict: verdict === 'inconclusive' ? 'undecided' : verdict,
+    })),
+    broken: [],
+  }));
+
+/** Reads the gate.json of any release, in today's shape. */
+export const storedGateSchema: z.ZodType<Gate> = z.discriminatedUnion('schemaVersion', [gateSchema, gateVersion1]);

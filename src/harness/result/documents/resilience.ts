@@ -1,0 +1,87 @@
+// Schema of resilience.json: the matrix of `windtunnel resilience`.
+
+import { z } from 'zod';
+import { ms, timestamp } from '../fields.ts';
+
+/** Raise this version when a reader of the old format would misread the new one. */
+export const RESILIENCE_VERSION = 1;
+export const RESILIENCE_FILE = 'resilience.json';
+/** The folder below `results` that has these results. */
+export const RESILIENCE_FOLDER = 'resilience';
+
+export const FAILURES = ['slow', 'silent', 'restart', 'reset', 'deploy'] as const;
+export type FailureName = (typeof FAILURES)[number];
+
+const weakness = z.strictObject({
+  kind: z.string().describe('Such as hangs. docs/guides/resilience.md lists them'),
+  operation: z.string().optional().describe('Absent if the weakness is that of a member'),
+  label: z.string().describe('A few words for the matrix'),
+  sentence: z.string().describe('The conclusion. Names are in backticks'),
+  evidence: z.array(z.string()).describe('The observations that it rests on'),
+  remedy: z.string(),
+  isAccepted: z.boolean(),
+  repeat: z.strictObject({
+    file: z.string().describe('A scenario that repeats it, relative to resilience.json'),
+    command: z.string(),
+  }),
+});
+export type Weakness = z.infer<typeof weakness>;
+
+const cell = z.strictObject({
+  operation: z.string(),
+  state: z
+    .enum(['ok', 'slower', 'fails', 'weak', 'unknown'])
+    .describe('fails: errors that are no weakness. unknown: the operation was not sent during the failure'),
+  text: z.string().describe('What the operation did during the failure and afterwards'),
+});
+export type MatrixCell = z.infer<typeof cell>;
+
+const row = z.strictObject({
+  id: z.string().describe("Such as 'api:db:silent' or 'api-1:deploy'"),
+  subject: z.string().describe("Such as 'api -> db' or 'api-1'"),
+  failure: z.enum(FAILURES),
+  outcome: z.enum(['passed', 'weak', 'accepted', 'untested']).describe('accepted: all its weaknesses are accepted'),
+  problem: z.string().optional().describe('Why the row, or a part of it, was not tested'),
+  cells: z.array(cell).describe('Empty if the row was not tested'),
+  weaknesses: z.array(weakness),
+  runs: z.array(z.string()).describe('Folders of its runs, relative to resilience.json. The cells are those of the last one'),
+});
+export type MatrixRow = z.infer<typeof row>;
+
+export const resilienceSchema = z.strictObject({
+  schema: z.literal('windtunnel-resilience'),
+  schemaVersion: z.literal(RESILIENCE_VERSION),
+  id: z.string().describe('The name of the result folder: <UTC>-<commit>'),
+  scenario: z.string(),
+  status: z.enum(['running', 'complete', 'interrupted']),
+  startedAt: timestamp,
+  elapsedMs: ms,
+  timeoutMs: ms.describe('A request without a response in this time hangs'),
+  recoveryMs: ms.describe('Time in which operations must work again'),
+  survey: z.string().optional().describe('Folder of the healthy run that found the dependencies'),
+  problem: z.string().optional().describe('Why there are no rows'),
+  operations: z.array(z.string()).describe('The columns'),
+  rows: z.array(row),
+  notes: z.array(z.string()),
+  exitCode: z.int().describe('0 no new weakness, 99 a weakness, 96 something was not tested, 105 interrupted'),
+});
+export type Resilience = z.infer<typeof resilienceSchema>;
+
+/** A cell that differs between two results. */
+export interface CellChange {
+  readonly row: string;
+  /** Undefined for the weaknesses of members. */
+  readonly operation: string | undefined;
+  readonly base: string;
+  readonly head: string;
+  /** unknown: one result did not test the cell. */
+  readonly verdict: 'worse' | 'better' | 'changed' | 'unknown';
+}
+
+export interface ResilienceComparison {
+  readonly schema: 'windtunnel-resilience-comparison';
+  readonly base: string;
+  readonly head: string;
+  readonly changes: readonly CellChange[];
+  readonly exitCode: number;
+}

@@ -1,0 +1,58 @@
+// Microbenchmarks in run.json.
+
+import { z } from 'zod';
+import { count, share } from '../fields.ts';
+import { speed } from './machine.ts';
+
+const threadUse = z.strictObject({
+  asleep: share.describe('Share of the time in which the thread waited for a disk, a timer, or another thread or process'),
+  crowded: share.describe('Share of the time in which the thread could run, but waited for a CPU'),
+});
+/** How the measuring thread spent its time. */
+export type ThreadUse = z.infer<typeof threadUse>;
+
+export const microbenchmark = z.strictObject({
+  id: z.string().describe('suite/name'),
+  formerId: z.string().optional().describe('The id of the benchmark in version 0.1, if that was another one'),
+  status: z
+    .enum(['ok', 'failed', 'idle'])
+    .describe('idle: a call takes as long as one that does nothing, so there is no number; `error` says how it was seen'),
+  error: z.string().optional(),
+  nanoseconds: z
+    .strictObject({
+      median: z.number().min(0),
+      mean: z.number().min(0),
+      min: z.number().min(0),
+      max: z.number().min(0),
+      p75: z.number().min(0),
+      p99: z.number().min(0).optional().describe('Absent when fewer than 10 samples lie above it'),
+      mad: z.number().min(0).describe('Median absolute deviation'),
+      interval95: z
+        .tuple([z.number().min(0), z.number().min(0)])
+        .describe('95 % interval of the median, from order statistics, no distribution assumed'),
+    })
+    .optional()
+    .describe('Every number is nanoseconds per operation, over samples that are each a batch. Absent when it failed.'),
+  samples: count,
+  operationsPerSample: count,
+  operationsPerSecond: z.number().min(0).optional().describe('1 / median'),
+  heapBytesPerOperation: z
+    .number()
+    .optional()
+    .describe('Bytes allocated on the JavaScript heap per operation, collected or not. Absent when not measurable.'),
+  counts: z
+    .strictObject({ operations: z.int().min(1), counted: z.record(z.string(), count) })
+    .optional()
+    .describe(
+      'Counts for this number of operations, such as { messages: 4 }: the same on every machine and in every run of the same code. Absent when the benchmark counts nothing.',
+    ),
+  instructions: z
+    .array(z.number().positive())
+    .min(1)
+    .optional()
+    .describe('Instructions of the main thread per operation, from one process for each seed. Only with --instructions'),
+  notCounted: z.string().optional().describe('Why there are no instructions, though they were asked for'),
+  speed: speed.optional().describe('The yardstick, just before and after the benchmark was measured'),
+  thread: threadUse.optional().describe('Absent where the operating system keeps no account of it'),
+});
+export type Microbenchmark = z.infer<typeof microbenchmark>;

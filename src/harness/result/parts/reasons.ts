@@ -1,0 +1,78 @@
+// Schema for the reasons why a scenario did not pass, and for its warnings. `verdict/` decides them, and `report/`
+// makes the sentences.
+
+import { z } from 'zod';
+import { count, ms } from '../fields.ts';
+import { subjectId } from './subjects.ts';
+
+const exitCode = z.int().describe('The exit code that this reason asks for. 0 for a warning');
+
+const indexInto = (list: string): z.ZodInt => count.describe(`Index into \`${list}\``);
+
+const counted = { exitCode, subject: subjectId, failed: count, tried: count };
+
+export const reason = z.discriminatedUnion('kind', [
+  z
+    .strictObject({ kind: z.enum(['violation', 'undecided-check']), exitCode, check: indexInto('checks').optional() })
+    .describe('A checker found wrong results, or could not tell. Without `check`, only `verdicts.correct` says so'),
+  z.strictObject({ kind: z.literal('casualty'), exitCode, casualty: indexInto('casualties') }),
+  z.strictObject({ kind: z.literal('invalid'), exitCode, invalid: indexInto('invalid') }),
+  z.strictObject({ kind: z.enum(['unproven-fault', 'unfinished-fault']), exitCode, fault: indexInto('faults') }),
+  z
+    .strictObject({
+      kind: z.enum(['threshold', 'undecided-threshold', 'low-percentile']),
+      exitCode,
+      threshold: indexInto('thresholds'),
+    })
+    .describe('low-percentile is a warning of a percentile such as p(0.95)'),
+  z
+    .strictObject({
+      kind: z.literal('ambiguous-threshold'),
+      exitCode,
+      threshold: indexInto('thresholds'),
+      ownMetric: indexInto('ownMetrics'),
+    })
+    .describe("A flow's own metric has the name of the built-in metric that the threshold selects"),
+  z
+    .strictObject({ kind: z.enum(['load-without-success', 'cut-off', 'out-of-rows']), exitCode, load: indexInto('loads') })
+    .describe('cut-off and out-of-rows are warnings'),
+  z
+    .strictObject({
+      kind: z.literal('never-succeeded'),
+      ...counted,
+      isCaught: z.literal(true).optional().describe("The flow caught the subject's errors"),
+    })
+    .describe('A warning if the errors were caught, or the subject was tried too rarely'),
+  z.strictObject({ kind: z.literal('too-many-failures'), ...counted, allowed: z.number().describe('A share from 0 to 1') }),
+  z
+    .strictObject({
+      kind: z.enum(['not-recovered', 'still-waiting']),
+      ...counted,
+      fault: indexInto('faults'),
+      workedAgainMs: ms.optional().describe('When the last failure ended, if only successes followed it'),
+    })
+    .describe('still-waiting: operations from before the end of `recovery` hung, and kept the load from beginning others'),
+  z
+    .strictObject({ kind: z.literal('recovery-unknown'), exitCode, subjects: z.array(subjectId), fault: indexInto('faults') })
+    .describe('Too little was tried after the last fault. A warning, unless a subject has kept failing since'),
+  z
+    .strictObject({
+      kind: z.literal('no-progress'),
+      exitCode,
+      subject: subjectId,
+      period: count.describe("Index into the subject's `periods`"),
+    })
+    .describe('The system kept refusing or aborting an operation. A warning if a sound system might refuse for that long'),
+  z.strictObject({ kind: z.literal('late-generator'), exitCode }).describe('A warning. `lateness` has the details'),
+  z
+    .strictObject({ kind: z.enum(['failed', 'aborted', 'slower']), exitCode })
+    .describe('`statusReason` says why the scenario failed or was aborted'),
+]);
+export type Reason = z.infer<typeof reason>;
+
+/** The variants of `Reason` that can have one of the given kinds. */
+export type ReasonOf<Kind extends Reason['kind'], Each = Reason> = Each extends { readonly kind: infer Own }
+  ? Kind extends Own
+    ? Each
+    : never
+  : never;

@@ -1,0 +1,97 @@
+// Result folders: results/<UTC>-<commit>/run.json. Every read and write is validated.
+
+import { mkdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readSavedText } from '../../../runtime/saved-text.ts';
+import { parseJson, problems } from './checked-json.ts';
+import { ResultError } from './error.ts';
+import { layOut } from './layout.ts';
+import { type Environment, type Run, runSchema, SCHEMA_VERSION } from '../schema.ts';
+import { writeWhole } from './whole-file.ts';
+
+export const RUN_FILE = 'run.json';
+
+const SHORT_COMMIT = 7;
+
+/**
+ * Name of a run, such as '20261122T160259Z-eb14d2c'. Names sort by time. '-dirty' marks uncommitted
+ * changes, and 'unversioned' is the commit outside a checkout.
+ * @param startedAtMs milliseconds since the Unix epoch
+ */
+export function resultId(startedAtMs: number, git: Environment['git']): string {
+  const utc = new Date(startedAtMs).toISOString().replace(/\.\d+Z$/, 'Z');
+  const commit = git === undefined ? 'unversioned' : git.commit.slice(0, SHORT_COMMIT);
+  return `${utc.replaceAll(/[-:]/g, '')}-${commit}${git?.dirty === true ? '-dirty' : ''}`;
+}
+
+/** Makes a new folder below `root`. A name that is taken gets '-2', '-3' and so on. */
+export async function createResultFolder(root: string, id: string): Promise<{ readonly id: string; readonly folder: string }> {
+  await mkdir(root, { recursive: true });
+  for (let attempt = 1; ; attempt++) {
+    const name = attempt === 1 ? id : `${id}-${attempt}`;
+    const folder = join(root, name);
+    try {
+      await mkdir(folder);
+      return { id: name, folder };
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+  }
+}
+
+/**
+ * Writes run.json into `folder`, atomically, and returns its path.
+ * @throws ResultError 'not-written' when the run does not fit the schema, as with NaN and Infinity
+ */
+export async function writeRun(folder: string, run: Run): Promise<string> {
+  const checked = runSchema.safeParse(run);
+  const path = join(folder, RUN_FILE);
+  if (!checked.success) {
+    throw new ResultError('not-written', `${path} was not written, the run does not fit its schema: ${problems(checked.error)}`);
+  }
+  // The user's configuration stays exact; measurements are rounded.
+  await writeWhole(path, (file) => file.writeFile(layOut(checked.data, ['configuration'])));
+  return path;
+}
+
+/**
+ * Reads and validates a run.json.
+ * @param path the file or its folder
+ * @throws ResultError missing, empty, truncated, not-json, not-a-result, older-schema, newer-schema or invalid
+ */
+export async function readRun(path: string): Promise<Run> {
+  const file = await runFile(path);
+  const value = parseJson(await readSavedText(file), file);
+  const { schema, schemaVersion: version } = (value ?? {}) as { schema?: unknown; schemaVersion?: unknown };
+  if (typeof value !== 'object' || Array.isArray(value) || schema !== 'windtunnel-run') {
+    throw new ResultError('not-a-result', `${file} is not a result of Windtunnel: it lacks "schema": "windtunnel-run"`);
+  }
+  if (typeof version === 'number' && version > SCHEMA_VERSION) {
+    throw new ResultError(
+      'newer-schema',
+      `${file} has schema version ${version}, and this Windtunnel reads version ${SCHEMA_VERSION}: update Windtunnel`,
+    );
+  }
+  if (typeof version === 'number' && version < SCHEMA_VERSION) {
+    throw new ResultError(
+      'older-schema',
+      `${file} has schema version ${version}, and this Windtunnel reads version ${SCHEMA_VERSION}: run it again, or read it with the version that wrote it`,
+    );
+  }
+  const checked = runSchema.safeParse(value);
+  if (checked.success) return checked.data;
+  throw new ResultError('invalid', `${file} does not fit its schema (was it edited?): ${problems(checked.error)}`);
+}
+
+/** Returns the path of run.json, given the file or its folder. @throws ResultError 'missing' */
+async function runFile(path: string): Promise<string> {
+  const candidate = await stat(path).catch((error: unknown) => {
+    throw new ResultError('missing', `no result at ${path}`, { cause: error });
+  });
+  if (!candidate.isDirectory()) return path;
+  const file = join(path, RUN_FILE);
+  const inside = await stat(file).catch(() => undefined);
+  if (inside === undefined)
+    throw new ResultError('missing', `no ${RUN_FILE} in the folder ${path}: the run may not have finished`);
+  return file;
+}
