@@ -53,7 +53,7 @@ export function moduleFor(file: string): string {
 
 /** Returns the path of this Windtunnel's module that exports `defineScenario`, in the sources or the build. */
 function ownModule(): string {
-  const built = fileURLToPath(new URL('../harness/scenario/scenario.js', import.meta.url));
+  const built = fileURLToPath(new URL('../../harness/scenario/scenario.js', import.meta.url));
   return existsSync(built) ? built : built.replace(/\.js$/, '.ts');
 }
 

@@ -99,7 +99,7 @@ describe('the text', () => {
   test.each([72, 120])('in %d columns', async (width) => {
     const text = renderComparison(comparison(), { colour: false, width });
     for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(width);
-    await expect(text).toMatchFileSnapshot(`./testing/comparison-${width}.txt`);
+    await expect(text).toMatchFileSnapshot(`../testing/comparison-${width}.txt`);
   });
 
   test('colours change nothing but the colour', () => {

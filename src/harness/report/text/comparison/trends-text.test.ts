@@ -62,7 +62,7 @@ function trends(more: Partial<Trends> = {}): Trends {
 test.each([72, 110])('in %d columns', async (width) => {
   const text = renderTrends(trends(), { colour: false, width });
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(width);
-  await expect(text).toMatchFileSnapshot(`./testing/trends-${width}.txt`);
+  await expect(text).toMatchFileSnapshot(`../testing/trends-${width}.txt`);
 });
 
 test('colours change nothing but the colour', () => {
