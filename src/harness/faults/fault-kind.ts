@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
 import type { Direction } from '../systems/links/rule.ts';
 import type { OptionsInput } from '../options/options.ts';
-import type { Casualty } from '../result/schema.ts';
+import type { MemberFailure } from '../result/schema.ts';
 import type { Evidence } from './proofs/evidence.ts';
 import type { Leaders } from './proofs/leaders.ts';
 import type { Selector } from './members/selector.ts';
@@ -109,7 +109,7 @@ export interface FaultDefinition<
   /**
    * Returns what a member may do after this fault without failing the run: exit by itself, or fail to restart. Default: neither.
    */
-  excuses?(options: z.output<z.ZodObject<Shape>>): readonly Casualty['what'][];
+  excuses?(options: z.output<z.ZodObject<Shape>>): readonly MemberFailure['what'][];
   /** How `windtunnel hunt` uses this kind. Default: the kind is used only if the scenario's `nemesis` option names it. */
   readonly hunted?: Hunted;
   /**

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { GateSubject } from '../result/documents/gate.ts';
-import type { Contest } from './rounds/contest.ts';
+import type { Experiment } from './rounds/experiment.ts';
 import { budgetFor, doubtIfDiluted, gateExit, subjectsOf } from './gate.ts';
 import type { Series } from './rounds/play-rounds.ts';
 
@@ -10,9 +10,9 @@ const rounds = (ratio: number) => Array.from({ length: 10 }, (_, at) => Math.log
 
 function seriesOf(better: GateSubject['better'], ratio: number, over: Partial<Series> = {}): Series {
   const metric = { id: 'closed-loop throughput', measure: 'time', unit: 'per second', better } as const;
-  const contest: Contest = { kind: 'scenario', id: 'closed-loop', metrics: [metric], play: () => Promise.resolve([]) };
+  const experiment: Experiment = { kind: 'scenario', id: 'closed-loop', metrics: [metric], play: () => Promise.resolve([]) };
   return {
-    contest,
+    experiment,
     metric,
     first: rounds(ratio),
     rerun: rounds(ratio),

@@ -9,7 +9,7 @@ import { hideSecrets } from '../../runtime/secrets.ts';
 import { conclude, type CutShort, isHarmless, type Judgement, LOOKS } from '../benchmarks/compare/gate-rule.ts';
 import { known } from '../../runtime/assert.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import { ContestError, isMemory, type Metric, type Surroundings } from './rounds/contest.ts';
+import { ExperimentError, isMemory, type Metric, type Surroundings } from './rounds/experiment.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
 import { perOperation } from '../result/documents/comparison.ts';
@@ -19,11 +19,11 @@ import { type Gate, GATE_VERSION, type GateRatios, type GateSubject } from '../r
 import { commandWithoutSecrets } from '../result/storage/secrets.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './lists/accepted.ts';
 import { findUnaffected } from './trees/affected.ts';
-import { listCommands } from './subjects/commands/command-contest.ts';
+import { listCommands } from './subjects/commands/command-experiment.ts';
 import { pinnableCores } from './rounds/cores.ts';
-import { SIDES } from './subjects/benchmarks/duet.ts';
-import { BenchmarkContest } from './subjects/benchmarks/benchmark-contest.ts';
-import { DuetError } from './subjects/benchmarks/duet-process.ts';
+import { SIDES } from './subjects/benchmarks/paired-round.ts';
+import { BenchmarkExperiment } from './subjects/benchmarks/benchmark-experiment.ts';
+import { BenchmarkProcessError } from './subjects/benchmarks/benchmark-process.ts';
 import { noBenchmarkText, requireBenchmarkFiles } from './subjects/benchmarks/missing-benchmarks.ts';
 import { serveVitest } from '../benchmarks/micro/runners/vitest-servers.ts';
 import { listBenchmarks } from './subjects/benchmarks/benchmarks.ts';
@@ -46,7 +46,7 @@ import {
   type Series,
   worseningsOf,
 } from './rounds/play-rounds.ts';
-import { ScenarioContest } from './subjects/scenarios/scenario-contest.ts';
+import { ScenarioExperiment } from './subjects/scenarios/scenario-experiment.ts';
 import { sidesOf } from './subjects/scenarios/scenario-sides.ts';
 import { leastChangeFor, readThresholds } from './lists/thresholds.ts';
 import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
@@ -121,7 +121,7 @@ export interface GateOutcome {
 
 /**
  * Runs the gate. All processes have exited and both trees are removed when the promise settles.
- * @throws TreeError, DuetError, ResultError or AcceptanceError when the gate cannot start, and the signal's reason when it is
+ * @throws TreeError, BenchmarkProcessError, ResultError or AcceptanceError when the gate cannot start, and the signal's reason when it is
  * aborted before the first round
  */
 export async function runGate(options: GateOptions): Promise<GateOutcome> {
@@ -176,8 +176,10 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     options.scenarios,
     options.commands?.filter((each) => !isOurs(each)) ?? [],
   ];
-  if ([...found, commands.contests, commands.added, commands.removed, commands.broken].flat().length === 0)
-    throw new DuetError(await noBenchmarkText(projects.head, [...list.skipped, ...commands.skipped], options, list.unselected));
+  if ([...found, commands.experiments, commands.added, commands.removed, commands.broken].flat().length === 0)
+    throw new BenchmarkProcessError(
+      await noBenchmarkText(projects.head, [...list.skipped, ...commands.skipped], options, list.unselected),
+    );
   const skipped = [...list.skipped, ...commands.skipped].map(({ file, reason }) => ({ file, reason: hideSecrets(reason) }));
   const { injection, headEnvironment } = options;
   const ours = list.both.filter(({ id }) => isOurs(id));
@@ -185,17 +187,17 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   cleanup.use(serveVitest());
   const benchmarks = ours
     .filter((each) => !unaffected.includes(each))
-    .map((each) => new BenchmarkContest(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }));
-  const scenarios: ScenarioContest[] = [];
+    .map((each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }));
+  const scenarios: ScenarioExperiment[] = [];
   const ourScenarios = options.scenarios.filter(({ name }) => isOurs(name));
   for (const scenario of ourScenarios)
-    scenarios.push(new ScenarioContest(scenario, { sides: await sidesOf(scenario, trees), folder, headEnvironment }));
+    scenarios.push(new ScenarioExperiment(scenario, { sides: await sidesOf(scenario, trees), folder, headEnvironment }));
   const budgetMs = options.budgetMs ?? budgetFor(benchmarks.length, ourScenarios) + commands.budgetMs;
   const setUpSeconds = (clock.now() - startMs) / 1_000;
   const endMs = clock.now() + budgetMs;
   const counted = valgrind === undefined ? [] : await countSubjects(benchmarks, { ...options, budgetMs, random });
-  const timed = [...benchmarks, ...commands.contests, ...scenarios].filter(
-    (contest) => !counted.some(({ id }) => id === contest.id),
+  const timed = [...benchmarks, ...commands.experiments, ...scenarios].filter(
+    (experiment) => !counted.some(({ id }) => id === experiment.id),
   );
   const series = await playRounds(timed, { ...options, budgetMs: endMs - clock.now(), cores, random });
   const by = signal.aborted ? 'the interruption' : 'the budget';
@@ -211,7 +213,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const used = new Set(subjects.map(({ acceptance }) => acceptance));
   // A shard (one CI job's part of the gate) reports an entry of accepted.json as unused only if the entry names one of the
   // shard's own metrics. Another shard may use the other entries.
-  const metrics = new Set([...benchmarks, ...timed].flatMap((contest) => contest.metrics.map(({ id }) => id)));
+  const metrics = new Set([...benchmarks, ...timed].flatMap((experiment) => experiment.metrics.map(({ id }) => id)));
   const isHere = (metric: string) => shard === undefined || metrics.has(metric) || unaffected.some(({ id }) => id === metric);
   const result: Omit<Gate, 'exit'> = {
     schema: 'windtunnel-gate',
@@ -288,7 +290,7 @@ export function doubtIfDiluted(subject: GateSubject, importShare: number): GateS
 /** Profiles the benchmarks that got slower, to find the functions that take more time. Profiles are keyed by file name. */
 async function profileSlower(
   judged: readonly GateSubject[],
-  benchmarks: readonly BenchmarkContest[],
+  benchmarks: readonly BenchmarkExperiment[],
   surroundings: Surroundings,
   onStep: (step: string) => void,
 ) {
@@ -315,7 +317,7 @@ async function profileSlower(
 
 /** Ignores a profiling failure or an abort, so that the benchmark keeps its verdict. Rethrows other errors. */
 function withoutProfile(error: unknown, signal: AbortSignal): undefined {
-  if (!(error instanceof ContestError) && !signal.aborted) throw error;
+  if (!(error instanceof ExperimentError) && !signal.aborted) throw error;
 }
 
 function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] {
@@ -327,9 +329,9 @@ function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] 
  * seem to have changed.
  * @param by what ended the measuring, named for metrics with too few rounds
  */
-export function subjectsOf(all: readonly Series[], benchmarks: readonly BenchmarkContest[], by: CutShort): GateSubject[] {
+export function subjectsOf(all: readonly Series[], benchmarks: readonly BenchmarkExperiment[], by: CutShort): GateSubject[] {
   const judgements = judgeMetrics(all.map(({ metric, first }) => ({ metric, worsenings: worseningsOf(metric.better, first) })));
-  const subjects = all.flatMap(({ contest, metric, ...series }): GateSubject[] => {
+  const subjects = all.flatMap(({ experiment, metric, ...series }): GateSubject[] => {
     const first = known(judgements.get(metric.id), 'each is judged');
     const worsenings = worseningsOf(metric.better, series.first);
     const rerun = series.rerun.length === 0 ? undefined : judgeAlone(metric, worseningsOf(metric.better, series.rerun));
@@ -338,10 +340,10 @@ export function subjectsOf(all: readonly Series[], benchmarks: readonly Benchmar
     const hasChanged = decided.verdict === 'slower' || decided.verdict === 'faster';
     const mayHaveChanged = decided.verdict === 'undecided' && looksWorse(metric, worsenings);
     if (measure !== 'time' && !hasChanged && !mayHaveChanged) return [];
-    const benchmark = benchmarks.find((each) => each.id === contest.id);
+    const benchmark = benchmarks.find((each) => each.id === experiment.id);
     return [
       {
-        kind: contest.kind,
+        kind: experiment.kind,
         id,
         measure,
         unit,

@@ -2,7 +2,7 @@
 
 import { countsFailures, metricNameOf } from './metric-names.ts';
 import type {
-  Casualty,
+  MemberFailure,
   CheckResult,
   CriticalPath,
   LoadResult,
@@ -83,7 +83,7 @@ export function hasNoSuccess(scenario: Pick<ScenarioResult, 'loads' | 'status'>)
 }
 
 /** Members that did not survive a fault, although the scenario expects them to survive. */
-export function failingCasualties({ casualties = [] }: Pick<ScenarioResult, 'casualties'>): Casualty[] {
+export function unexcusedMemberFailures({ casualties = [] }: Pick<ScenarioResult, 'casualties'>): MemberFailure[] {
   return casualties.filter(({ excused }) => !excused);
 }
 

@@ -2,7 +2,7 @@
 // results/schema.json, and of the check of every file that is written or read.
 
 import { z } from 'zod';
-import { casualty, faultWindow, roleChange, simulatedDisks, skippedFault } from './parts/faults.ts';
+import { memberFailure, faultWindow, roleChange, simulatedDisks, skippedFault } from './parts/faults.ts';
 import { count, ms, outcome, phase, timestamp } from './fields.ts';
 import { diagnosis } from './parts/findings.ts';
 import { instrument } from './parts/instrument.ts';
@@ -20,7 +20,7 @@ import { subject } from './parts/subjects.ts';
 import { scenarioTraces } from './parts/traces.ts';
 
 // Re-exports the types of a result's parts, so that other modules need to import only this file.
-export type { FaultWindow, Casualty, SimulatedDisksResult, SkippedFault, RoleChange } from './parts/faults.ts';
+export type { FaultWindow, MemberFailure, SimulatedDisksResult, SkippedFault, RoleChange } from './parts/faults.ts';
 export { PHASES, type Phase, type Outcome } from './fields.ts';
 export type { GeneratorMoment, GeneratorInstrument, AgentResult, Instrument } from './parts/instrument.ts';
 export type { CheckResult, CheckedOperations, ThresholdResult } from './parts/judgements.ts';
@@ -129,7 +129,7 @@ const scenarioResult = z.strictObject({
     .optional()
     .describe('Planned faults that could not be injected at their time, or that the target does not support; absent without any'),
   casualties: z
-    .array(casualty)
+    .array(memberFailure)
     .optional()
     .describe('Members that ended by themselves, or did not start again, after a fault of their disk; absent without any'),
   simulatedDisks: simulatedDisks.optional().describe('Absent when the members wrote to the real disk'),

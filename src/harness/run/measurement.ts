@@ -5,7 +5,7 @@ import type { Random } from '../../runtime/random.ts';
 import { hasExecutor } from '../workloads/executors/executor-kind.ts';
 import { rampingArrivalRate } from '../workloads/executors/ramping-arrival-rate.ts';
 import { subjectOf } from '../faults/scheduling/begin-fault.ts';
-import { casualtiesOf } from '../faults/members/casualties.ts';
+import { findMemberFailures } from '../faults/members/member-failures.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../faults/scheduling/schedule.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from '../load/generators/generator-verdict.ts';
 import type { GenerateReport, Generators } from '../load/generators/generators.ts';
@@ -380,7 +380,7 @@ class Measurement {
     const [scenario, recorder] = [this.#scenario, this.#recorder];
     const isAborted = this.#stop.aborted;
     const unproven = faults.filter(({ proof }) => !proof.proven && !isAborted);
-    const { others } = casualtiesOf(this.#parts.system.events, faults, this.#startedWallMs);
+    const { others } = findMemberFailures(this.#parts.system.events, faults, this.#startedWallMs);
     return [
       ...(isAborted ? [] : [...unfinishedProblems(scenario, recorder), ...silenceProblems(scenario, recorder.silences)]),
       ...skipProblems(scenario, faults.length, skipped, isAborted),

@@ -8,7 +8,7 @@ import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/output/violation-files.ts';
-import { casualtiesOf } from '../faults/members/casualties.ts';
+import { findMemberFailures } from '../faults/members/member-failures.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';
 import { faultKind } from '../faults/kinds/registry.ts';
 import type { Agent } from '../load/generators/agents/agent.ts';
@@ -18,7 +18,7 @@ import { withDiagnosis } from '../observe/findings/diagnose.ts';
 import { SpanLog } from '../observe/findings/span-log.ts';
 import { checkClientSources } from './client-check.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
-import { failingCasualties } from '../result/evidence.ts';
+import { unexcusedMemberFailures } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
@@ -142,7 +142,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     const timeoutMs = isGone ? HOPELESS_TIMEOUT_MS : FINAL_TIMEOUT_MS;
     const problem = await generators.readBack(measured.finalReads, timeoutMs, knownMembers(system, facts));
     // If a crashed member explains the failed read, the crash is the finding, and the run stays valid.
-    const lost = failingCasualties(casualtiesOf(system.events, measured.faults, measured.startedWallMs));
+    const lost = unexcusedMemberFailures(findMemberFailures(system.events, measured.faults, measured.startedWallMs));
     if (problem !== undefined)
       (lost.some(({ member }) => watch.fallen.includes(member)) ? notes : measured.invalid).push(problem);
   }
@@ -213,7 +213,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
     members: system.members.map(({ id }) => id),
     watch,
     checks: await checkAnswers(scenario, options, { histories, historyFiles, system, measured }),
-    casualties: casualtiesOf(system.events, measured.faults, measured.startedWallMs).casualties,
+    casualties: findMemberFailures(system.events, measured.faults, measured.startedWallMs).casualties,
     interrupted: options.signal.aborted,
     ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
     ...(allTraces && { traces: allTraces }),

@@ -22,7 +22,7 @@ import { resourceFiguresOf } from '../observe/resources/resource-figures.ts';
 import type { MemberResources } from '../result/parts/members.ts';
 import { isAboutFailures } from '../result/evidence.ts';
 import type {
-  Casualty,
+  MemberFailure,
   CheckedOperations,
   CheckResult,
   FaultWindow,
@@ -87,7 +87,7 @@ export interface ResultParts extends Measured {
   readonly members: readonly string[];
   readonly watch: SystemWatch;
   readonly checks: CheckResult[];
-  readonly casualties: readonly Casualty[];
+  readonly casualties: readonly MemberFailure[];
   readonly interrupted: boolean;
   /** The kept traces. Absent if nothing was traced. */
   readonly traces?: ScenarioTraces;

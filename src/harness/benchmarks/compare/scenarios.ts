@@ -2,7 +2,7 @@
 // value per run.
 
 import type { Comparison, Measurement, Quantity } from '../../result/documents/comparison.ts';
-import { failingCasualties, isAboutFailures } from '../../result/evidence.ts';
+import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { ScenarioResult, Statistic } from '../../result/schema.ts';
 import { findFailedSubject } from '../../verdict/decide.ts';
@@ -78,7 +78,7 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   ] as const) {
     const { status, invalid, thresholds, casualties } = scenario;
     if (status !== 'complete') return `${status} in ${side}`;
-    const [casualty] = failingCasualties({ casualties });
+    const [casualty] = unexcusedMemberFailures({ casualties });
     if (casualty !== undefined) return `a member did not survive in ${side}: ${casualty.reason}`;
     if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
     if (scenario.lateness !== undefined) return `unreliable times in ${side}: ${scenario.lateness[0]}`;

@@ -6,7 +6,7 @@ import { Random } from '../../../runtime/random.ts';
 import { makeCommonNames } from '../formats/names.ts';
 import type { Recording } from '../formats/recording.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { failingCasualties } from '../../result/evidence.ts';
+import { unexcusedMemberFailures } from '../../result/evidence.ts';
 import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
 import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../../result/documents/trends.ts';
 import { changePoints, FALSE_RATE, MIN_POINTS } from './change-points.ts';
@@ -172,7 +172,9 @@ function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
   );
   const usable = run.scenarios.filter(
     (each) =>
-      each.status === 'complete' && each.lateness === undefined && each.invalid.length + failingCasualties(each).length === 0,
+      each.status === 'complete' &&
+      each.lateness === undefined &&
+      each.invalid.length + unexcusedMemberFailures(each).length === 0,
   );
   return [...ofBenchmarks, ...counted, ...usable.flatMap(ofScenario)];
 }

@@ -7,7 +7,7 @@
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import { breathe } from '../../../runtime/breathe.ts';
+import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { ExplainedOperation, Explanation } from '../linearizability/explanation.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../linearizability/linearizability.ts';
@@ -32,7 +32,7 @@ interface Contradiction {
 }
 
 /** Number of operations checked before the event loop gets a turn. */
-const BREATHE_AFTER_OPERATIONS = 20_000;
+const YIELD_AFTER_OPERATIONS = 20_000;
 
 /**
  * Checks `append` and `read` operations, in the order of their invocation. Returns `unknown`
@@ -59,7 +59,7 @@ export async function checkAppendLists(
     steps: progress.steps,
     lost,
   });
-  let sinceBreath = 0;
+  let sinceYield = 0;
   for (const list of lists) {
     if (clock.now() >= deadline) {
       const left = lists.length - progress.partitionsDone;
@@ -74,11 +74,11 @@ export async function checkAppendLists(
       const explanation = explanationOf(list, contradiction);
       return { ...examined(), verdict: 'violated', explanation, reason: contradiction.note };
     }
-    sinceBreath += list.operations;
-    if (sinceBreath < BREATHE_AFTER_OPERATIONS) continue;
-    sinceBreath = 0;
+    sinceYield += list.operations;
+    if (sinceYield < YIELD_AFTER_OPERATIONS) continue;
+    sinceYield = 0;
     options.onProgress?.(progress);
-    await breathe(options.signal);
+    await yieldToEventLoop(options.signal);
   }
   options.onProgress?.(progress);
   if (operations.length === 0) return { ...examined(), verdict: 'unknown', reason: 'the history has no operations' };

@@ -5,7 +5,7 @@
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { known } from '../../../runtime/assert.ts';
-import { breathe } from '../../../runtime/breathe.ts';
+import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import { nameOf } from '../../history/value.ts';
 import { checkLinearizability, type LinearizabilityOptions } from '../linearizability/linearizability.ts';
 import { describeValue, type Model } from '../models/model.ts';
@@ -50,7 +50,7 @@ interface BalancesRead {
 
 /** Maximum subsets of transfers to try for one read. Takes about a millisecond. */
 const MAX_TRIES = 20_000;
-const BREATHE_AFTER_READS = 200;
+const YIELD_AFTER_READS = 200;
 /** Step limit of the search for a total order of a small history. Takes less than a second. */
 const MAX_STEPS = 200_000;
 /**
@@ -206,7 +206,7 @@ class Bank {
       while ((byReturn[returned]?.operation.returnedAt ?? Number.POSITIVE_INFINITY) < read.operation.calledAt) returned++;
       const contradiction = this.#contradiction(ledger, read, byReturn[returned - 1], trustsStart);
       if (contradiction !== undefined) return contradiction;
-      if (at % BREATHE_AFTER_READS === 0) await breathe(this.#options.signal);
+      if (at % YIELD_AFTER_READS === 0) await yieldToEventLoop(this.#options.signal);
     }
     if (!trustsStart) {
       const reason = `the initial balances are unknown, because more than ${MAX_UNDECIDED} transfers overlap the first read`;

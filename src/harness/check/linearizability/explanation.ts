@@ -53,7 +53,7 @@ export interface Violation {
   /** Conflict that was found without a search. */
   readonly conflict: ZoneConflict | undefined;
   /** Yields to the event loop. It is awaited regularly, and may throw to stop the explanation. */
-  readonly breathe: () => Promise<void>;
+  readonly yieldToEventLoop: () => Promise<void>;
 }
 
 /**
@@ -61,7 +61,7 @@ export interface Violation {
  * conflict. A search uses up this budget in about half a second.
  */
 const BUDGET_STEPS = 2_000_000;
-const BREATHE_AFTER_STEPS = 20_000;
+const YIELD_AFTER_STEPS = 20_000;
 /** Number of the prefix's last operations to keep. They show how the state came about. */
 const PREFIX_TAIL = 10;
 
@@ -79,7 +79,7 @@ export async function explainViolation(violation: Violation): Promise<Explanatio
 class Explainer {
   readonly #violation: Violation;
   #budget = 0;
-  #sinceBreath = 0;
+  #sinceYield = 0;
 
   constructor(violation: Violation) {
     this.#violation = violation;
@@ -255,17 +255,17 @@ class Explainer {
   async #run(search: Search): Promise<void> {
     while (search.status === 'running' && this.#budget > 0) {
       const before = search.steps;
-      search.run(BREATHE_AFTER_STEPS);
+      search.run(YIELD_AFTER_STEPS);
       await this.#spend(search.steps - before + 1);
     }
   }
 
   async #spend(steps: number): Promise<void> {
     this.#budget -= steps;
-    this.#sinceBreath += steps;
-    if (this.#sinceBreath < BREATHE_AFTER_STEPS) return;
-    this.#sinceBreath = 0;
-    await this.#violation.breathe();
+    this.#sinceYield += steps;
+    if (this.#sinceYield < YIELD_AFTER_STEPS) return;
+    this.#sinceYield = 0;
+    await this.#violation.yieldToEventLoop();
   }
 
   /** Returns the operations that may change the state. A read that has not completed proves nothing, and so is left out. */

@@ -1,7 +1,7 @@
 // Checks whether a history is linearizable. Each key is checked separately (Herlihy and Wing 1990, theorem 1). The keys take
 // turns, so that a key with a long search cannot use up the time and hide a violation on another key.
 
-import { breathe } from '../../../runtime/breathe.ts';
+import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -221,7 +221,7 @@ class Check {
       optional: partition.optional,
       stuck: partition.search?.stuckAt,
       conflict: partition.conflict,
-      breathe: () => breathe(this.#signal),
+      yieldToEventLoop: () => yieldToEventLoop(this.#signal),
     });
     const anomaly = anomalyOf([...partition.required, ...partition.optional], explanation, this.#model);
     return { ...this.#examined(), verdict: 'violated', explanation, ...anomaly };
@@ -245,7 +245,7 @@ class Check {
     if (this.#steps - this.#stepsAtYield < YIELD_AFTER_STEPS) return;
     this.#stepsAtYield = this.#steps;
     this.#report();
-    await breathe(this.#signal);
+    await yieldToEventLoop(this.#signal);
   }
 
   #report(): void {

@@ -4,7 +4,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import { breathe } from '../../../runtime/breathe.ts';
+import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import { CONSISTENCY_MODELS, type ConsistencyModel } from '../../history/promises.ts';
 import type { Operation } from '../operation.ts';
 import { lineOf } from '../output/operation-line.ts';
@@ -78,22 +78,22 @@ class Check {
     const deadline = this.#clock.now() + this.#timeLimitMs;
     const late = () => this.#unknown(`no verdict within ${formatDuration(this.#timeLimitMs)}`);
     this.#transactions.finish();
-    await breathe(this.#signal);
+    await yieldToEventLoop(this.#signal);
     const outcomes = Array.from({ length: this.#transactions.size }, (_, at) => this.#transactions.at(at).outcome);
     const anomalies = [...this.#data.infer((transaction) => outcomes[transaction] as Operation['outcome'])];
     if (anomalies.some(({ gravity }) => gravity === 'all')) return this.#judged(anomalies, []);
     if (anomalies.length === 0 && this.#data.counts.reads === 0) return this.#unknown('no successful transaction read anything');
     if (this.#clock.now() >= deadline) return late();
-    await breathe(this.#signal);
+    await yieldToEventLoop(this.#signal);
     const graph = new DependencyGraph();
     graph.addNodes(this.#transactions.size);
     anomalies.push(...this.#data.connect(graph));
-    await breathe(this.#signal);
+    await yieldToEventLoop(this.#signal);
     connectRealTime(graph, this.#transactions, this.#data);
     graph.seal();
     this.#edges = graph.edges;
     if (this.#clock.now() >= deadline) return late();
-    await breathe(this.#signal);
+    await yieldToEventLoop(this.#signal);
     const operationOf = (transaction: number) => this.#transactions.at(transaction);
     const tangles = graph
       .components(EVERYTHING)

@@ -7,7 +7,7 @@ import { CHECK_FAILED, nameOfCheck } from '../../result/evidence.ts';
 import type { Finding, HuntTry } from '../../result/documents/hunt.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
-import type { Casualty, CheckResult, Run, ScenarioResult } from '../../result/schema.ts';
+import type { MemberFailure, CheckResult, Run, ScenarioResult } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 
@@ -114,7 +114,7 @@ function violationsOf(check: CheckResult): Finding[] {
   }));
 }
 
-function casualtyFinding({ member, what, reason, atMs }: Casualty, members: readonly Member[]): Finding {
+function casualtyFinding({ member, what, reason, atMs }: MemberFailure, members: readonly Member[]): Finding {
   const service = members.find(({ id }) => id === member)?.service ?? member;
   const kind = `a member of ${service} ${what === 'ended' ? 'ends by itself' : 'does not start again'}`;
   return { kind, what: 'casualty', reason, atMs };

@@ -5,7 +5,7 @@ import { sleep } from '../../../runtime/clock.ts';
 import { type DiskCounts, type DiskFaults, NO_DISK_FAULTS } from '../../systems/disk/vocabulary.ts';
 import { trueOrFalse } from '../../options/options.ts';
 import type { SimulatedDisks } from '../../systems/parts.ts';
-import { Comeback } from '../members/comeback.ts';
+import { MemberRestarts } from '../members/member-restarts.ts';
 import { forAll, toEach } from '../members/each-member.ts';
 import { type Evidence, evidence, remark } from '../proofs/evidence.ts';
 import type { BegunFault, FaultContext } from '../fault-kind.ts';
@@ -78,7 +78,7 @@ export async function beginRefusal(
       if (how !== 'SIGKILL' && !how.startsWith('in good order')) ended.set(member, how);
     });
   const disturbed = await disturbDisks(disks, members, refusal.faults);
-  const comeback = new Comeback(processes);
+  const memberRestarts = new MemberRestarts(processes);
   let afterwards: Evidence[] = [];
   return {
     async end() {
@@ -88,8 +88,8 @@ export async function beginRefusal(
         remark(ended.has(member) ? `${member} ended (${ended.get(member)})` : `${member} kept running`),
       );
       const down = [...ended.keys()];
-      await comeback.start(down);
-      afterwards = [...fates, ...comeback.evidence(down)];
+      await memberRestarts.start(down);
+      afterwards = [...fates, ...memberRestarts.evidence(down)];
     },
     proof: () => [
       ...members.map((member) => {

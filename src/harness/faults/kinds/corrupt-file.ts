@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
 import { plural } from '../../../runtime/numbers.ts';
 import { integer, oneOf, text } from '../../options/options.ts';
-import { Comeback } from '../members/comeback.ts';
+import { MemberRestarts } from '../members/member-restarts.ts';
 import { damageFiles } from '../disks/damaged-files.ts';
 import { keepsDataElsewhere, mayStop } from '../disks/disturbed-disks.ts';
 import { toEach } from '../members/each-member.ts';
@@ -51,8 +51,8 @@ export const corruptFile = defineFault({
       await Promise.allSettled(members.map(restart));
       throw error;
     });
-    const comeback = new Comeback(processes);
-    return { end: () => comeback.start(members), proof: () => [...damages, ...comeback.evidence(members)] };
+    const memberRestarts = new MemberRestarts(processes);
+    return { end: () => memberRestarts.start(members), proof: () => [...damages, ...memberRestarts.evidence(members)] };
   },
 });
 

@@ -1,4 +1,4 @@
-import { Comeback } from '../members/comeback.ts';
+import { MemberRestarts } from '../members/member-restarts.ts';
 import { toEach } from '../members/each-member.ts';
 import { evidence, remark } from '../proofs/evidence.ts';
 import { defineFault } from '../fault-kind.ts';
@@ -18,11 +18,11 @@ export const crash = defineFault({
       (member) => processes.crash(member),
       (member) => processes.restart(member),
     );
-    const comeback = new Comeback(processes);
+    const memberRestarts = new MemberRestarts(processes);
     // Observations of each member's exit. The system may still add to these lists while the members restart.
     const seen = members.map((member) => processes.seenOfEnd?.(member) ?? []);
     return {
-      end: () => comeback.start(members),
+      end: () => memberRestarts.start(members),
       proof: () => [
         ...members.map((member, at) =>
           evidence(
@@ -33,7 +33,7 @@ export const crash = defineFault({
         ),
         ...seen.flat().map(remark),
         ...leaders.replacement(without(members)),
-        ...comeback.evidence(members),
+        ...memberRestarts.evidence(members),
         ...(processes.seenOfReturn ? [] : [remark('unsynced data survived it: only a power-failure loses that')]),
       ],
     };

@@ -1,5 +1,5 @@
 import { plural } from '../../../runtime/numbers.ts';
-import { Comeback } from '../members/comeback.ts';
+import { MemberRestarts } from '../members/member-restarts.ts';
 import { beginRefusal, mayStop } from '../disks/disturbed-disks.ts';
 import { toEach } from '../members/each-member.ts';
 import { evidence } from '../proofs/evidence.ts';
@@ -50,12 +50,12 @@ export const fullDisk = defineFault({
       },
       free,
     );
-    const comeback = new Comeback(processes);
+    const memberRestarts = new MemberRestarts(processes);
     return {
       async end() {
         const wrote = members.filter((member) => endings.has(member));
         await Promise.all(members.filter((member) => !endings.has(member)).map(free));
-        await comeback.start(wrote);
+        await memberRestarts.start(wrote);
       },
       proof: () => [
         ...members.map((member) => {
@@ -68,7 +68,7 @@ export const fullDisk = defineFault({
           );
         }),
         ...leaders.replacement(without(members)),
-        ...comeback.evidence(members),
+        ...memberRestarts.evidence(members),
       ],
     };
   },

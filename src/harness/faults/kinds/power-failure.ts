@@ -2,7 +2,7 @@ import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
 import { trueOrFalse } from '../../options/options.ts';
 import type { Parts, PowerLoss } from '../../systems/parts.ts';
-import { Comeback } from '../members/comeback.ts';
+import { MemberRestarts } from '../members/member-restarts.ts';
 import { withRule } from '../network/disturbance.ts';
 import { keepsDataElsewhere } from '../disks/disturbed-disks.ts';
 import { forAll, toEach } from '../members/each-member.ts';
@@ -40,19 +40,19 @@ export const powerFailure = defineFault({
     });
     // A member that was already down was stopped by another fault, which will restart it.
     const killed = losses.flatMap(({ member, how }) => (how === undefined ? [] : [member]));
-    const comeback = new Comeback(system.processes);
+    const memberRestarts = new MemberRestarts(system.processes);
     return {
       async end() {
         try {
           await endSilence?.();
         } finally {
-          await comeback.start(killed);
+          await memberRestarts.start(killed);
         }
       },
       proof: () => [
         ...losses.map((loss) => lossOf(loss, leaders.title(loss.member))),
         ...(endSilence ? [] : [remark('without links, the others saw the connections close at once')]),
-        ...comeback.evidence(killed),
+        ...memberRestarts.evidence(killed),
       ],
     };
   },

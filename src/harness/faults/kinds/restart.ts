@@ -1,4 +1,4 @@
-import { Comeback } from '../members/comeback.ts';
+import { MemberRestarts } from '../members/member-restarts.ts';
 import { toEach } from '../members/each-member.ts';
 import { evidence } from '../proofs/evidence.ts';
 import { defineFault } from '../fault-kind.ts';
@@ -18,9 +18,9 @@ export const restart = defineFault({
       (member) => processes.shutDown(member),
       (member) => processes.restart(member),
     );
-    const comeback = new Comeback(processes);
+    const memberRestarts = new MemberRestarts(processes);
     return {
-      end: () => comeback.start(members),
+      end: () => memberRestarts.start(members),
       proof: () => [
         ...members.map((member, at) =>
           evidence(
@@ -30,7 +30,7 @@ export const restart = defineFault({
           ),
         ),
         ...leaders.replacement(without(members)),
-        ...comeback.evidence(members),
+        ...memberRestarts.evidence(members),
       ],
     };
   },

@@ -1,5 +1,5 @@
 import { known } from '../../../runtime/assert.ts';
-import { Comeback } from '../members/comeback.ts';
+import { MemberRestarts } from '../members/member-restarts.ts';
 import { type Evidence, evidence, remark } from '../proofs/evidence.ts';
 import { defineFault } from '../fault-kind.ts';
 import { without } from '../proofs/leaders.ts';
@@ -19,18 +19,18 @@ export const wipe = defineFault({
   async begin({ members, system: { processes, data }, leaders }) {
     const member = known(members[0], 'the fault befalls one member');
     const how = await data.wipe(member);
-    const comeback = new Comeback(processes);
+    const memberRestarts = new MemberRestarts(processes);
     let hasRejoined = false;
     const returned = (): Evidence[] => {
-      if (!comeback.isReady(member)) return comeback.evidence(members);
+      if (!memberRestarts.isReady(member)) return memberRestarts.evidence(members);
       if (data.waitForRejoin === undefined)
         return [remark(`${member} started again without its data; nothing checked whether it got any back`)];
       return [evidence(hasRejoined, `${member} caught up from nothing`, `${member} did not catch up`)];
     };
     return {
       async end() {
-        await comeback.start(members);
-        if (!comeback.isReady(member) || data.waitForRejoin === undefined) return;
+        await memberRestarts.start(members);
+        if (!memberRestarts.isReady(member) || data.waitForRejoin === undefined) return;
         await data.waitForRejoin(member, REJOIN_TIMEOUT_MS);
         hasRejoined = true;
       },

@@ -2,7 +2,7 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { Casualty, FaultWindow, SkippedFault } from '../../result/schema.ts';
+import type { MemberFailure, FaultWindow, SkippedFault } from '../../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from '../fault-kind.ts';
 import { successorsBefore } from '../proofs/leaders.ts';
@@ -60,7 +60,7 @@ export interface ThreatToLeaders {
 /** A fault without the figures that come from the load's measurements. */
 export type FaultRecord = Pick<FaultWindow, 'kind' | 'target' | 'nodes' | 'startMs' | 'endMs' | 'proof'> & {
   /** What a member may do after this fault without failing the run. See `FaultDefinition.excuses`. */
-  readonly excuses?: readonly Casualty['what'][];
+  readonly excuses?: readonly MemberFailure['what'][];
   /** Set if the fault restarts its members when it ends. */
   readonly restarts?: true;
 };

@@ -2,7 +2,15 @@ import { availableParallelism } from 'node:os';
 import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { type Contest, ContestError, DisturbedError, type Metric, type Pair, type RoundKind, ViolationError } from './contest.ts';
+import {
+  type Experiment,
+  ExperimentError,
+  DisturbedError,
+  type Metric,
+  type Pair,
+  type RoundKind,
+  ViolationError,
+} from './experiment.ts';
 import { judgeMetrics, playRounds, type PlayOptions } from './play-rounds.ts';
 import { needing } from '../../../runtime/testing/loud-skips.ts';
 
@@ -22,8 +30,8 @@ function options(over: Partial<PlayOptions> = {}): PlayOptions {
 
 type Play = (which: RoundKind, round: number) => readonly Pair[];
 
-/** A contest whose rounds take `tookMs`. */
-class FakeContest implements Contest {
+/** An experiment whose rounds take `tookMs`. */
+class FakeExperiment implements Experiment {
   readonly kind = 'scenario';
   readonly id: string;
   readonly metrics: readonly Metric[];
@@ -53,7 +61,7 @@ const times =
   () => [{ base: about(10), head: about(10 * factor) }];
 
 test('what is the same needs seven rounds, what is slower among two twenty, and ten fresh ones to confirm it', async () => {
-  const [same, slower] = [new FakeContest('same', times(1)), new FakeContest('slower', times(1.2))];
+  const [same, slower] = [new FakeExperiment('same', times(1)), new FakeExperiment('slower', times(1.2))];
   const series = await playRounds([same, slower], options());
   expect(series.map(({ metric, first, rerun }) => [metric.id, first.length, rerun.length])).toEqual([
     ['same 0', 7, 0],
@@ -63,33 +71,33 @@ test('what is the same needs seven rounds, what is slower among two twenty, and 
 });
 
 test('where more is better, less is slower: it is confirmed, and more is not', async () => {
-  const of = (factor: number) => new FakeContest(`times ${factor}`, times(factor), ['higher']);
+  const of = (factor: number) => new FakeExperiment(`times ${factor}`, times(factor), ['higher']);
   const series = await playRounds([of(0.8), of(1.2)], options());
   expect(series.map(({ rerun }) => rerun.length)).toEqual([10, 0]);
   // Recorded as HEAD / BASE.
   expect(Math.exp(series[0]?.first[0] ?? 0)).toBeCloseTo(0.8, 1);
 });
 
-test('all metrics of a contest have the same rounds, until something can be said of each', async () => {
+test('all metrics of an experiment have the same rounds, until something can be said of each', async () => {
   let side = 1;
   const noisy = () => {
     side = -side;
     return { base: 10, head: 10 * (1 + 0.3 * side) };
   };
-  const contest = new FakeContest('two', () => [{ base: about(10), head: about(10) }, noisy()], ['lower', 'lower']);
-  const series = await playRounds([contest], options());
+  const experiment = new FakeExperiment('two', () => [{ base: about(10), head: about(10) }, noisy()], ['lower', 'lower']);
+  const series = await playRounds([experiment], options());
   expect(series.map(({ first }) => first.length)).toEqual([30, 30]);
 });
 
-test('a contest that fails is out, and the others are not; a wrong answer is told from a failure', async () => {
-  const failing = new FakeContest('failing', (_, round) => {
-    if (round === 3) throw new ContestError('BASE: no such thing');
+test('an experiment that fails is out, and the others are not; a wrong answer is told from a failure', async () => {
+  const failing = new FakeExperiment('failing', (_, round) => {
+    if (round === 3) throw new ExperimentError('BASE: no such thing');
     return [{ base: 1, head: 1 }];
   });
-  const wrong = new FakeContest('wrong', () => {
+  const wrong = new FakeExperiment('wrong', () => {
     throw new ViolationError('HEAD gave wrong responses');
   });
-  const series = await playRounds([failing, wrong, new FakeContest('same', times(1))], options());
+  const series = await playRounds([failing, wrong, new FakeExperiment('same', times(1))], options());
   expect(series.map(({ first, error, violated }) => [first.length, error, violated])).toEqual([
     [2, 'BASE: no such thing', false],
     [0, 'HEAD gave wrong responses', true],
@@ -97,12 +105,12 @@ test('a contest that fails is out, and the others are not; a wrong answer is tol
   ]);
 });
 
-test('a round that was disturbed is played again, and a contest that only is disturbed is given up', async () => {
-  const once = new FakeContest('once', (which, round) => {
+test('a round that was disturbed is played again, and an experiment that only is disturbed is given up', async () => {
+  const once = new FakeExperiment('once', (which, round) => {
     if (round === 4) throw new DisturbedError('BASE: the generator was late');
     return times(1)(which, round);
   });
-  const always = new FakeContest('always', () => {
+  const always = new FakeExperiment('always', () => {
     throw new DisturbedError('HEAD: the generator was late');
   });
   const [first, second] = await playRounds([once, always], options());
@@ -111,7 +119,7 @@ test('a round that was disturbed is played again, and a contest that only is dis
 });
 
 test('disturbances count in a row: a round between them begins anew', async () => {
-  const often = new FakeContest('often', (which, round) => {
+  const often = new FakeExperiment('often', (which, round) => {
     if (round % 5 !== 0) throw new DisturbedError('BASE: the generator was late');
     return times(1)(which, round);
   });
@@ -119,8 +127,8 @@ test('disturbances count in a row: a round between them begins anew', async () =
   expect([series?.first.length, often.played.length, series?.disturbed]).toEqual([7, 35, undefined]);
 });
 
-test('an error that is none of a contest ends all', async () => {
-  const broken = new FakeContest('broken', () => {
+test('an error that is none of an experiment ends all', async () => {
+  const broken = new FakeExperiment('broken', () => {
     throw new TypeError('a mistake of ours');
   });
   await expect(playRounds([broken], options())).rejects.toThrow('a mistake of ours');
@@ -128,33 +136,37 @@ test('an error that is none of a contest ends all', async () => {
 
 test('when the budget is over, what was measured is the result; a share of it is kept for what is to be confirmed', async () => {
   const time = clock();
-  const contests = ['a', 'b'].map((id) => new FakeContest(id, times(1.2), ['lower'], time));
-  const series = await playRounds(contests, options({ clock: time, budgetMs: 10_000 }));
+  const experiments = ['a', 'b'].map((id) => new FakeExperiment(id, times(1.2), ['lower'], time));
+  const series = await playRounds(experiments, options({ clock: time, budgetMs: 10_000 }));
   expect(series.map(({ first }) => first.length).toSorted((a, b) => a - b)).toEqual([4, 5]);
 });
 
 test('when it is aborted, the round under way does not count, whatever it threw', async () => {
   const controller = new AbortController();
-  const contest = new FakeContest('aborted', (which, round) => {
+  const experiment = new FakeExperiment('aborted', (which, round) => {
     if (round < 3) return times(1)(which, round);
     controller.abort(new Error('Ctrl-C'));
-    throw new ContestError('the cluster was stopped');
+    throw new ExperimentError('the cluster was stopped');
   });
-  const [series] = await playRounds([contest], options({ signal: controller.signal }));
-  expect([contest.played.length, series?.first.length, series?.error]).toEqual([3, 2, undefined]);
+  const [series] = await playRounds([experiment], options({ signal: controller.signal }));
+  expect([experiment.played.length, series?.first.length, series?.error]).toEqual([3, 2, undefined]);
 });
 
 test('what is left is told from how long each took', async () => {
   const time = clock();
   const left: (number | undefined)[] = [];
-  const contest = new FakeContest('timed', times(0.8), ['lower'], time);
-  await playRounds([contest], options({ clock: time, onProgress: ({ remainingMs }) => left.push(remainingMs) }));
+  const experiment = new FakeExperiment('timed', times(0.8), ['lower'], time);
+  await playRounds([experiment], options({ clock: time, onProgress: ({ remainingMs }) => left.push(remainingMs) }));
   expect(left).toEqual([undefined, ...[3, 2, 1, 6, 5, 4, 3, 2, 1].map((rounds) => rounds * 1_000)]);
 });
 
 test('what is huge needs four rounds and four fresh ones, beside what needs more', async () => {
-  const contests = [new FakeContest('huge', times(20)), new FakeContest('half', times(0.4)), new FakeContest('same', times(1))];
-  const series = await playRounds(contests, options());
+  const experiments = [
+    new FakeExperiment('huge', times(20)),
+    new FakeExperiment('half', times(0.4)),
+    new FakeExperiment('same', times(1)),
+  ];
+  const series = await playRounds(experiments, options());
   expect(series.map(({ first, rerun }) => [first.length, rerun.length])).toEqual([
     [4, 4],
     [4, 0],
@@ -165,14 +177,14 @@ test('what is huge needs four rounds and four fresh ones, beside what needs more
 test('without anything to confirm, the whole budget is for first rounds', async () => {
   const time = clock();
   const series = await playRounds(
-    [new FakeContest('faster', times(0.8), ['lower'], time)],
+    [new FakeExperiment('faster', times(0.8), ['lower'], time)],
     options({ clock: time, budgetMs: 8_500 }),
   );
   expect(series[0]?.first).toHaveLength(9);
 });
 
-test('a contest whose time agrees early stays while its memory is suspect', async () => {
-  const contest = (id: string, factor: number): Contest => ({
+test('an experiment whose time agrees early stays while its memory is suspect', async () => {
+  const experiment = (id: string, factor: number): Experiment => ({
     kind: 'microbenchmark',
     id,
     metrics: [
@@ -181,7 +193,7 @@ test('a contest whose time agrees early stays while its memory is suspect', asyn
     ],
     play: async () => [...times(1)('first', 0), ...times(factor)('first', 0)],
   });
-  const series = await playRounds([contest('grown', 1.2), contest('same', 1)], options());
+  const series = await playRounds([experiment('grown', 1.2), experiment('same', 1)], options());
   expect(series.map(({ first }) => first.length)).toEqual([10, 10, 7, 7]);
 });
 
@@ -190,7 +202,7 @@ test.runIf(needing('two cores', availableParallelism() >= 2, 'sharing the machin
   async () => {
     const running = new Set<number | undefined>();
     const seen: { id: string; which: string; round: number; beside: number; isOnBusyCore: boolean }[] = [];
-    const contest = (id: string, factor: number, needsOneCore: boolean): Contest => ({
+    const experiment = (id: string, factor: number, needsOneCore: boolean): Experiment => ({
       kind: 'microbenchmark',
       id,
       needsOneCore,
@@ -207,7 +219,7 @@ test.runIf(needing('two cores', availableParallelism() >= 2, 'sharing the machin
         return times(factor)(which, round);
       },
     });
-    await playRounds([...['a', 'b', 'c', 'd'].map((id) => contest(id, 1.2, true)), contest('wide', 1.2, false)], options());
+    await playRounds([...['a', 'b', 'c', 'd'].map((id) => experiment(id, 1.2, true)), experiment('wide', 1.2, false)], options());
     const shared = seen.filter(({ beside }) => beside > 0);
     expect(new Set(shared.map(({ id }) => id))).toEqual(new Set(['a', 'b', 'c', 'd']));
     expect(Math.max(...shared.map(({ round }) => round))).toBe(20);

@@ -1,10 +1,10 @@
-// Measures rounds of every contest (a benchmark, scenario or command) until each metric can be judged, and reruns slowdowns, all
+// Measures rounds of every experiment (a benchmark, scenario or command) until each metric can be judged, and reruns slowdowns, all
 // within a time budget.
 //
-// Contests take turns, one round each. The rounds of a contest are thus minutes apart, and a busy minute affects only one of
-// them. When the budget ends, all contests have about the same number of rounds.
+// Experiments take turns, one round each. The rounds of an experiment are thus minutes apart, and a busy minute affects only one of
+// them. When the budget ends, all experiments have about the same number of rounds.
 //
-// Rounds of a large suite run in parallel, one on each core. The last few contests, and every rerun that confirms a slowdown, run
+// Rounds of a large suite run in parallel, one on each core. The last few experiments, and every rerun that confirms a slowdown, run
 // alone.
 
 import { availableParallelism } from 'node:os';
@@ -17,8 +17,8 @@ import { sum } from '../../../runtime/sum.ts';
 import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, MIN_CHANGE, LOOKS } from '../../benchmarks/compare/gate-rule.ts';
 import { signedRankTest } from '../../benchmarks/compare/signed-rank.ts';
 import {
-  type Contest,
-  ContestError,
+  type Experiment,
+  ExperimentError,
   DisturbedError,
   IdleError,
   isMemory,
@@ -27,7 +27,7 @@ import {
   type RoundKind,
   ViolationError,
   type Surroundings,
-} from './contest.ts';
+} from './experiment.ts';
 
 export interface GateProgress {
   readonly step: string;
@@ -48,7 +48,7 @@ export interface PlayOptions {
 }
 
 export interface Series {
-  readonly contest: Contest;
+  readonly experiment: Experiment;
   readonly metric: Metric;
   /** ln(HEAD / BASE) of each round. */
   readonly first: readonly number[];
@@ -69,14 +69,14 @@ export interface Series {
 }
 
 interface Entry {
-  readonly contest: Contest;
+  readonly experiment: Experiment;
   /** The measured rounds. Each has one pair of values per metric. */
   readonly rounds: Record<RoundKind, (readonly Pair[])[]>;
   milliseconds: number;
   played: number;
   disturbances: number;
   disturbed: string | undefined;
-  error: ContestError | undefined;
+  error: ExperimentError | undefined;
 }
 
 /** Benchmarks and scenarios are judged after these numbers of rounds. */
@@ -93,9 +93,9 @@ export const RERUN_SHARE = 0.15;
 /** The gate gives up on a benchmark or scenario after this many disturbed rounds in a row: the machine is too busy. */
 const MAX_DISTURBANCES = 5;
 
-/** Returns one series per metric, in the order of `contests`. Series are shorter if the budget ends or the gate is aborted. */
-export async function playRounds(contests: readonly Contest[], options: PlayOptions): Promise<Series[]> {
-  const gate = new RoundKeeper(contests, options);
+/** Returns one series per metric, in the order of `experiments`. Series are shorter if the budget ends or the gate is aborted. */
+export async function playRounds(experiments: readonly Experiment[], options: PlayOptions): Promise<Series[]> {
+  const gate = new RoundKeeper(experiments, options);
   for (const rounds of STAGES) {
     await gate.measureUntil(rounds);
     await gate.confirm();
@@ -110,11 +110,11 @@ class RoundKeeper {
   #begun = 0;
   #rounds = 0;
 
-  constructor(contests: readonly Contest[], options: PlayOptions) {
+  constructor(experiments: readonly Experiment[], options: PlayOptions) {
     this.#options = options;
     this.#startMs = options.clock.now();
-    this.#entries = contests.map((contest) => ({
-      contest,
+    this.#entries = experiments.map((experiment) => ({
+      experiment,
       rounds: { first: [], rerun: [] },
       milliseconds: 0,
       played: 0,
@@ -137,12 +137,12 @@ class RoundKeeper {
   async confirm(): Promise<void> {
     const judged = this.#judged();
     for (const entry of this.#entries) {
-      const slower = entry.contest.metrics.flatMap((metric, at) =>
+      const slower = entry.experiment.metrics.flatMap((metric, at) =>
         judged.get(metric.id)?.verdict === 'slower' && !isMemory(metric) ? [at] : [],
       );
       const isPending = () =>
         slower.some((at) => {
-          const metric = known(entry.contest.metrics[at], 'it is one of them');
+          const metric = known(entry.experiment.metrics[at], 'it is one of them');
           return judgeAlone(metric, worsenings(entry, at, 'rerun')).verdict === 'undecided';
         });
       for (const rounds of STAGES) if (isPending()) await this.#play(rounds, () => [entry], 'rerun');
@@ -151,11 +151,11 @@ class RoundKeeper {
 
   series(): Series[] {
     return this.#entries.flatMap((entry) => {
-      const { contest, rounds, milliseconds, error, disturbed } = entry;
-      return contest.metrics.map((metric, at) => {
+      const { experiment, rounds, milliseconds, error, disturbed } = entry;
+      return experiment.metrics.map((metric, at) => {
         const all = [...pairsOf(entry, at, 'first'), ...pairsOf(entry, at, 'rerun')];
         return {
-          contest,
+          experiment,
           metric,
           first: pairsOf(entry, at, 'first').map(logRatio),
           rerun: pairsOf(entry, at, 'rerun').map(logRatio),
@@ -178,7 +178,7 @@ class RoundKeeper {
       const entries = open();
       const due = random.shuffle(entries.filter((each) => this.#isDue(each, which, rounds)));
       if (isOver || due.length === 0) return;
-      const narrow = which === 'first' ? due.filter(({ contest }) => contest.needsOneCore === true) : [];
+      const narrow = which === 'first' ? due.filter(({ experiment }) => experiment.needsOneCore === true) : [];
       // A lane runs rounds on one core. Give each lane at least two benchmarks, or lanes would often wait for each other.
       const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MAX_LANES, narrow.length >>> 1));
       const play = async (entry: Entry, lane: number | undefined) => {
@@ -186,7 +186,7 @@ class RoundKeeper {
         isOver ||= signal.aborted || this.#elapsedMs() > budgetMs || (isLate && which === 'first' && this.#mayNeedRerun());
         if (isOver) return;
         const what = which === 'first' ? '' : ', to confirm';
-        const step = `${entry.contest.id}, round ${entry.rounds[which].length + 1} of ${rounds}${what}`;
+        const step = `${entry.experiment.id}, round ${entry.rounds[which].length + 1} of ${rounds}${what}`;
         const leftMs = this.#remainingMs(rounds, entries, which);
         this.#options.onProgress({ step, elapsedMs: this.#elapsedMs(), remainingMs: leftMs && leftMs / lanes });
         await this.#round(entry, which, lane);
@@ -199,7 +199,7 @@ class RoundKeeper {
 
   #mayNeedRerun(): boolean {
     return this.#entries.some((entry) =>
-      entry.contest.metrics.some((metric, at) => !isMemory(metric) && looksWorse(metric, worsenings(entry, at, 'first'))),
+      entry.experiment.metrics.some((metric, at) => !isMemory(metric) && looksWorse(metric, worsenings(entry, at, 'first'))),
     );
   }
 
@@ -211,14 +211,14 @@ class RoundKeeper {
     const { clock, signal } = this.#options;
     const startMs = clock.now();
     try {
-      entry.rounds[which].push(await entry.contest.play(which, this.#surroundings(lane)));
+      entry.rounds[which].push(await entry.experiment.play(which, this.#surroundings(lane)));
       entry.disturbances = 0;
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof DisturbedError) {
         entry.disturbances++;
         entry.disturbed = error.message;
-      } else if (error instanceof ContestError) entry.error = error;
+      } else if (error instanceof ExperimentError) entry.error = error;
       else throw error;
     } finally {
       entry.milliseconds += clock.now() - startMs;
@@ -257,7 +257,7 @@ class RoundKeeper {
   #judged(): Map<string, Judgement> {
     return judgeMetrics(
       this.#entries.flatMap((entry) =>
-        entry.contest.metrics.map((metric, at) => ({ metric, worsenings: worsenings(entry, at, 'first') })),
+        entry.experiment.metrics.map((metric, at) => ({ metric, worsenings: worsenings(entry, at, 'first') })),
       ),
     );
   }
@@ -272,7 +272,7 @@ class RoundKeeper {
  * worse.
  */
 function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
-  const { metrics } = entry.contest;
+  const { metrics } = entry.experiment;
   const verdictOf = ({ id }: Metric) => judged.get(id)?.verdict;
   const { length } = entry.rounds.first;
   // Few rounds prove little. If any metric hints at a slowdown, keep measuring until the first scheduled test (`LOOKS[0]`).
@@ -295,7 +295,7 @@ function pairsOf({ rounds }: Entry, metric: number, which: RoundKind): Pair[] {
 }
 
 function worsenings(entry: Entry, at: number, which: RoundKind): number[] {
-  const metric = known(entry.contest.metrics[at], 'it is one of them');
+  const metric = known(entry.experiment.metrics[at], 'it is one of them');
   return worseningsOf(metric.better, pairsOf(entry, at, which).map(logRatio));
 }
 

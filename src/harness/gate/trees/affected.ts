@@ -10,10 +10,10 @@ import { serveVitest } from '../../benchmarks/micro/runners/vitest-servers.ts';
 import { markUnread, showsReads, wasRead } from './access-times.ts';
 import type { CommonBenchmark } from '../subjects/benchmarks/benchmarks.ts';
 import { type ChangedPath, findChangedPaths } from './changed-files.ts';
-import type { Surroundings } from '../rounds/contest.ts';
+import type { Surroundings } from '../rounds/experiment.ts';
 import { isWithin } from './copy-folder.ts';
-import { type Side, SIDES } from '../subjects/benchmarks/duet.ts';
-import { DuetProcess } from '../subjects/benchmarks/duet-process.ts';
+import { type Side, SIDES } from '../subjects/benchmarks/paired-round.ts';
+import { BenchmarkProcess } from '../subjects/benchmarks/benchmark-process.ts';
 import type { Tree } from './trees.ts';
 
 export interface AffectedOptions extends Pick<Surroundings, 'clock' | 'signal'> {
@@ -94,7 +94,7 @@ async function runSide(
   if (await startVitestFor(project, file, checkout))
     for (const each of own) if (each[side]?.isDirectory()) markUnread(join(folder, each.path));
   await using cleanup = new AsyncDisposableStack();
-  const process = new DuetProcess({ side, folder: project, checkout, core: undefined, clock, signal });
+  const process = new BenchmarkProcess({ side, folder: project, checkout, core: undefined, clock, signal });
   cleanup.defer(() => process.close());
   const { keys, ...paths } = await process.ask({ do: 'exercise', file, names: wanted }, 'exercised');
   const inTree = (path: string) => relative(realpathSync(folder), attempt(() => realpathSync(path)) ?? path);

@@ -3,7 +3,7 @@
 import { lstatSync, readdirSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
-import { breathe } from '../../../runtime/breathe.ts';
+import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 
 export interface ChangedPath {
   /** Relative to the trees. */
@@ -33,7 +33,7 @@ export async function findChangedPaths(
       else changed.push({ path, base: one, head: other });
       return;
     }
-    await breathe(signal);
+    await yieldToEventLoop(signal);
     const before = new Set(isFolder ? readdirSync(join(base, path)) : []);
     const after = new Set(isOtherFolder ? readdirSync(join(head, path)) : []);
     const names = new Set([...before, ...after]);

@@ -2,7 +2,7 @@
 
 import { constants, copyFileSync, linkSync, mkdirSync, readdirSync, readlinkSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { breathe } from '../../../runtime/breathe.ts';
+import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 
 export interface FolderCopy {
   /** Source folder, inside `root`. */
@@ -28,7 +28,7 @@ const CACHE = /^\.(cache|vite|vitest|vitest-cache|vite-temp|turbo)$/;
  */
 export async function copyFolder(copy: FolderCopy, signal: AbortSignal): Promise<void> {
   const { from, to, shareFiles } = copy;
-  await breathe(signal);
+  await yieldToEventLoop(signal);
   mkdirSync(to, { recursive: true });
   for (const entry of readdirSync(from, { withFileTypes: true })) {
     if (CACHE.test(entry.name)) continue;

@@ -11,7 +11,7 @@ import { countingLanes, countInstructions, requireValgrind } from '../../benchma
 import type { InstructionCount } from '../../benchmarks/micro/instructions/protocol.ts';
 import { captureEnvironment } from '../../result/environment.ts';
 import type { InstructionsValidation } from '../../result/documents/instructions-validation.ts';
-import { ContestError } from '../rounds/contest.ts';
+import { ExperimentError } from '../rounds/experiment.ts';
 import { countSides } from '../subjects/benchmarks/counted-subjects.ts';
 import { makeGateFolder } from '../gate-folder.ts';
 import { CORPUS, CORPUS_FILE, ITEMS, writeCorpusTree } from './instructions-corpus.ts';
@@ -34,7 +34,7 @@ export interface InstructionsValidationOptions {
 
 export const CORPUS_NAMES: readonly string[] = Object.keys(CORPUS);
 
-/** @throws MissingValgrindError; ContestError if a benchmark cannot be counted */
+/** @throws MissingValgrindError; ExperimentError if a benchmark cannot be counted */
 export async function validateInstructions(options: InstructionsValidationOptions): Promise<InstructionsValidation> {
   const { names, seed, clock, signal } = options;
   const validation: InstructionsValidation = {
@@ -55,7 +55,7 @@ export async function validateInstructions(options: InstructionsValidationOption
     const count = async (by: number) => {
       const answer = await countInstructions({ project, file: CORPUS_FILE, name }, { seed: by, clock, signal });
       if (answer.is === 'counted') return answer;
-      throw new ContestError(
+      throw new ExperimentError(
         `the instructions of the benchmark ${name} cannot be counted: ${answer.is === 'failed' ? answer.error : answer.is}`,
       );
     };

@@ -22,8 +22,8 @@ import {
   validationSchema,
 } from '../../result/documents/gate-validation.ts';
 import { pinnableCores, pinned } from '../rounds/cores.ts';
-import type { DuetSamples, Projects } from '../subjects/benchmarks/duet.ts';
-import { BenchmarkContest } from '../subjects/benchmarks/benchmark-contest.ts';
+import type { PairedSamples, Projects } from '../subjects/benchmarks/paired-round.ts';
+import { BenchmarkExperiment } from '../subjects/benchmarks/benchmark-experiment.ts';
 import { listBenchmarks } from '../subjects/benchmarks/benchmarks.ts';
 import { makeGateFolder } from '../gate-folder.ts';
 import { playRounds } from '../rounds/play-rounds.ts';
@@ -62,7 +62,7 @@ export interface ValidationOptions {
   readonly onGate: (soFar: Validation) => Promise<void>;
 }
 
-/** Resolves with the recorded gates, which may be none. @throws TreeError or DuetError at the start */
+/** Resolves with the recorded gates, which may be none. @throws TreeError or BenchmarkProcessError at the start */
 export async function validateGate(options: ValidationOptions): Promise<Validation> {
   const { clock, signal, seed, onStep } = options;
   const startedAt = new Date(clock.wallTime()).toISOString();
@@ -139,19 +139,19 @@ async function recordGate(
   }
   const chosen = random.fork('injections');
   const injected = new Map<string, Injection | undefined>();
-  const rounds = { first: new Map<string, DuetSamples[]>(), rerun: new Map<string, DuetSamples[]>() };
+  const rounds = { first: new Map<string, PairedSamples[]>(), rerun: new Map<string, PairedSamples[]>() };
   const list = await listBenchmarks(projects, { filter }, { clock, signal, random: random.fork('list'), core: undefined });
-  const contests = list.both.map((benchmark) => {
+  const experiments = list.both.map((benchmark) => {
     const { id } = benchmark;
     const injection = condition.injection !== undefined && chosen.chance(0.5) ? condition.injection : undefined;
     injected.set(id, injection);
-    return new BenchmarkContest(benchmark, {
+    return new BenchmarkExperiment(benchmark, {
       projects,
       injection,
       onRound: (which, samples) => rounds[which].set(id, [...(rounds[which].get(id) ?? []), samples]),
     });
   });
-  const series = await playRounds(contests, { budgetMs: Infinity, cores, random, clock, signal, onProgress: () => {} });
+  const series = await playRounds(experiments, { budgetMs: Infinity, cores, random, clock, signal, onProgress: () => {} });
   const recorded = series.filter(({ error, metric }) => error === undefined && metric.measure === 'time');
   return {
     condition: condition.name,
@@ -171,7 +171,7 @@ async function recordGate(
 }
 
 /** Rounds samples to five significant digits, which is more than the clock resolves. */
-function rounded({ base, head }: DuetSamples): { base: number[]; head: number[] } {
+function rounded({ base, head }: PairedSamples): { base: number[]; head: number[] } {
   const round = (samples: readonly number[]) => samples.map((sample) => Number(sample.toPrecision(5)));
   return { base: round(base), head: round(head) };
 }

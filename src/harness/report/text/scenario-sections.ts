@@ -5,7 +5,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { CheckResult, FaultWindow, GeneratorInstrument, ScenarioResult, SkippedFault } from '../../result/schema.ts';
 import { boundOfLosses, loadsWithoutSuccess, nameOfCheck, promiseWords } from '../../result/evidence.ts';
 import { workloadKind, workloadKinds } from '../../workloads/registry.ts';
-import { casualtyLines, diskTable } from './causes/disks.ts';
+import { memberFailureLines, diskTable } from './causes/disks.ts';
 import { failureRows, mostFrequentFailure, phasesOfFailures } from './figures/failures.ts';
 import { describeCosts } from './figures/fault-cost.ts';
 import { findingLines } from './causes/finding-lines.ts';
@@ -31,7 +31,7 @@ import { timelineChart } from './figures/timeline-chart.ts';
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
   const sections = [
-    casualtyLines(scenario, style, width),
+    memberFailureLines(scenario, style, width),
     alarms(scenario, style, width),
     notes(scenario, style, width),
     findings(scenario, style, width),

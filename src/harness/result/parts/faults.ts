@@ -52,7 +52,7 @@ export const faultWindow = z.strictObject({
 });
 export type FaultWindow = z.infer<typeof faultWindow>;
 
-export const casualty = z.strictObject({
+export const memberFailure = z.strictObject({
   member: z.string(),
   what: z
     .enum(['ended', 'not-started'])
@@ -62,7 +62,7 @@ export const casualty = z.strictObject({
   lastLines: z.array(z.string()).describe('The end of its output'),
   excused: z.boolean().describe("Whether the fault's option mayStop allows it. Otherwise the run fails"),
 });
-export type Casualty = z.infer<typeof casualty>;
+export type MemberFailure = z.infer<typeof memberFailure>;
 
 export const simulatedDisks = z.strictObject({
   model: z.enum(['ext4', 'strict']).describe('What survives a power failure without an fsync'),

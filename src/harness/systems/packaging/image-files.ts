@@ -2,7 +2,7 @@
 
 import { chmodSync, copyFileSync, mkdirSync, statSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { breathe } from '../../../runtime/breathe.ts';
+import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import type { StoredPackage } from './package-store.ts';
 
 /** Files to copy, each as its path in the build context and its path on this machine. */
@@ -32,7 +32,7 @@ export async function writeFiles(
   };
   // Synchronous calls take much less time for thousands of small files.
   for (const [at, [path, source]] of files.entries()) {
-    if (at % 500 === 0) await breathe(signal);
+    if (at % 500 === 0) await yieldToEventLoop(signal);
     const target = join(root, path);
     makeFolder(dirname(target));
     copyFileSync(source, target);

@@ -1,6 +1,6 @@
 // Builds the result of a scenario from a short story of what was tried, with the product's own counting.
 
-import type { Casualty, FaultWindow, LoadResult, ScenarioResult } from '../../result/schema.ts';
+import type { MemberFailure, FaultWindow, LoadResult, ScenarioResult } from '../../result/schema.ts';
 import { isOperation, type SubjectId, tally } from '../../result/parts/subjects.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
@@ -36,7 +36,7 @@ export interface Story {
   readonly loadEnd?: number;
   readonly saturatedLoad?: string;
   readonly refusesForMs?: number;
-  readonly casualties?: readonly Casualty[];
+  readonly casualties?: readonly MemberFailure[];
   readonly status?: ScenarioResult['status'];
 }
 

@@ -7,10 +7,10 @@ import type { Counts } from '../../../benchmarks/micro/benchmark.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
 import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
-import { IdleError, type Surroundings } from '../../rounds/contest.ts';
-import type { Duet, DuetSide, Projects, Side } from './duet.ts';
-import { DuetError, DuetProcess } from './duet-process.ts';
-import type { DuetAnswer } from './duet-protocol.ts';
+import { IdleError, type Surroundings } from '../../rounds/experiment.ts';
+import type { BenchmarkPair, BenchmarkSide, Projects, Side } from './paired-round.ts';
+import { BenchmarkProcessError, BenchmarkProcess } from './benchmark-process.ts';
+import type { BenchmarkReply } from './benchmark-protocol.ts';
 import type { Injection } from './injection.ts';
 import type { GatedIds } from '../../lists/listed-ids.ts';
 import { readOptionalFile } from '../../trees/manifests.ts';
@@ -139,7 +139,7 @@ async function listSide(
   const [waiting, skipped] = [[...files.files], [...files.skipped]];
   while (waiting.length > 0) {
     await using cleanup = new AsyncDisposableStack();
-    const process = new DuetProcess({
+    const process = new BenchmarkProcess({
       side,
       folder: projects[side],
       checkout: projects.checkout,
@@ -163,7 +163,7 @@ async function listSide(
           else if (id.includes(filter)) broken.push({ side, file, error: `'${id}' is in ${other.file} too` });
         }
       } catch (error) {
-        if (!(error instanceof DuetError)) throw error;
+        if (!(error instanceof BenchmarkProcessError)) throw error;
         broken.push({ side, file, error: problemOf(error, file, projects[side]) });
       }
     }
@@ -172,7 +172,7 @@ async function listSide(
 }
 
 /** Formats a load error: adds the file's name, and removes the path of the temporary tree, which will be deleted. */
-function problemOf({ message }: DuetError, file: string, project: string): string {
+function problemOf({ message }: BenchmarkProcessError, file: string, project: string): string {
   const said = message.replaceAll(join(project, sep), '').replace(/^in (base|head): /, '');
   const isBuilt = /Cannot find (module|package) '.*\b(dist|build|lib|out)\//.test(said);
   const advice = isBuilt ? "; if a build makes that, add --prepare 'npm run build'" : '';
@@ -180,7 +180,7 @@ function problemOf({ message }: DuetError, file: string, project: string): strin
 }
 
 export interface PreparedBenchmark {
-  readonly duet: Duet;
+  readonly pair: BenchmarkPair;
   readonly counts: Readonly<Record<Side, Counts | undefined>>;
   /** Whether the benchmark returns promises in BASE or in HEAD. */
   readonly isAsync: boolean;
@@ -201,7 +201,7 @@ const ALIKE = 1.5;
 /**
  * Prepares a benchmark in BASE and HEAD: finds the calls per sample, reads its exact counts, and calibrates the slowdown that is
  * injected into HEAD, if any.
- * @throws IdleError when neither side does any work; DuetError when a side cannot be measured, or when only HEAD does no work,
+ * @throws IdleError when neither side does any work; BenchmarkProcessError when a side cannot be measured, or when only HEAD does no work,
  *   which must not count as an improvement
  */
 export async function prepareBenchmark(
@@ -214,7 +214,7 @@ export async function prepareBenchmark(
   const { core, spareCore } = surroundings;
   await using cleanup = new AsyncDisposableStack();
   const begin = async (side: Side, on: number | undefined) => {
-    const process = new DuetProcess({
+    const process = new BenchmarkProcess({
       ...surroundings,
       side,
       folder: projects[side],
@@ -225,10 +225,10 @@ export async function prepareBenchmark(
     await process.ask({ do: 'prepare', file: files[side], name: names?.[side] ?? name }, 'prepared');
     return { process, own: await process.ask({ do: 'calibrate' }, 'calibrated') };
   };
-  const finish = async (side: Side, process: DuetProcess, { calls, sampleMs }: Size) => {
+  const finish = async (side: Side, process: BenchmarkProcess, { calls, sampleMs }: Size) => {
     const work = await process.ask({ do: 'check-work', calls }, 'checked-work');
     const { counts } = await process.ask({ do: 'count' }, 'counted');
-    const measured: DuetSide = { file: files[side], name: names?.[side], calls, sampleMs };
+    const measured: BenchmarkSide = { file: files[side], name: names?.[side], calls, sampleMs };
     if (side === 'base' || injection === undefined) return { work, counts, side: measured };
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');
     return { work, counts, side: { ...measured, injected: { injection, units } } };
@@ -244,20 +244,20 @@ export async function prepareBenchmark(
   requireWork(base.work, head.work);
   const imports = await first.process.ask({ do: 'time-imports', calls: base.side.calls }, 'timed-imports');
   return {
-    duet: { projects, name, base: base.side, head: head.side },
+    pair: { projects, name, base: base.side, head: head.side },
     counts: { base: base.counts, head: head.counts },
     isAsync: base.work.isAsync || head.work.isAsync,
     importShare: Math.min(1, imports.nanoseconds / base.work.nanoseconds),
   };
 }
 
-type Work = Extract<DuetAnswer, { is: 'checked-work' }>;
+type Work = Extract<BenchmarkReply, { is: 'checked-work' }>;
 
 function requireWork(base: Work, head: Work): void {
   if (head.doubt === undefined) return;
   if (base.doubt !== undefined || areWithin(ALIKE, base.nanoseconds, head.nanoseconds))
     throw new IdleError('the benchmark takes no time in either commit: its work may have been optimised away');
-  throw new DuetError(`in head: ${head.doubt}`);
+  throw new BenchmarkProcessError(`in head: ${head.doubt}`);
 }
 
 /**
@@ -272,7 +272,7 @@ async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: b
   return [a.value, b.value];
 }
 
-export type Size = Pick<DuetSide, 'calls' | 'sampleMs'>;
+export type Size = Pick<BenchmarkSide, 'calls' | 'sampleMs'>;
 
 /** Returns the sample size for one side: the other side's number of calls, unless a call takes much longer on either side. */
 export function sizeBeside(other: Size, own: Size): Size {

@@ -8,9 +8,9 @@ import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../be
 import { countingLanes, countInstructions } from '../../../benchmarks/micro/instructions/count.ts';
 import type { InstructionCount } from '../../../benchmarks/micro/instructions/protocol.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
-import type { BenchmarkContest } from './benchmark-contest.ts';
-import { ContestError, IdleError } from '../../rounds/contest.ts';
-import { type Side, SIDES } from './duet.ts';
+import type { BenchmarkExperiment } from './benchmark-experiment.ts';
+import { ExperimentError, IdleError } from '../../rounds/experiment.ts';
+import { type Side, SIDES } from './paired-round.ts';
 import type { PlayOptions } from '../../rounds/play-rounds.ts';
 
 export interface CountedSides extends Readonly<Record<Side, readonly number[]>> {
@@ -42,7 +42,7 @@ type Options = Pick<PlayOptions, 'budgetMs' | 'random' | 'clock' | 'signal' | 'o
  * Counts and judges each synchronous benchmark. A benchmark is 'undecided' if the budget ends or the gate is aborted before it
  * has been counted.
  */
-export async function countSubjects(benchmarks: readonly BenchmarkContest[], options: Options): Promise<GateSubject[]> {
+export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], options: Options): Promise<GateSubject[]> {
   const { clock, onProgress } = options;
   const startMs = clock.now();
   const over = new AbortController();
@@ -56,7 +56,7 @@ export async function countSubjects(benchmarks: readonly BenchmarkContest[], opt
       const found = await countBenchmark(benchmark, { ...options, signal }).catch((error: unknown): Found => {
         const by = options.signal.aborted ? 'the interruption' : 'the budget';
         if (signal.aborted) return { verdict: 'undecided', reason: `cut short by ${by} before it was counted`, first: NOTHING };
-        if (!(error instanceof ContestError)) throw error;
+        if (!(error instanceof ExperimentError)) throw error;
         return { verdict: error instanceof IdleError ? 'same' : 'failed', reason: hideSecrets(error.message), first: NOTHING };
       });
       if (found === undefined) return [];
@@ -78,16 +78,16 @@ const WORDS = { more: 'slower', fewer: 'faster', same: 'same', undecided: 'undec
 
 /**
  * Counts and judges one benchmark. Returns undefined if a side is asynchronous.
- * @throws ContestError, or the signal's reason
+ * @throws ExperimentError, or the signal's reason
  */
-async function countBenchmark(benchmark: BenchmarkContest, { clock, signal, random }: Options): Promise<Found | undefined> {
+async function countBenchmark(benchmark: BenchmarkExperiment, { clock, signal, random }: Options): Promise<Found | undefined> {
   signal.throwIfAborted();
   const sides = await benchmark.countable({ clock, signal, random, core: undefined });
   if (sides === undefined) return undefined;
   const { base, head, judgement } = await countSides(async (side, seed) => {
     const answer = await countInstructions(sides[side], { seed, clock, signal });
     if (answer.is === 'counted') return answer;
-    throw new ContestError(
+    throw new ExperimentError(
       `in ${side}: ${answer.is === 'failed' ? answer.error : 'the benchmark is sometimes synchronous and sometimes asynchronous'}`,
     );
   }, benchmark.leastChange);

@@ -3,7 +3,7 @@
 import { cp, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { benchmarkFiles } from '../../../benchmarks/micro/discover.ts';
-import type { Projects } from './duet.ts';
+import type { Projects } from './paired-round.ts';
 
 /** Copies suite files, and whole `bench` or `benchmark(s)` folders with their helpers and data. */
 export async function shareHeadSuites({ base, head }: Projects, patterns: readonly string[] | undefined): Promise<void> {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { benchmarkFiles, mayHaveBenchmarks, type Skipped, whereBenchmarksAre } from '../../../benchmarks/micro/discover.ts';
 import { kindOf } from '../../../benchmarks/micro/file-kind.ts';
 import type { Selection } from './benchmarks.ts';
-import { DuetError } from './duet-process.ts';
+import { BenchmarkProcessError } from './benchmark-process.ts';
 import type { TreeOptions, Trees } from '../../trees/trees.ts';
 
 /** Files that mark a project in a language whose benchmarks need `--command`. */
@@ -18,7 +18,7 @@ interface SearchOptions extends Selection, Pick<TreeOptions, 'checkout' | 'prepa
 /**
  * Stops before the install if there is no file of benchmarks. The user's checkout counts too, because it has the files that an
  * install script generates.
- * @throws DuetError
+ * @throws BenchmarkProcessError
  */
 export async function requireBenchmarkFiles({ base, head }: Trees, options: SearchOptions): Promise<void> {
   const { patterns } = options;
@@ -31,7 +31,7 @@ export async function requireBenchmarkFiles({ base, head }: Trees, options: Sear
   const text = await noBenchmarkText(head.project, [...skipped, ...unsupported], options);
   const manifest = OTHER_MANIFESTS.find((name) => existsSync(join(head.project, name)));
   const hint = manifest === undefined ? '' : `\nthe project has ${manifest}: name its benchmark runner with --command`;
-  if (options.prepare === undefined) throw new DuetError(text + hint);
+  if (options.prepare === undefined) throw new BenchmarkProcessError(text + hint);
   options.onNote?.(`Unless --prepare builds some, there is ${text}`);
 }
 

@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 import type { Profiler } from 'node:inspector';
 import { sum } from '../../../../runtime/sum.ts';
 import type { GrownFunction } from '../../../result/documents/gate.ts';
-import type { Surroundings } from '../../rounds/contest.ts';
-import type { Duet, Side } from './duet.ts';
-import { DuetProcess } from './duet-process.ts';
+import type { Surroundings } from '../../rounds/experiment.ts';
+import type { BenchmarkPair, Side } from './paired-round.ts';
+import { BenchmarkProcess } from './benchmark-process.ts';
 
 /** Functions that grew by less than this share of an operation's time are left out. */
 const MIN_GROWTH = 0.01;
@@ -23,30 +23,30 @@ export interface ProfiledBenchmark {
 /**
  * Profiles both sides and compares their functions.
  * @param medians nanoseconds per operation without the profiler, which slows operations down; profiles are scaled to them
- * @throws DuetError, or the signal's reason
+ * @throws BenchmarkProcessError, or the signal's reason
  */
 export async function profileBenchmark(
-  duet: Duet,
+  pair: BenchmarkPair,
   medians: Readonly<Record<Side, number>>,
   surroundings: Surroundings,
 ): Promise<ProfiledBenchmark> {
   const on = async (side: Side) => {
     await using cleanup = new AsyncDisposableStack();
-    const process = new DuetProcess({
+    const process = new BenchmarkProcess({
       ...surroundings,
       side,
-      folder: duet.projects[side],
-      checkout: duet.projects.checkout,
+      folder: pair.projects[side],
+      checkout: pair.projects.checkout,
     });
     cleanup.defer(() => process.close());
-    const { file, name = duet.name, calls } = duet[side];
+    const { file, name = pair.name, calls } = pair[side];
     await process.ask({ do: 'prepare', file, name }, 'prepared');
     await process.ask({ do: 'warm', calls }, 'warm');
     return await process.ask({ do: 'profile', calls }, 'profiled');
   };
   const [base, head] = [await on('base'), await on('head')];
-  const before = timesOf(base.profile, medians.base, duet.projects.base);
-  const after = timesOf(head.profile, medians.head, duet.projects.head);
+  const before = timesOf(base.profile, medians.base, pair.projects.base);
+  const after = timesOf(head.profile, medians.head, pair.projects.head);
   const grown = [...after]
     .map(([name, nanoseconds]) => ({ name, base: before.get(name) ?? 0, head: nanoseconds }))
     .filter((each) => each.head - each.base >= MIN_GROWTH * medians.head)

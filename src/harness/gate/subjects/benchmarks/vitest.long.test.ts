@@ -9,7 +9,7 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { Random } from '../../../../runtime/random.ts';
 import { isNightly } from '../../../../runtime/testing/nightly.ts';
 import { listBenchmarks, prepareBenchmark } from './benchmarks.ts';
-import { playDuet } from './duet.ts';
+import { playPairedRound } from './paired-round.ts';
 import { outcomesOf, Project } from '../../../benchmarks/micro/testing/project.ts';
 import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
 
@@ -134,8 +134,8 @@ describe.each(VERSIONS)('vitest %s', (version) => {
     const { both, broken } = await listBenchmarks(projects, { filter: 'shop/大' }, around);
     expect([both.map(({ id }) => id), broken]).toEqual([['shop/大-row-it'], []]);
     expect(both[0]?.formerId).toBe('shop/name-object-object-row-it-no-2');
-    const { samples } = await playDuet(
-      (await prepareBenchmark(known(both[0], 'it was listed'), projects, undefined, around)).duet,
+    const { samples } = await playPairedRound(
+      (await prepareBenchmark(known(both[0], 'it was listed'), projects, undefined, around)).pair,
       around,
     );
     expect(Math.min(samples.base.length, samples.head.length)).toBeGreaterThanOrEqual(3);

@@ -10,7 +10,7 @@ import { describeEnd, startProgram } from '../../../../runtime/program.ts';
 import { readSavedText } from '../../../../runtime/saved-text.ts';
 import { type Figures, formatAdvice, MAX_OUTPUT_BYTES, readFigures } from '../../../benchmarks/formats/figures.ts';
 import { ResultError } from '../../../result/storage/error.ts';
-import { ContestError } from '../../rounds/contest.ts';
+import { ExperimentError } from '../../rounds/experiment.ts';
 import type { Tree } from '../../trees/trees.ts';
 
 /** Placeholder for the file that a command writes its figures to. */
@@ -37,13 +37,13 @@ export interface CommandOptions {
 }
 
 /** The command succeeded but reported no benchmark. */
-export class NoFiguresError extends ContestError {
+export class NoFiguresError extends ExperimentError {
   override readonly name = 'NoFiguresError';
 }
 
 /**
  * Runs the command once. Resolves with at least one figure.
- * @throws ContestError, NoFiguresError, or the signal's reason
+ * @throws ExperimentError, NoFiguresError, or the signal's reason
  */
 export async function runCommand(command: string, options: CommandOptions): Promise<Figures> {
   // Each run has a new path, so that it cannot report the file of an earlier one.
@@ -67,7 +67,7 @@ export async function runCommand(command: string, options: CommandOptions): Prom
       `the command's output has no benchmark (${formatAdvice(text)}). It ends with: ${text.trim().slice(-200)}`,
     );
   } catch (error) {
-    if (error instanceof ResultError) throw new ContestError(error.message, { cause: error });
+    if (error instanceof ResultError) throw new ExperimentError(error.message, { cause: error });
     throw error;
   } finally {
     await rm(scratch, { recursive: true, force: true });
@@ -77,7 +77,7 @@ export async function runCommand(command: string, options: CommandOptions): Prom
 async function written(path: string): Promise<string> {
   const file = await stat(path).catch(() => undefined);
   if (file === undefined) return '';
-  if (file.size > MAX_OUTPUT_BYTES) throw new ContestError(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
+  if (file.size > MAX_OUTPUT_BYTES) throw new ExperimentError(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
   return readSavedText(path);
 }
 
@@ -131,5 +131,5 @@ async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, cl
   const advice =
     end.code === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
   const how = problem ?? `ended with ${describeEnd(end)}${advice}`;
-  throw new ContestError(`the command ${how}${outputTail && `: ${outputTail}`}`);
+  throw new ExperimentError(`the command ${how}${outputTail && `: ${outputTail}`}`);
 }

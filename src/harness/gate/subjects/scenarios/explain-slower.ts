@@ -1,8 +1,8 @@
 // For scenarios that the gate found slower, finds the parts of a request that take more time in HEAD.
 
 import type { GateSubject } from '../../../result/documents/gate.ts';
-import { ContestError, type Surroundings } from '../../rounds/contest.ts';
-import type { ScenarioContest } from './scenario-contest.ts';
+import { ExperimentError, type Surroundings } from '../../rounds/experiment.ts';
+import type { ScenarioExperiment } from './scenario-experiment.ts';
 
 /**
  * Runs each slower scenario with tracing, to find the parts of a request that take more time. Attaches these parts to the
@@ -10,7 +10,7 @@ import type { ScenarioContest } from './scenario-contest.ts';
  */
 export async function explainSlower(
   judged: readonly GateSubject[],
-  scenarios: readonly ScenarioContest[],
+  scenarios: readonly ScenarioExperiment[],
   surroundings: Surroundings,
   onStep: (step: string) => void,
 ): Promise<GateSubject[]> {
@@ -24,7 +24,7 @@ export async function explainSlower(
     if (subject === undefined || signal.aborted) continue;
     onStep(`tracing ${scenario.id}, to see which part grew`);
     const growth = await scenario.growth(surroundings).catch((error: unknown) => {
-      if (!(error instanceof ContestError) && !signal.aborted) throw error;
+      if (!(error instanceof ExperimentError) && !signal.aborted) throw error;
       return [];
     });
     if (growth.length > 0) subjects[at] = { ...subject, growth };

@@ -6,8 +6,8 @@ import { systemIn } from '../../../scenario/discover.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { SystemData } from '../../../systems/system-kind.ts';
-import type { Side } from '../benchmarks/duet.ts';
-import { DuetError } from '../benchmarks/duet-process.ts';
+import type { Side } from '../benchmarks/paired-round.ts';
+import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
 import type { Tree, Trees } from '../../trees/trees.ts';
 
 export interface ScenarioSide {
@@ -23,7 +23,7 @@ export interface ScenarioSide {
 /**
  * Returns the system to start for BASE and for HEAD. Both use the checkout's load, faults and thresholds; only the system comes
  * from each commit. If BASE lacks the scenario, BASE starts the system that the checkout defines.
- * @throws DuetError when the system does not come from the commits, so that both sides would be the same; ScenarioError when a
+ * @throws BenchmarkProcessError when the system does not come from the commits, so that both sides would be the same; ScenarioError when a
  * commit's scenario is invalid
  */
 export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Readonly<Record<Side, ScenarioSide>>> {
@@ -36,12 +36,12 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
     };
   const module = scenario.basedOn ?? scenario.module;
   if (comesFrom !== 'folder' || module === undefined)
-    throw new DuetError(
+    throw new BenchmarkProcessError(
       `the scenario ${scenario.name} cannot be gated: its system (${name}) is the same for both commits; processes({...}) and compose(FILE, ...) start what each commit has`,
     );
   const path = relative(trees.checkout, module);
   if (path.startsWith('..'))
-    throw new DuetError(`the scenario ${scenario.name} cannot be gated: ${module} is outside the repository`);
+    throw new BenchmarkProcessError(`the scenario ${scenario.name} cannot be gated: ${module} is outside the repository`);
   const side = async (tree: Tree): Promise<ScenarioSide> => {
     const file = join(tree.folder, path);
     const own = existsSync(file) ? { system: await systemIn(file), systemFile: file } : { system: scenario.system };

@@ -1,6 +1,6 @@
 // Shows the simulated disks, and the members that did not survive a fault.
 
-import { casualtyWords, DISK_COLUMNS, diskRows, neverSyncedWords, simulatedWords } from '../../text/causes/disks.ts';
+import { memberFailureWords, DISK_COLUMNS, diskRows, neverSyncedWords, simulatedWords } from '../../text/causes/disks.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
@@ -15,9 +15,9 @@ ${finding !== undefined && markup`<div class="alarm doubtful" role="note"><p><st
 <div class="columns">${dataTable('Fsyncs of each member', [{ head: 'member' }, ...numberColumns(DISK_COLUMNS)], rows)}${charts}</div></section>`;
 }
 
-export function casualtyPart({ casualties = [] }: ScenarioResult): Part {
-  return casualties.map((casualty) => {
-    const { excused, member, lastLines } = casualty;
-    return markup`<div class="${excused ? 'alarm doubtful' : 'alarm'}" role="note"><p><strong>${excused ? 'stopped' : 'did not survive'}</strong> ${casualtyWords(casualty)}</p><pre tabindex="0" role="region" aria-label="${`Last lines of ${member}`}">${lastLines.join('\n')}</pre></div>`;
+export function memberFailurePart({ casualties = [] }: ScenarioResult): Part {
+  return casualties.map((memberFailure) => {
+    const { excused, member, lastLines } = memberFailure;
+    return markup`<div class="${excused ? 'alarm doubtful' : 'alarm'}" role="note"><p><strong>${excused ? 'stopped' : 'did not survive'}</strong> ${memberFailureWords(memberFailure)}</p><pre tabindex="0" role="region" aria-label="${`Last lines of ${member}`}">${lastLines.join('\n')}</pre></div>`;
   });
 }

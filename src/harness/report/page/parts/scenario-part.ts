@@ -15,7 +15,7 @@ import type { KeptTrace, ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf, scenarioId, type Stop } from '../html/anchors.ts';
 import type { ChartData } from '../client/chart-data.ts';
 import { checkPart } from './check-part.ts';
-import { casualtyPart, diskPart } from './disk-part.ts';
+import { memberFailurePart, diskPart } from './disk-part.ts';
 import { faultPart } from './fault-part.ts';
 import { findingsPart, withNames } from './findings-part.ts';
 import { ownMetricsPart, stepsInShort } from './flow-parts.ts';
@@ -108,7 +108,7 @@ export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioConte
   const html = markup`<section id="${id}" class="scenario" aria-labelledby="${`${id}-title`}"><div class="title"><h2 id="${`${id}-title`}">${scenario.name}</h2>
 <p class="description">${scenario.description}</p></div>
 ${!isAlone && stopList(stops)}
-${casualtyPart(scenario)}
+${memberFailurePart(scenario)}
 ${!isUnderWay && alarms(scenario)}
 ${keyFigures(scenario)}
 <div class="lead">${!isEmpty(aside) && markup`<div class="aside">${aside}</div>`}${card('time', overTime)}</div>

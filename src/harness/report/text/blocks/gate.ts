@@ -9,7 +9,7 @@ import {
   adviceText,
   bySeriousness,
   changeText,
-  contestOf,
+  experimentOf,
   gateCounts,
   injectionText,
   intervalText,
@@ -78,8 +78,8 @@ function subjectsTable(subjects: readonly GateSubject[]): Table {
     rows: bySeriousness(subjects).map((each) => ({
       cells: [
         // The metric has its own column, so that the figures of one benchmark are easy to tell apart.
-        quote(contestOf(each)),
-        quote(each.id.slice(contestOf(each).length).trim()),
+        quote(experimentOf(each)),
+        quote(each.id.slice(experimentOf(each).length).trim()),
         quantityText(each, each.base),
         quantityText(each, each.head),
         changeText(each.first.ratio),

@@ -1,6 +1,6 @@
 // Describes the members' use of their simulated disks, and which members did not survive a fault.
 
-import type { Casualty, ScenarioResult, SimulatedDisksResult } from '../../../result/schema.ts';
+import type { MemberFailure, ScenarioResult, SimulatedDisksResult } from '../../../result/schema.ts';
 import { formatBytes, formatCount, formatRate, plural } from '../../../../runtime/numbers.ts';
 import { fold, hang, type Style, table } from '../layout/text.ts';
 
@@ -50,15 +50,15 @@ export function diskTable(scenario: ScenarioResult, style: Style, width: number)
   ];
 }
 
-export function casualtyWords({ reason, excused }: Casualty): string {
+export function memberFailureWords({ reason, excused }: MemberFailure): string {
   return `${reason}${excused ? ', which mayStop allows' : ''}. Its last lines:`;
 }
 
-export function casualtyLines({ casualties = [] }: ScenarioResult, style: Style, width: number): string[] {
-  return casualties.flatMap((casualty) => [
-    ...(casualty.excused
-      ? hang('  stopped: ', casualtyWords(casualty), width).map(style.doubtful)
-      : [`  ${style.alarm(' DID NOT SURVIVE ')}`, ...hang('    ', casualtyWords(casualty), width).map(style.bad)]),
-    ...casualty.lastLines.flatMap((line) => fold(`      ${line}`, width)),
+export function memberFailureLines({ casualties = [] }: ScenarioResult, style: Style, width: number): string[] {
+  return casualties.flatMap((memberFailure) => [
+    ...(memberFailure.excused
+      ? hang('  stopped: ', memberFailureWords(memberFailure), width).map(style.doubtful)
+      : [`  ${style.alarm(' DID NOT SURVIVE ')}`, ...hang('    ', memberFailureWords(memberFailure), width).map(style.bad)]),
+    ...memberFailure.lastLines.flatMap((line) => fold(`      ${line}`, width)),
   ]);
 }

@@ -107,8 +107,8 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
 
 /** Blames a refused connection on a member whose process ended, or on a fault. Undefined if neither explains it. */
 function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Circumstances): string | undefined {
-  const [[fault, ...others], [casualty]] = [faults, casualties];
-  if (casualty !== undefined) return `nothing listened there, and ${casualty.member} had ended`;
+  const [[fault, ...others], [memberFailure]] = [faults, casualties];
+  if (memberFailure !== undefined) return `nothing listened there, and ${memberFailure.member} had ended`;
   if (fault === undefined || phases.has('warmup') || phases.has('baseline')) return undefined;
   return `nothing listened there during or after ${others.length === 0 ? `the ${fault.kind} of ${fault.target}` : 'a fault'}`;
 }

@@ -37,7 +37,7 @@ export function treeText({ ref, commit, dirty }: Gate['base']): string {
 /**
  * Returns the benchmark or scenario from the id of a measured quantity (a `GateSubject`). The rest of the id names the metric.
  */
-export function contestOf({ id, kind }: Pick<GateSubject, 'id' | 'kind'>): string {
+export function experimentOf({ id, kind }: Pick<GateSubject, 'id' | 'kind'>): string {
   // The names of other runners may have spaces.
   if (kind === 'command') return id.replace(/ (\S+\/(s|op)|bytes)$/, '');
   return id.split(' ', 1)[0] ?? id;
@@ -95,7 +95,7 @@ export function adviceText(gate: Gate): string | undefined {
   if (subjects.length === 0 && !hasCommand && (added.length > 0 || exit.code === 96))
     return "--suites head measures HEAD's benchmarks on the code of BASE.";
   // Count a command's time once, because all its figures come from the same rounds.
-  const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : contestOf(each));
+  const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : experimentOf(each));
   const timed = subjects.filter(({ measure }) => measure !== 'instructions');
   const open = new Map(timed.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
   if (open.size === 0) return undefined;

@@ -1,5 +1,5 @@
-// Adapts a microbenchmark to the gate's `Contest` interface. In each round, a process of BASE and a process of HEAD take samples
-// in turn (see duet.ts).
+// Adapts a microbenchmark to the gate's `Experiment` interface. In each round, a process of BASE and a process of HEAD take samples
+// in turn (see paired-round.ts).
 
 import { assert } from '../../../../runtime/assert.ts';
 import { medianOf } from '../../../../runtime/median.ts';
@@ -7,22 +7,22 @@ import type { CountedBenchmark } from '../../../benchmarks/micro/instructions/pr
 import type { CountComparison } from '../../../result/documents/comparison.ts';
 import { compareCounts } from '../../../benchmarks/compare/microbenchmarks.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
-import type { Contest, Metric, Pair, RoundKind, Surroundings } from '../../rounds/contest.ts';
-import { type DuetRound, type DuetSamples, meanOf, playDuet, type Projects, type Side } from './duet.ts';
+import type { Experiment, Metric, Pair, RoundKind, Surroundings } from '../../rounds/experiment.ts';
+import { type PairedRound, type PairedSamples, meanOf, playPairedRound, type Projects, type Side } from './paired-round.ts';
 import type { Injection } from './injection.ts';
 import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 
-export interface BenchmarkContestOptions {
+export interface BenchmarkExperimentOptions {
   readonly projects: Projects;
   readonly injection: Injection | undefined;
   /** ln of the smallest time ratio that counts as a change. Default: `MIN_CHANGE`. */
   readonly leastChange?: number | undefined;
   /** Receives the samples of every round, so that they can be judged in other ways. */
-  readonly onRound?: (which: RoundKind, samples: DuetSamples) => void;
+  readonly onRound?: (which: RoundKind, samples: PairedSamples) => void;
 }
 
 interface Figure extends Metric {
-  readonly of: (round: DuetRound, side: 'base' | 'head') => number;
+  readonly of: (round: PairedRound, side: 'base' | 'head') => number;
 }
 
 /**
@@ -75,7 +75,7 @@ function figuresOf(id: string, leastChange: number | undefined): readonly Figure
   ];
 }
 
-export class BenchmarkContest implements Contest {
+export class BenchmarkExperiment implements Experiment {
   readonly kind = 'microbenchmark';
   readonly needsOneCore = true;
   readonly id: string;
@@ -84,10 +84,10 @@ export class BenchmarkContest implements Contest {
   readonly leastChange: number | undefined;
   readonly #figures: readonly Figure[];
   readonly #benchmark: CommonBenchmark;
-  readonly #options: BenchmarkContestOptions;
+  readonly #options: BenchmarkExperimentOptions;
   #prepared: PreparedBenchmark | undefined;
 
-  constructor(benchmark: CommonBenchmark, options: BenchmarkContestOptions) {
+  constructor(benchmark: CommonBenchmark, options: BenchmarkExperimentOptions) {
     this.id = benchmark.id;
     this.edited = benchmark.edited;
     this.leastChange = options.leastChange;
@@ -99,7 +99,7 @@ export class BenchmarkContest implements Contest {
 
   /** Number of calls in each sample of HEAD. Undefined before the first round. */
   get calls(): number | undefined {
-    return this.#prepared?.duet.head.calls;
+    return this.#prepared?.pair.head.calls;
   }
 
   /** See `PreparedBenchmark`. 0 before the first round. */
@@ -120,13 +120,13 @@ export class BenchmarkContest implements Contest {
 
   /**
    * Profiles both sides. Resolves with undefined before the first round.
-   * @throws DuetError, or the signal's reason
+   * @throws BenchmarkProcessError, or the signal's reason
    */
   async profile(
     medians: Readonly<Record<'base' | 'head', number>>,
     surroundings: Surroundings,
   ): Promise<ProfiledBenchmark | undefined> {
-    return this.#prepared && profileBenchmark(this.#prepared.duet, medians, surroundings);
+    return this.#prepared && profileBenchmark(this.#prepared.pair, medians, surroundings);
   }
 
   /**
@@ -152,7 +152,7 @@ export class BenchmarkContest implements Contest {
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly Pair[]> {
     const { projects, injection, onRound } = this.#options;
     this.#prepared ??= await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
-    const round = await playDuet(this.#prepared.duet, surroundings);
+    const round = await playPairedRound(this.#prepared.pair, surroundings);
     onRound?.(which, round.samples);
     return this.#figures.map(({ id, of }) => {
       const pair = { base: of(round, 'base'), head: of(round, 'head') };

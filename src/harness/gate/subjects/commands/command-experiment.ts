@@ -1,4 +1,4 @@
-// Adapts the command of another benchmark runner to the gate's `Contest` interface. Each round runs the command once for each
+// Adapts the command of another benchmark runner to the gate's `Experiment` interface. Each round runs the command once for each
 // side, in alternating order. Only the figures that it reports count, never its duration. The command is not pinned to a core,
 // because its benchmarks may use several.
 
@@ -8,8 +8,8 @@ import { CARGO_BENCH } from '../../../benchmarks/formats/cargo.ts';
 import type { Figure, Figures } from '../../../benchmarks/formats/figures.ts';
 import { figureId, makeCommonNames } from '../../../benchmarks/formats/names.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
-import { type Contest, ContestError, type Metric, type Pair } from '../../rounds/contest.ts';
-import { type Side, SIDES } from '../benchmarks/duet.ts';
+import { type Experiment, ExperimentError, type Metric, type Pair } from '../../rounds/experiment.ts';
+import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import type { Renaming } from '../benchmarks/pairing.ts';
 import { type CommandOptions, NoFiguresError, runCommand } from './run-command.ts';
 import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
@@ -34,7 +34,7 @@ export interface CommandsOptions extends Pick<CommandOptions, 'folder' | 'clock'
 }
 
 export interface CommandList {
-  readonly contests: Contest[];
+  readonly experiments: Experiment[];
   readonly added: string[];
   readonly removed: string[];
   readonly broken: BrokenSuite[];
@@ -55,7 +55,7 @@ export interface CommandList {
 export async function listCommands(commands: readonly string[], options: CommandsOptions): Promise<CommandList> {
   const { trees, clock, filter = '', budgetMs = LIMIT_MS } = options;
   const list: CommandList = {
-    contests: [],
+    experiments: [],
     added: [],
     removed: [],
     broken: [],
@@ -75,7 +75,7 @@ export async function listCommands(commands: readonly string[], options: Command
       try {
         return await run(side);
       } catch (error) {
-        if (!(error instanceof ContestError)) throw error;
+        if (!(error instanceof ExperimentError)) throw error;
         if (side === 'head' && withStderr && error instanceof NoFiguresError) {
           // The command may print JSON, which cargo's own lines would spoil.
           withStderr = false;
@@ -117,7 +117,7 @@ export async function listCommands(commands: readonly string[], options: Command
       return [metricOf(figure, names, options.thresholds)];
     });
     const measure = async (side: Side) => selected(await run(side), rename[side], '');
-    if (metrics.length > 0) list.contests.push(contestOf(name, metrics, measure));
+    if (metrics.length > 0) list.experiments.push(experimentOf(name, metrics, measure));
   }
   for (const id of seen) list.aliases.delete(id);
   return list;
@@ -170,16 +170,18 @@ function metricOf(
   return { id, unit, better, measure: isMemory ? 'allocated' : 'time', ...(leastChange > 0 && { leastChange }) };
 }
 
-function contestOf(name: string, metrics: readonly Metric[], run: (side: Side) => Promise<Selected>): Contest {
+function experimentOf(name: string, metrics: readonly Metric[], run: (side: Side) => Promise<Selected>): Experiment {
   let rounds = 0;
   const valuesOf = async (side: Side): Promise<number[]> => {
     const figures = await run(side).catch((error: unknown) => {
-      throw error instanceof ContestError ? new ContestError(`in ${side}: ${name}: ${error.message}`, { cause: error }) : error;
+      throw error instanceof ExperimentError
+        ? new ExperimentError(`in ${side}: ${name}: ${error.message}`, { cause: error })
+        : error;
     });
     return metrics.map(({ id }) => {
       const figure = figures.get(id);
       if (figure === undefined)
-        throw new ContestError(`in ${side}: ${name} reported the benchmark '${id}' in an earlier round, but not in this one`);
+        throw new ExperimentError(`in ${side}: ${name} reported the benchmark '${id}' in an earlier round, but not in this one`);
       return figure.value;
     });
   };

@@ -1,13 +1,13 @@
-// Finds casualties: members that exited by themselves or failed to restart. A casualty is a finding about the system under test.
+// Finds members that exited by themselves or failed to restart. Such a failure is a finding about the system under test.
 // The run is INVALID instead only if the harness or the machine may be the cause.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import type { Casualty, FaultWindow } from '../../result/schema.ts';
+import type { MemberFailure, FaultWindow } from '../../result/schema.ts';
 import type { SystemEvent } from '../../systems/running-system.ts';
 
 type Exit = SystemEvent & { readonly type: 'exited' };
 type Cause = Pick<FaultWindow, 'kind' | 'nodes' | 'startMs' | 'endMs'> & {
-  readonly excuses?: readonly Casualty['what'][];
+  readonly excuses?: readonly MemberFailure['what'][];
   /** Whether the fault restarts its members when it ends. */
   readonly restarts?: boolean;
 };
@@ -17,26 +17,26 @@ type Cause = Pick<FaultWindow, 'kind' | 'nodes' | 'startMs' | 'endMs'> & {
  */
 const PORT_TAKEN = /EADDRINUSE|address already in use/i;
 
-/** Picks the casualties (unexpected exits and failed restarts) from a system's events. `others` has all other events. */
-export function casualtiesOf(
+/** Picks the unexpected exits and failed restarts from a system's events. `others` has all other events. */
+export function findMemberFailures(
   events: readonly SystemEvent[],
   faults: readonly Cause[],
   originWallMs: number,
-): { readonly casualties: Casualty[]; readonly others: SystemEvent[] } {
+): { readonly casualties: MemberFailure[]; readonly others: SystemEvent[] } {
   if (events.some(isOurFailure)) return { casualties: [], others: [...events] };
   const inOrder = faults.toSorted((a, b) => a.startMs - b.startMs);
-  const casualties: Casualty[] = [];
+  const casualties: MemberFailure[] = [];
   const others: SystemEvent[] = [];
   const wipedMs = new Map<string, number>();
   for (const event of events) {
     const atMs = event.wallMs - originWallMs;
     if (event.type === 'wiped') wipedMs.set(event.member, atMs);
     const earlier = inOrder.filter(({ startMs }) => startMs <= atMs);
-    const casualty = isDownfall(event, earlier.length > 0)
-      ? casualtyOf(event, atMs, earlier, wipedMs.get(event.member))
+    const failure = isMemberFailure(event, earlier.length > 0)
+      ? describeFailure(event, atMs, earlier, wipedMs.get(event.member))
       : undefined;
-    if (casualty === undefined) others.push(event);
-    else casualties.push(casualty);
+    if (failure === undefined) others.push(event);
+    else casualties.push(failure);
   }
   return { casualties, others };
 }
@@ -46,19 +46,19 @@ function isOurFailure(event: SystemEvent): boolean {
   return event.type === 'disk-failed' || (event.type === 'exited' && event.isOurs === true);
 }
 
-function isDownfall(event: SystemEvent, isAfterFault: boolean): event is Exit {
+function isMemberFailure(event: SystemEvent, isAfterFault: boolean): event is Exit {
   if (event.type !== 'exited') return false;
   if (event.mayBeDone) return isAfterFault;
   return event.failedStart === undefined ? !event.expected : !PORT_TAKEN.test(event.outputTail ?? '');
 }
 
 /**
- * Describes an exit as a casualty, and names the fault that most likely caused it. Returns undefined for a slow restart that an
+ * Describes an exit as a member failure, and names the fault that most likely caused it. Returns undefined for a slow restart that an
  * overlapping fault may explain.
  * @param earlier the faults that had begun, in order
  * @param wipedMs when the member's data was last deleted
  */
-function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs = -1): Casualty | undefined {
+function describeFailure(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs = -1): MemberFailure | undefined {
   const { member, failedStart, outputTail } = exit;
   const what = failedStart === undefined ? 'ended' : 'not-started';
   const own = earlier.filter(({ nodes }) => nodes.includes(member));

@@ -12,13 +12,13 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import type { RunScenarioOptions } from '../../../run/run.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
-import { ContestError, DisturbedError, ViolationError } from '../../rounds/contest.ts';
+import { ExperimentError, DisturbedError, ViolationError } from '../../rounds/experiment.ts';
 import { explainSlower } from './explain-slower.ts';
-import { ScenarioContest } from './scenario-contest.ts';
+import { ScenarioExperiment } from './scenario-experiment.ts';
 
 let folder: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'windtunnel-contest-'));
+  folder = mkdtempSync(join(tmpdir(), 'windtunnel-experiment-'));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -70,11 +70,11 @@ function resultOf(load: string, ms: number, over: Partial<ScenarioResult> = {}):
   };
 }
 
-function contestOf(
+function experimentOf(
   scenario: ReturnType<typeof scenarioOf>,
   run: (side: 'base' | 'head', options: RunScenarioOptions) => ScenarioResult | Promise<ScenarioResult>,
 ) {
-  return new ScenarioContest(scenario, {
+  return new ScenarioExperiment(scenario, {
     sides,
     folder,
     headEnvironment: () => ({ CANARY: 'yes' }),
@@ -90,19 +90,19 @@ const surroundings = (signal = new AbortController().signal) => ({
 });
 
 test('response times are those of the baseline of open loads that succeeded', async () => {
-  const contest = contestOf(scenarioOf({ paced: open, closed }), (side) => resultOf('paced', side === 'base' ? 10 : 20));
-  expect(contest.metrics).toMatchObject([
+  const experiment = experimentOf(scenarioOf({ paced: open, closed }), (side) => resultOf('paced', side === 'base' ? 10 : 20));
+  expect(experiment.metrics).toMatchObject([
     { id: 'example p50', measure: 'time', unit: 'ms', better: 'lower' },
     { id: 'example p99', measure: 'time', unit: 'ms', better: 'lower' },
   ]);
-  const [p50, p99] = await contest.play('first', surroundings());
+  const [p50, p99] = await experiment.play('first', surroundings());
   for (const pair of [p50, p99]) expect([pair?.base.toFixed(0), pair?.head.toFixed(0)]).toEqual(['10', '20']);
 });
 
 test('where all load is a closed loop its throughput is compared, without the warm-up and what failed', async () => {
-  const contest = contestOf(scenarioOf({ closed }), () => resultOf('closed', 5));
-  expect(contest.metrics).toMatchObject([{ id: 'example throughput', measure: 'time', unit: 'per second', better: 'higher' }]);
-  expect(await contest.play('first', surroundings())).toEqual([{ base: 125, head: 125 }]);
+  const experiment = experimentOf(scenarioOf({ closed }), () => resultOf('closed', 5));
+  expect(experiment.metrics).toMatchObject([{ id: 'example throughput', measure: 'time', unit: 'per second', better: 'higher' }]);
+  expect(await experiment.play('first', surroundings())).toEqual([{ base: 125, head: 125 }]);
 });
 
 test('of a fault the time to the next write counts, and a window without one says nothing', async () => {
@@ -115,10 +115,10 @@ test('of a fault the time to the next write counts, and a window without one say
     endMs: 1,
     proof: { proven: true, observations: [] },
   };
-  const written = contestOf(scenario, () => resultOf('paced', 5, { faults: [{ ...fault, firstWriteMs: 800 }] }));
+  const written = experimentOf(scenario, () => resultOf('paced', 5, { faults: [{ ...fault, firstWriteMs: 800 }] }));
   expect(written.metrics.map(({ id }) => id)).toEqual(['example p50', 'example p99', 'example crash 1: first write']);
   expect((await written.play('first', surroundings()))[2]).toEqual({ base: 800, head: 800 });
-  const silent = contestOf(scenario, () => resultOf('paced', 5, { faults: [fault] }));
+  const silent = experimentOf(scenario, () => resultOf('paced', 5, { faults: [fault] }));
   await expect(silent.play('first', surroundings())).rejects.toThrow(
     new DisturbedError('BASE has no example crash 1: first write'),
   );
@@ -126,13 +126,13 @@ test('of a fault the time to the next write counts, and a window without one say
 
 test('both sides meet the same seed; they take turns in who is first, and leave nothing', async () => {
   const windows: unknown[] = [];
-  const contest = contestOf(scenarioOf({ closed }), (side, { seed, environment }) => {
+  const experiment = experimentOf(scenarioOf({ closed }), (side, { seed, environment }) => {
     expect(readdirSync(folder)).toHaveLength(1);
     windows.push([side, seed, environment?.('n1')]);
     return resultOf('closed', 5);
   });
-  await contest.play('first', surroundings());
-  await contest.play('first', surroundings());
+  await experiment.play('first', surroundings());
+  await experiment.play('first', surroundings());
   const [base, head] = [
     ['base', 42, undefined],
     ['head', 42, { CANARY: 'yes' }],
@@ -147,7 +147,7 @@ test.each<[string, Partial<ScenarioResult>, Error]>([
     { checks: [{ checker: 'linearizability', verdict: 'violated', operations: 1, durationMs: 1, counts: {} }] },
     new ViolationError('HEAD gave wrong responses: linearizability is violated'),
   ],
-  ['a scenario that failed is out', { status: 'failed', statusReason: 'no leader' }, new ContestError('HEAD: no leader')],
+  ['a scenario that failed is out', { status: 'failed', statusReason: 'no leader' }, new ExperimentError('HEAD: no leader')],
   [
     'a window with too many failures says nothing, however quick the successes were',
     { thresholds: [{ metric: 'operations_failed', threshold: 'rate<0.01', observed: 0.5, passed: false, aborted: false }] },
@@ -156,28 +156,28 @@ test.each<[string, Partial<ScenarioResult>, Error]>([
   [
     'a side without any success is out',
     { loads: [{ load: 'closed', ended: 9, ok: 0, failed: 9, dropped: 0, runningMs: 1, okPerSecond: 0 }] },
-    new ContestError('HEAD: all 9 operations of the load closed failed'),
+    new ExperimentError('HEAD: all 9 operations of the load closed failed'),
   ],
   ['an invalid window says nothing', { invalid: ['the generator was late'] }, new DisturbedError('HEAD: the generator was late')],
 ])('%s', async (_, over, error) => {
-  const contest = contestOf(scenarioOf({ closed }), (side) => resultOf('closed', 5, side === 'head' ? over : {}));
-  const thrown = await contest.play('first', surroundings()).catch((reason: unknown) => reason);
+  const experiment = experimentOf(scenarioOf({ closed }), (side) => resultOf('closed', 5, side === 'head' ? over : {}));
+  const thrown = await experiment.play('first', surroundings()).catch((reason: unknown) => reason);
   expect(thrown).toEqual(error);
   expect((thrown as Error).name).toBe(error.name);
   expect(readdirSync(folder)).toEqual([]);
 });
 
 test('a cluster that cannot be started is out, and after Ctrl-C nothing is', async () => {
-  const contest = contestOf(scenarioOf({ closed }), () => Promise.reject(new Error('n1 ended with exit code 1')));
-  await expect(contest.play('first', surroundings())).rejects.toThrow(new ContestError('BASE: n1 ended with exit code 1'));
+  const experiment = experimentOf(scenarioOf({ closed }), () => Promise.reject(new Error('n1 ended with exit code 1')));
+  await expect(experiment.play('first', surroundings())).rejects.toThrow(new ExperimentError('BASE: n1 ended with exit code 1'));
   const controller = new AbortController();
   controller.abort(new Error('Ctrl-C'));
-  await expect(contest.play('first', surroundings(controller.signal))).rejects.toThrow('Ctrl-C');
+  await expect(experiment.play('first', surroundings(controller.signal))).rejects.toThrow('Ctrl-C');
 });
 
 test('only a slower scenario gets a round with traces, which says what grew', async () => {
   const traced: string[] = [];
-  const contest = contestOf(scenarioOf({ paced: open }), (side, { traces }) => {
+  const experiment = experimentOf(scenarioOf({ paced: open }), (side, { traces }) => {
     if (traces !== undefined) traced.push(side);
     const shares = [{ part: 'api: SELECT ?' as const, share: 1 }];
     const path = {
@@ -192,8 +192,8 @@ test('only a slower scenario gets a round with traces, which says what grew', as
     return resultOf('paced', 10, { headline: [], traces: kept });
   });
   const explained = (verdict: GateSubject['verdict']) =>
-    explainSlower([{ id: 'example p50', verdict } as GateSubject], [contest], surroundings(), () => {});
-  await contest.play('first', surroundings());
+    explainSlower([{ id: 'example p50', verdict } as GateSubject], [experiment], surroundings(), () => {});
+  await experiment.play('first', surroundings());
   await explained('same');
   expect(traced).toEqual([]);
   const [slower] = await explained('slower');

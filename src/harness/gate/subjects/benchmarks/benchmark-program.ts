@@ -1,7 +1,7 @@
 // Child process that runs the benchmarks of one tree for the gate. This code comes from the Windtunnel that runs the gate; only
 // benchmark files are loaded from the tree.
 //
-// Started in the project's folder as `node duet-program.ts FOLDER [CHECKOUT]`, with an IPC channel. Exits when the channel
+// Started in the project's folder as `node benchmark-program.ts FOLDER [CHECKOUT]`, with an IPC channel. Exits when the channel
 // closes. Refuses modules below CHECKOUT (the user's checkout), because they may not match the measured commit.
 
 import { Session } from 'node:inspector/promises';
@@ -16,7 +16,7 @@ import { countTwice, doubtOf, failed } from '../../../benchmarks/micro/doubts.ts
 import { listFile, loadBenchmark, type LoadedBenchmark } from '../../../benchmarks/micro/load.ts';
 import { OwnTime } from '../../../benchmarks/micro/own-time.ts';
 import type { ReadyBenchmark } from '../../../benchmarks/micro/ready-benchmark.ts';
-import type { DuetAnswer, DuetCommand, Injected, Sample } from './duet-protocol.ts';
+import type { BenchmarkReply, BenchmarkCommand, Injected, Sample } from './benchmark-protocol.ts';
 import { watchHelperThreads } from './helper-threads.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
 import { wasPreempted } from './preemption.ts';
@@ -48,7 +48,7 @@ const never = new AbortController().signal;
 let loaded: LoadedBenchmark | undefined;
 let helperTimeMs = () => 0;
 
-async function prepare(file: string, name: string): Promise<DuetAnswer> {
+async function prepare(file: string, name: string): Promise<BenchmarkReply> {
   primeLoops();
   loaded = await loadBenchmark(folder, file, name, checkout);
   return { is: loaded === undefined ? 'missing' : 'prepared' };
@@ -166,7 +166,7 @@ async function measureAllocation(calls: number): Promise<number> {
 const PROFILE_MS = 500;
 const PROFILE_STEP_US = 200;
 
-async function profile(calls: number): Promise<DuetAnswer> {
+async function profile(calls: number): Promise<BenchmarkReply> {
   const batch = batchOf(theBenchmark(), calls);
   const session = new Session();
   session.connect();
@@ -193,7 +193,7 @@ function theBenchmark(): ReadyBenchmark {
   return loaded.benchmark;
 }
 
-async function carryOut(command: DuetCommand): Promise<DuetAnswer> {
+async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
   switch (command.do) {
     case 'list':
       return {
@@ -255,11 +255,11 @@ function describeFailure(error: unknown): string {
 const send = process.send?.bind(process);
 const exit = process.exit.bind(process);
 
-function answer(message: DuetAnswer, then: () => void = () => {}): void {
+function answer(message: BenchmarkReply, then: () => void = () => {}): void {
   send?.(message, then);
 }
 
-process.on('message', (command: DuetCommand) => {
+process.on('message', (command: BenchmarkCommand) => {
   carryOut(command).then(
     (message) => answer(message, command.do === 'close' ? () => exit(0) : undefined),
     (error: unknown) => answer({ is: 'failed', error: describeFailure(error) }),

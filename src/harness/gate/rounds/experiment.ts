@@ -1,11 +1,11 @@
-// A contest is something that the gate measures on both sides, round by round: a microbenchmark, a scenario or a command.
+// An experiment is something that the gate measures on both sides, round by round: a microbenchmark, a scenario or a command.
 
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { GateSubject } from '../../result/documents/gate.ts';
 
-export interface Contest {
+export interface Experiment {
   readonly kind: GateSubject['kind'];
   /** 'suite/name' of a benchmark, or the name of a scenario. */
   readonly id: string;
@@ -14,7 +14,7 @@ export interface Contest {
   readonly needsOneCore?: boolean;
   /**
    * Plays one round. Resolves with a pair for each metric.
-   * @throws ContestError when this contest cannot be measured and must be dropped; DisturbedError
+   * @throws ExperimentError when this experiment cannot be measured and must be dropped; DisturbedError
    * when only this round is unusable; the signal's reason when aborted
    */
   play(which: RoundKind, surroundings: Surroundings): Promise<readonly Pair[]>;
@@ -52,8 +52,8 @@ export interface Surroundings {
 export type RoundKind = 'first' | 'rerun';
 
 /** One side cannot be measured. The message says which, and why. */
-export class ContestError extends ExpectedError {
-  override readonly name: string = 'ContestError';
+export class ExperimentError extends ExpectedError {
+  override readonly name: string = 'ExperimentError';
 }
 
 export class DisturbedError extends Error {
@@ -61,10 +61,10 @@ export class DisturbedError extends Error {
 }
 
 /** Neither side does anything that takes time, so there is nothing to compare. */
-export class IdleError extends ContestError {
+export class IdleError extends ExperimentError {
   override readonly name = 'IdleError';
 }
 
-export class ViolationError extends ContestError {
+export class ViolationError extends ExperimentError {
   override readonly name = 'ViolationError';
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { SystemEvent } from '../../systems/running-system.ts';
 import { SystemWatch } from '../../systems/watch.ts';
-import { casualtiesOf } from './casualties.ts';
+import { findMemberFailures } from './member-failures.ts';
 
 const power = { kind: 'power-failure', nodes: ['db'], startMs: 3_000, endMs: 4_000, restarts: true };
 const exit = (atMs: number, more: object = {}): SystemEvent => ({
@@ -13,8 +13,8 @@ const exit = (atMs: number, more: object = {}): SystemEvent => ({
   outputTail: 'reading the log\nbad checksum',
   ...more,
 });
-const judge = (events: SystemEvent[], faults: Parameters<typeof casualtiesOf>[1] = [power]) =>
-  casualtiesOf(events, faults, 100_000);
+const judge = (events: SystemEvent[], faults: Parameters<typeof findMemberFailures>[1] = [power]) =>
+  findMemberFailures(events, faults, 100_000);
 
 test.for([
   [exit(3_900, { failedStart: 'ended' }), 'db did not start again after the power-failure at 3.0s: it ended with exit code 1'],

@@ -1,4 +1,4 @@
-// Starts and controls a child process that runs benchmarks (duet-program.ts).
+// Starts and controls a child process that runs benchmarks (benchmark-program.ts).
 
 import { fileURLToPath } from 'node:url';
 import type { Clock } from '../../../../runtime/clock.ts';
@@ -6,15 +6,15 @@ import { entryPoint } from '../../../../runtime/entry-point.ts';
 import { describeEnd, type Program, startProgram } from '../../../../runtime/program.ts';
 import { NODE_FLAGS } from '../../../benchmarks/micro/load.ts';
 import { moveToCore, pinned } from '../../rounds/cores.ts';
-import { ContestError } from '../../rounds/contest.ts';
-import type { DuetAnswer, DuetCommand } from './duet-protocol.ts';
+import { ExperimentError } from '../../rounds/experiment.ts';
+import type { BenchmarkReply, BenchmarkCommand } from './benchmark-protocol.ts';
 
 /** A benchmark threw, or its process exited or stopped responding. The message names the side. */
-export class DuetError extends ContestError {
-  override readonly name = 'DuetError';
+export class BenchmarkProcessError extends ExperimentError {
+  override readonly name = 'BenchmarkProcessError';
 }
 
-export interface DuetProcessOptions {
+export interface BenchmarkProcessOptions {
   readonly side: string;
   readonly folder: string;
   /** Root of the user's checkout. The process refuses to load modules from there, because they may not match the commit. */
@@ -30,16 +30,16 @@ const ANSWER_LIMIT_MS = 60_000;
 /** Time to close the suite before the process is killed. */
 const CLOSE_LIMIT_MS = 5_000;
 
-export class DuetProcess {
-  readonly #options: DuetProcessOptions;
+export class BenchmarkProcess {
+  readonly #options: BenchmarkProcessOptions;
   readonly #child: Program['child'];
   readonly #exited: Promise<void>;
-  #pending: PromiseWithResolvers<DuetAnswer> | undefined;
-  #end: DuetError | undefined;
+  #pending: PromiseWithResolvers<BenchmarkReply> | undefined;
+  #end: BenchmarkProcessError | undefined;
 
-  constructor(options: DuetProcessOptions) {
+  constructor(options: BenchmarkProcessOptions) {
     this.#options = options;
-    const source = fileURLToPath(entryPoint(new URL('./duet-program.ts', import.meta.url), import.meta.url));
+    const source = fileURLToPath(entryPoint(new URL('./benchmark-program.ts', import.meta.url), import.meta.url));
     const command = pinned(options.core, [
       process.execPath,
       ...NODE_FLAGS,
@@ -54,11 +54,11 @@ export class DuetProcess {
       detached: true,
     });
     this.#child = program.child;
-    this.#child.on('message', (answer) => this.#settle((pending) => pending.resolve(answer as DuetAnswer)));
+    this.#child.on('message', (answer) => this.#settle((pending) => pending.resolve(answer as BenchmarkReply)));
     this.#exited = program.ended.then((end) => {
       const how = end.startError === undefined ? `ended (${describeEnd(end)})` : describeEnd(end);
       const stderr = program.stderrTail();
-      this.#end = new DuetError(`the process of ${options.side} ${how}${stderr && `: ${stderr}`}`);
+      this.#end = new BenchmarkProcessError(`the process of ${options.side} ${how}${stderr && `: ${stderr}`}`);
       this.#settle((pending) => pending.reject(this.#end));
     });
   }
@@ -70,14 +70,17 @@ export class DuetProcess {
 
   /**
    * Sends a command and waits for the reply. Calls must not overlap.
-   * @throws DuetError, or the signal's reason
+   * @throws BenchmarkProcessError, or the signal's reason
    */
-  async ask<T extends DuetAnswer['is']>(command: DuetCommand, ...expected: T[]): Promise<Extract<DuetAnswer, { is: T }>> {
+  async ask<T extends BenchmarkReply['is']>(
+    command: BenchmarkCommand,
+    ...expected: T[]
+  ): Promise<Extract<BenchmarkReply, { is: T }>> {
     const { signal, side } = this.#options;
     signal.throwIfAborted();
     const answer = await this.#exchange(command, ANSWER_LIMIT_MS * (command.do === 'exercise' ? command.names.length : 1));
-    if (expected.includes(answer.is as T)) return answer as Extract<DuetAnswer, { is: T }>;
-    throw new DuetError(
+    if (expected.includes(answer.is as T)) return answer as Extract<BenchmarkReply, { is: T }>;
+    throw new BenchmarkProcessError(
       answer.is === 'failed' ? `in ${side}: ${answer.error}` : `the process of ${side} replied '${answer.is}' to '${command.do}'`,
     );
   }
@@ -87,7 +90,7 @@ export class DuetProcess {
     if (this.#end !== undefined || pid === undefined) return;
     const problem = await moveToCore(pid, core);
     if (problem !== undefined && this.#end === undefined)
-      throw new DuetError(`the process of ${this.#options.side} could not be moved to core ${core}: ${problem}`);
+      throw new BenchmarkProcessError(`the process of ${this.#options.side} could not be moved to core ${core}: ${problem}`);
   }
 
   /** Closes the suite if possible. Resolves when the process is gone, killed if necessary. */
@@ -99,13 +102,13 @@ export class DuetProcess {
     cancel();
   }
 
-  async #exchange(command: DuetCommand, limitMs: number): Promise<DuetAnswer> {
+  async #exchange(command: BenchmarkCommand, limitMs: number): Promise<BenchmarkReply> {
     if (this.#end) throw this.#end;
     const { signal, clock, side } = this.#options;
-    const pending = Promise.withResolvers<DuetAnswer>();
+    const pending = Promise.withResolvers<BenchmarkReply>();
     this.#pending = pending;
     const cancel = clock.schedule(limitMs, () =>
-      pending.reject(new DuetError(`the process of ${side} did not respond to '${command.do}' within ${limitMs} ms`)),
+      pending.reject(new BenchmarkProcessError(`the process of ${side} did not respond to '${command.do}' within ${limitMs} ms`)),
     );
     const onAbort = () => pending.reject(signal.reason);
     if (command.do !== 'close') signal.addEventListener('abort', onAbort, { once: true });
@@ -118,7 +121,7 @@ export class DuetProcess {
     }
   }
 
-  #settle(how: (pending: PromiseWithResolvers<DuetAnswer>) => void): void {
+  #settle(how: (pending: PromiseWithResolvers<BenchmarkReply>) => void): void {
     const pending = this.#pending;
     this.#pending = undefined;
     if (pending) how(pending);

@@ -15,7 +15,7 @@ const OUTCOME_TEXTS = {
  * Restarts members in parallel after a fault, and records the outcome of each restart. A member that does not become ready is a
  * finding about the system. The fault still counts as having had its effect.
  */
-export class Comeback {
+export class MemberRestarts {
   readonly #processes: ProcessControl;
   readonly #outcomes = new Map<string, keyof typeof OUTCOME_TEXTS>();
   readonly #returns = new Map<string, string | undefined>();

@@ -1,11 +1,11 @@
-// A duet is one round of a benchmark: a fresh process for each side (BASE and HEAD), on the same core, with alternating samples.
+// Plays one round of a benchmark: a fresh process for each side (BASE and HEAD), on the same core, with alternating samples.
 // Other load on the machine then affects both sides equally.
 
 import { known } from '../../../../runtime/assert.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import type { Surroundings } from '../../rounds/contest.ts';
-import { DuetProcess } from './duet-process.ts';
-import type { Injected, Sample } from './duet-protocol.ts';
+import type { Surroundings } from '../../rounds/experiment.ts';
+import { BenchmarkProcess } from './benchmark-process.ts';
+import type { Injected, Sample } from './benchmark-protocol.ts';
 
 export const SIDES = ['base', 'head'] as const;
 export type Side = (typeof SIDES)[number];
@@ -38,26 +38,26 @@ export interface Projects extends Readonly<Record<Side, string>> {
   readonly checkout?: string | undefined;
 }
 
-export interface DuetSide {
+export interface BenchmarkSide {
   /** Benchmark file, relative to the project. */
   readonly file: string;
-  /** The benchmark's key in that file. Default: `Duet.name`. */
+  /** The benchmark's key in that file. Default: `BenchmarkPair.name`. */
   readonly name?: string | undefined;
   readonly calls: number;
   readonly sampleMs: number;
   readonly injected?: Injected | undefined;
 }
 
-export interface Duet extends Readonly<Record<Side, DuetSide>> {
+export interface BenchmarkPair extends Readonly<Record<Side, BenchmarkSide>> {
   readonly projects: Projects;
   readonly name: string;
 }
 
 /** Each side's samples in nanoseconds per operation, in the order in which they were taken. */
-export type DuetSamples = Readonly<Record<Side, readonly number[]>>;
+export type PairedSamples = Readonly<Record<Side, readonly number[]>>;
 
-export interface DuetRound {
-  readonly samples: DuetSamples;
+export interface PairedRound {
+  readonly samples: PairedSamples;
   readonly memory: Readonly<Record<Side, MemoryUse>>;
 }
 
@@ -72,24 +72,24 @@ interface MemoryUse {
 
 /**
  * Measures one round. Both processes have exited when the promise settles.
- * @throws DuetError, or the signal's reason
+ * @throws BenchmarkProcessError, or the signal's reason
  */
-export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<DuetRound> {
+export async function playPairedRound(pair: BenchmarkPair, surroundings: Surroundings): Promise<PairedRound> {
   const { random, signal, clock, core, spareCore } = surroundings;
-  const { projects, name } = duet;
-  const processes = new Map<Side, DuetProcess>();
+  const { projects, name } = pair;
+  const processes = new Map<Side, BenchmarkProcess>();
   const held = new Map<Side, Omit<MemoryUse, 'allocatedBytes'>>();
-  const memoryAfter = Math.ceil(Math.min(...SIDES.map((side) => (duet[side].calls * RETAINING_MS) / duet[side].sampleMs)));
+  const memoryAfter = Math.ceil(Math.min(...SIDES.map((side) => (pair[side].calls * RETAINING_MS) / pair[side].sampleMs)));
   const commandFor = (side: Side) => {
-    const { calls, injected } = duet[side];
+    const { calls, injected } = pair[side];
     return { calls, ...(injected !== undefined && { injected }) };
   };
   await using cleanup = new AsyncDisposableStack();
   const ready = async (side: Side, on: number | undefined) => {
-    const process = new DuetProcess({ side, folder: projects[side], checkout: projects.checkout, core: on, clock, signal });
+    const process = new BenchmarkProcess({ side, folder: projects[side], checkout: projects.checkout, core: on, clock, signal });
     cleanup.defer(() => process.close());
     processes.set(side, process);
-    await process.ask({ do: 'prepare', file: duet[side].file, name: duet[side].name ?? name }, 'prepared');
+    await process.ask({ do: 'prepare', file: pair[side].file, name: pair[side].name ?? name }, 'prepared');
     const before = await process.ask({ do: 'measure-memory' }, 'memory');
     const after = await process.ask({ do: 'warm', ...commandFor(side), memoryAfter }, 'warm');
     held.set(side, { preparedBytes: before.usedBytes, finalBytes: known(after.usedBytes, 'it was asked for') });
@@ -109,14 +109,14 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
     for (const side of [second, first]) await sample(side);
   }
   const samples: Record<Side, Sample[]> = { base: [], head: [] };
-  const wanted = Math.min(samplesFor(duet.base), samplesFor(duet.head));
+  const wanted = Math.min(samplesFor(pair.base), samplesFor(pair.head));
   const isEnough = (side: Side) => undisturbed(samples[side]).length >= wanted;
   // Always take one sample of each side. Sampling the same side twice in a row would favour it, because its CPU caches are still
   // warm.
   while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
   // Use the same number of calls on both sides, because the noise floor depends on it.
-  const calls = ALLOCATION_SAMPLES * Math.min(duet.base.calls, duet.head.calls);
+  const calls = ALLOCATION_SAMPLES * Math.min(pair.base.calls, pair.head.calls);
   const memoryUse = async (side: Side): Promise<MemoryUse> => {
     const allocated = await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated');
     return { allocatedBytes: allocated.bytes, ...known(held.get(side), 'it is ready') };
@@ -127,7 +127,7 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   };
 }
 
-function samplesFor({ sampleMs }: DuetSide): number {
+function samplesFor({ sampleMs }: BenchmarkSide): number {
   return Math.min(SAMPLES, Math.max(MIN_SAMPLES, Math.floor(MAX_SAMPLING_MS / sampleMs)));
 }
 
@@ -139,7 +139,7 @@ function undisturbed(samples: readonly Sample[]): Sample[] {
  * Drops the samples that another process or thread interrupted. Keeps them if too few samples would remain, as when a benchmark's
  * own threads compete for its single core.
  */
-function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: number): DuetSamples {
+function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: number): PairedSamples {
   const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < MIN_UNDISTURBED * wanted);
   const of = (side: Side) => (keepsAll ? samples[side] : undisturbed(samples[side])).map(({ nanoseconds }) => nanoseconds);
   return { base: of('base'), head: of('head') };

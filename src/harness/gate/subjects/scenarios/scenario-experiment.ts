@@ -1,4 +1,4 @@
-// Adapts a scenario to the gate's `Contest` interface. Each round runs it on a fresh system of BASE and then of HEAD, or the
+// Adapts a scenario to the gate's `Experiment` interface. Each round runs it on a fresh system of BASE and then of HEAD, or the
 // reverse. Both use the same harness and seed, so they see the same arrivals, keys and faults. The order alternates (ABBA), so
 // that drift in the machine's speed favours neither side.
 
@@ -9,7 +9,7 @@ import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { growthOf } from '../../../benchmarks/compare/grown-parts.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
-import { failingCasualties, isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../../../result/evidence.ts';
+import { unexcusedMemberFailures, isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../../../result/evidence.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { noSuccessWords } from '../../../report/text/figures/loads-table.ts';
@@ -19,19 +19,19 @@ import type { TraceOptions } from '../../../run/run-traces.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { findFailedSubject } from '../../../verdict/decide.ts';
 import {
-  type Contest,
-  ContestError,
+  type Experiment,
+  ExperimentError,
   DisturbedError,
   type Metric,
   type Pair,
   ViolationError,
   type Surroundings,
-} from '../../rounds/contest.ts';
-import { type Side, SIDES } from '../benchmarks/duet.ts';
+} from '../../rounds/experiment.ts';
+import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { runWhereNeeded } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
 
-export interface ScenarioContestOptions {
+export interface ScenarioExperimentOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
   readonly folder: string;
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
@@ -45,16 +45,16 @@ interface Figure extends Metric {
   readonly of: (result: ScenarioResult) => number | undefined;
 }
 
-export class ScenarioContest implements Contest {
+export class ScenarioExperiment implements Experiment {
   readonly kind = 'scenario';
   readonly id: string;
   readonly metrics: readonly Metric[];
   readonly #figures: readonly Figure[];
   readonly #scenario: ValidScenario;
-  readonly #options: ScenarioContestOptions;
+  readonly #options: ScenarioExperimentOptions;
   #rounds = 0;
 
-  constructor(scenario: ValidScenario, options: ScenarioContestOptions) {
+  constructor(scenario: ValidScenario, options: ScenarioExperimentOptions) {
     this.id = scenario.name;
     this.#scenario = scenario;
     this.#figures = figuresOf(scenario);
@@ -101,7 +101,7 @@ export class ScenarioContest implements Contest {
         },
       ).catch((error: unknown) => {
         signal.throwIfAborted();
-        throw new ContestError(`${side.toUpperCase()}: ${(error as Error).message}`, { cause: error });
+        throw new ExperimentError(`${side.toUpperCase()}: ${(error as Error).message}`, { cause: error });
       });
       signal.throwIfAborted();
       return result;
@@ -114,13 +114,13 @@ export class ScenarioContest implements Contest {
     const name = side.toUpperCase();
     const wrong = result.checks.find(({ verdict }) => verdict === 'violated');
     if (wrong !== undefined) throw new ViolationError(`${name} gave wrong responses: ${nameOfCheck(wrong)} is violated`);
-    if (result.status === 'failed') throw new ContestError(`${name}: ${result.statusReason ?? 'the scenario failed'}`);
-    const [casualty] = failingCasualties(result);
-    if (casualty !== undefined) throw new ContestError(`${name}: ${casualty.reason}`);
+    if (result.status === 'failed') throw new ExperimentError(`${name}: ${result.statusReason ?? 'the scenario failed'}`);
+    const [memberFailure] = unexcusedMemberFailures(result);
+    if (memberFailure !== undefined) throw new ExperimentError(`${name}: ${memberFailure.reason}`);
     if (result.invalid[0] !== undefined) throw new DisturbedError(`${name}: ${result.invalid[0]}`);
     // Only successful operations are timed, so a side with many failures could look fast. Reject such rounds.
     const silent = loadsWithoutSuccess(result)[0];
-    if (silent !== undefined) throw new ContestError(`${name}: ${noSuccessWords(silent)}`);
+    if (silent !== undefined) throw new ExperimentError(`${name}: ${noSuccessWords(silent)}`);
     const failures = result.thresholds.find((threshold) => !threshold.passed && isAboutFailures(threshold));
     if (failures !== undefined)
       throw new DisturbedError(`${name}: ${failures.metric} ${failures.threshold} did not hold: ${observedText(failures)}`);

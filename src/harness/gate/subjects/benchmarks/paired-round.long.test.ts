@@ -11,11 +11,11 @@ import { medianOf } from '../../../../runtime/median.ts';
 import { Random } from '../../../../runtime/random.ts';
 import { logRatio } from '../../../benchmarks/compare/gate-validation.ts';
 import { processesNaming } from '../../../systems/testing/processes.ts';
-import { IdleError } from '../../rounds/contest.ts';
+import { IdleError } from '../../rounds/experiment.ts';
 import { listBenchmarks, prepareBenchmark } from './benchmarks.ts';
 import { coresOf, moveToCore, pinnableCores, pinned } from '../../rounds/cores.ts';
-import { DuetProcess } from './duet-process.ts';
-import { playDuet } from './duet.ts';
+import { BenchmarkProcess } from './benchmark-process.ts';
+import { playPairedRound } from './paired-round.ts';
 import { GatedRepository } from '../../testing/gated-repository.ts';
 
 const BROKEN = { empty: 'return 1', broken: "throw new Error('out of order')", hung: 'process.exit(3)' };
@@ -34,17 +34,21 @@ test('a round of a benchmark that does three times the work says so, whatever el
   base.write({ steps: 200, messages: 40 });
   head.write({ steps: 600, messages: 50 });
   const projects = { base: base.folder, head: head.folder };
-  const { duet, counts } = await prepareBenchmark(benchmark('loop'), projects, undefined, surroundings());
+  const { pair, counts } = await prepareBenchmark(benchmark('loop'), projects, undefined, surroundings());
   expect(counts).toEqual({
     base: { operations: 10, counted: { messages: 40 } },
     head: { operations: 10, counted: { messages: 50 } },
   });
-  expect(duet.head.calls).toBeGreaterThan(10);
+  expect(pair.head.calls).toBeGreaterThan(10);
   const rounds: number[] = [];
   for (let round = 0; round < 3; round++) {
     const { spareCore, ...around } = surroundings();
     // The sides prepare in turn in the first round, and at once in the others.
-    const { samples, memory } = await playDuet(duet, { ...around, random: new Random(round), ...(round > 0 && { spareCore }) });
+    const { samples, memory } = await playPairedRound(pair, {
+      ...around,
+      random: new Random(round),
+      ...(round > 0 && { spareCore }),
+    });
     expect(Math.min(samples.base.length, samples.head.length)).toBeGreaterThanOrEqual(8);
     expect(memory.base.preparedBytes).toBeGreaterThan(1_000_000);
     rounds.push(logRatio(samples));
@@ -84,8 +88,8 @@ test.each(
   both.write({ steps: 1, messages: 1 });
   const busyMs = 0.25;
   writeFileSync(join(both.folder, 'bench/work.ts'), delegating(start, busyMs));
-  const { duet } = await prepareBenchmark(benchmark('ask'), { base: both.folder, head: both.folder }, undefined, surroundings());
-  const { samples } = await playDuet(duet, surroundings());
+  const { pair } = await prepareBenchmark(benchmark('ask'), { base: both.folder, head: both.folder }, undefined, surroundings());
+  const { samples } = await playPairedRound(pair, surroundings());
   // No machine can be faster, because both watch the clock.
   expect(medianOf([...samples.base, ...samples.head]) / 1e6).toBeGreaterThanOrEqual(3 * busyMs);
 });
@@ -100,7 +104,7 @@ test('what few calls allocate is measured, although it is less than V8 counts at
   );
   const side = { file: 'bench/work.ts', calls: 1, sampleMs: 3 };
   const projects = { base: both.folder, head: both.folder };
-  const { memory } = await playDuet({ projects, name: 'fill', base: side, head: side }, surroundings());
+  const { memory } = await playPairedRound({ projects, name: 'fill', base: side, head: side }, surroundings());
   // Eight bytes for each number, and as many again if V8 converts the array.
   const bytes = Math.min(memory.base.allocatedBytes, memory.head.allocatedBytes);
   expect(bytes).toBeGreaterThan(30_000);
@@ -110,9 +114,9 @@ test('what few calls allocate is measured, although it is less than V8 counts at
 test('both sides are sampled equally often, although a calibration found one of them slow', async () => {
   using both = new GatedRepository();
   both.write({ steps: 300, messages: 1 });
-  const { duet } = await prepareBenchmark(benchmark('loop'), { base: both.folder, head: both.folder }, undefined, surroundings());
-  const disturbed = { ...duet, base: { ...duet.base, sampleMs: 3 }, head: { ...duet.head, sampleMs: 60 } };
-  const { samples } = await playDuet(disturbed, surroundings());
+  const { pair } = await prepareBenchmark(benchmark('loop'), { base: both.folder, head: both.folder }, undefined, surroundings());
+  const disturbed = { ...pair, base: { ...pair.base, sampleMs: 3 }, head: { ...pair.head, sampleMs: 60 } };
+  const { samples } = await playPairedRound(disturbed, surroundings());
   // Four of 60 ms fit into the limit. On a busy machine there may be three times as many.
   expect(Math.min(samples.base.length, samples.head.length)).toBeGreaterThan(0);
   expect(Math.max(samples.base.length, samples.head.length)).toBeLessThanOrEqual(12);
@@ -123,9 +127,9 @@ test('what is injected into HEAD is in its samples, and not in those of BASE', a
   both.write({ steps: 300, messages: 1 });
   const projects = { base: both.folder, head: both.folder };
   for (const kind of ['work', 'allocation'] as const) {
-    const { duet } = await prepareBenchmark(benchmark('loop'), projects, { kind, share: 1 }, surroundings());
+    const { pair } = await prepareBenchmark(benchmark('loop'), projects, { kind, share: 1 }, surroundings());
     const rounds: number[] = [];
-    for (let round = 0; round < 3; round++) rounds.push(logRatio((await playDuet(duet, surroundings())).samples));
+    for (let round = 0; round < 3; round++) rounds.push(logRatio((await playPairedRound(pair, surroundings())).samples));
     // Twice as slow, as far as a busy machine allows.
     expect(Math.exp(medianOf(rounds))).toBeGreaterThan(1.1);
     expect(Math.exp(medianOf(rounds))).toBeLessThan(4);
@@ -196,7 +200,7 @@ test('an abort ends a round under way, and leaves no process', async () => {
   const { abort, ...around } = surroundings();
   const projects = { base: both.folder, head: both.folder };
   const side = { file: 'bench/work.ts', calls: 1_000_000_000, sampleMs: 3 };
-  const round = playDuet({ projects, name: 'loop', base: side, head: side }, around);
+  const round = playPairedRound({ projects, name: 'loop', base: side, head: side }, around);
   while (processesNaming(both.folder).length === 0) await new Promise((turn) => setImmediate(turn));
   abort.abort(new Error('enough'));
   await expect(round).rejects.toThrow('enough');
@@ -208,7 +212,7 @@ test('what a neighbour takes from the core is in no sample', async () => {
   both.write({ steps: 300, messages: 1 });
   const { abort: _abort, random: _random, spareCore: _spareCore, ...around } = surroundings();
   await using cleanup = new AsyncDisposableStack();
-  const process = new DuetProcess({ ...around, side: 'base', folder: both.folder });
+  const process = new BenchmarkProcess({ ...around, side: 'base', folder: both.folder });
   cleanup.defer(() => process.close());
   await process.ask({ do: 'prepare', file: 'bench/work.ts', name: 'loop' }, 'prepared');
   const { calls } = await process.ask({ do: 'calibrate' }, 'calibrated');

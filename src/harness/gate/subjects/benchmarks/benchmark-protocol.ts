@@ -6,7 +6,7 @@ import type { Listing } from '../../../benchmarks/micro/load.ts';
 import type { Exercised } from '../../trees/exercise.ts';
 import type { Injection } from './injection.ts';
 
-export type DuetCommand =
+export type BenchmarkCommand =
   /** Lists the file's benchmarks. A file is skipped if none of its ids ('suite/name') can contain `filter`. */
   | { readonly do: 'list'; readonly file: string; readonly filter: string }
   /** Runs these benchmarks of the file without timing them. */
@@ -36,7 +36,7 @@ export interface Injected {
   readonly units: number;
 }
 
-export type DuetAnswer =
+export type BenchmarkReply =
   | { readonly is: 'listed'; readonly listing: Listing }
   | ({ readonly is: 'exercised' } & Exercised)
   | { readonly is: 'prepared' }

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers';
 
 /** Yields to the event loop during long work. Throws the signal's reason if it is aborted. */
-export async function breathe(signal: AbortSignal | undefined): Promise<void> {
+export async function yieldToEventLoop(signal: AbortSignal | undefined): Promise<void> {
   await new Promise((resolve) => {
     setImmediate(resolve);
   });
