@@ -106,13 +106,14 @@ export function ofWindtunnel(scenario: ScenarioResult | undefined): Measurement 
   const measured = scenario?.statistics.find(({ outcome, phase }) => outcome === 'ok' && phase === 'baseline');
   if (scenario === undefined || measured === undefined) return { perSecond: 0, problem: 'nothing succeeded' };
   const { responseTime, serviceTime } = measured;
+  const problems = [...new Set([...scenario.invalid, ...(scenario.lateness ?? [])])];
   return {
     perSecond: scenario.loads?.[0]?.okPerSecond ?? 0,
     ...(serviceTime.p50 !== undefined && { p50Ms: serviceTime.p50 }),
     ...(serviceTime.p99 !== undefined && { p99Ms: serviceTime.p99 }),
     ...(responseTime.p50 !== undefined && { responseP50Ms: responseTime.p50 }),
     ...(responseTime.p99 !== undefined && { responseP99Ms: responseTime.p99 }),
-    ...(scenario.invalid.length > 0 && { problem: scenario.invalid.join('; ') }),
+    ...(problems.length > 0 && { problem: problems.join('; ') }),
   };
 }
 

@@ -165,7 +165,7 @@ const scenarioResult = z.strictObject({
     .array(z.string())
     .optional()
     .describe(
-      'Why times and rates must not be used: a generator was late. Also in `invalid`, unless the scenario judges only responses',
+      'Why times and rates must not be used: a generator was late. The first is also in `invalid` if the scenario judges a time or a rate, or if the load was not sent in full',
     ),
   notes: z
     .array(z.string())

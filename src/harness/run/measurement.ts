@@ -29,7 +29,6 @@ import { LiveThresholds } from '../load/statistics/threshold-verdicts.ts';
 import type { MetricsSource } from '../observe/metrics/metrics-server.ts';
 import type { ScraperOptions } from '../observe/metrics/scraper.ts';
 import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from '../observe/metrics/run-metrics.ts';
-import { countsFailures } from '../result/metric-names.ts';
 import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from '../result/schema.ts';
 import { type Measured, provisionalResult } from './scenario-result.ts';
 import type { RunMembers } from './run-members.ts';
@@ -343,7 +342,7 @@ class Measurement {
     const dropped = droppedProblems(scenario, this.#recorder);
     const limited = limitedLoads(load.generators, scenario, this.#recorder.measured());
     // A late generator starts many operations at once, and may drop arrivals for that reason alone.
-    const lateness = [...late, ...limited, ...(late.length > 0 ? dropped : [])];
+    const droppedLate = late.length > 0 ? dropped : [];
     return {
       originMs: this.#originMs,
       startedWallMs: this.#startedWallMs,
@@ -366,12 +365,12 @@ class Measurement {
       saturation,
       figures: this.#figures(load.durationMs),
       instrument,
-      lateness,
-      invalid: [
-        ...(judgesOnlyAnswers(scenario) ? [] : lateness),
-        ...(late.length > 0 ? [] : dropped),
-        ...this.#problems({ faults, skipped }),
-      ],
+      lateness: {
+        problems: [...late, ...limited, ...droppedLate],
+        // Checkers judge the operations that were sent, however many those are.
+        hasUnsent: droppedLate.length > 0 && !Object.values(scenario.loads).every(({ workload }) => isChecked(workload)),
+      },
+      invalid: [...(late.length > 0 ? [] : dropped), ...this.#problems({ faults, skipped })],
     };
   }
 
@@ -398,15 +397,6 @@ function subjectRecorderOf({ loads, thresholds }: ValidScenario, tracker: PhaseT
     return [name, { isFlow: isFlow(workload), connections, refusesForMs: checked?.refusesForMs(workload) }] as const;
   });
   return new SubjectRecorder(tracker, Object.fromEntries(entries), judgedBy(thresholds));
-}
-
-/** Whether the scenario has only checked workloads, and no threshold on times or rates. A late generator cannot mislead it. */
-function judgesOnlyAnswers({ loads, thresholds, saturation }: ValidScenario): boolean {
-  return (
-    saturation === undefined &&
-    Object.values(loads).every(({ workload }) => isChecked(workload)) &&
-    thresholds.every(({ selector: { name } }) => countsFailures(name) || name === 'operations_lost')
-  );
 }
 
 function stepRecorderOf(scenario: ValidScenario): StepRecorder | undefined {

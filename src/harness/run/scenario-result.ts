@@ -45,6 +45,7 @@ import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-
 import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 import { defaultThresholds } from '../verdict/default-thresholds.ts';
+import { judgeGenerators, type LatenessInput } from '../verdict/lateness.ts';
 
 /** Everything measured while the load ran. */
 export interface Measured {
@@ -78,8 +79,8 @@ export interface Measured {
   readonly simulatedDisks?: SimulatedDisksResult | undefined;
   /** Reasons why the measurement is invalid. */
   readonly invalid: string[];
-  /** Reasons why times and rates are unreliable. They are also in `invalid`, unless the scenario judges only responses. */
-  readonly lateness?: readonly string[];
+  /** How the generators were late. Whether that makes the run invalid depends on the thresholds. */
+  readonly lateness?: Pick<LatenessInput, 'problems' | 'hasUnsent'>;
 }
 
 export interface ResultParts extends Measured {
@@ -102,14 +103,16 @@ export interface ResultParts extends Measured {
 }
 
 export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioResult {
-  const { recorder, tracker, durationMs, saturation, checks, lateness = [] } = parts;
+  const { recorder, tracker, durationMs, saturation, checks } = parts;
   const phases = tracker.windows(durationMs);
   const lost = operationsLost(checks);
   const metrics = memberMetrics(parts.memberSeries, scenario.thresholds);
   const counted = countedOf(scenario, parts, phases);
   const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
   const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
-  const invalid = [...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
+  const { problems = [], hasUnsent = false } = parts.lateness ?? {};
+  const late = judgeGenerators({ problems, hasUnsent, thresholds: own, seeksKnee: saturation !== undefined });
+  const invalid = [...late.invalid, ...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
   const checked = checkedOperations(scenario, recorder);
   const nodes = nodesVerdict(checks);
   const variables = variablesOf(scenario);
@@ -147,7 +150,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     checks,
     checked,
     invalid,
-    ...(lateness.length > 0 && { lateness: [...lateness] }),
+    ...(late.lateness.length > 0 && { lateness: late.lateness }),
     verdicts: {
       fast: invalid.length > 0 ? 'invalid' : speed(thresholds),
       correct: answersVerdict(checks, checked),

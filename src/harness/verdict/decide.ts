@@ -1,5 +1,6 @@
 // Decides whether a scenario has passed. The exit code, every report and `hunt` are based on these reasons.
 
+import { known } from '../../runtime/assert.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
 import type { Reason } from '../result/parts/reasons.ts';
@@ -7,6 +8,7 @@ import type { ScenarioResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
 import { hasTooManyFailures } from './default-thresholds.ts';
 import { doubtfulThresholds } from './doubtful-thresholds.ts';
+import { dependsOnTiming, isLateness } from './lateness.ts';
 import { findLimits } from './limits.ts';
 import { noProgress } from './no-progress.ts';
 import { judgeRecovery } from './recovery.ts';
@@ -33,12 +35,16 @@ export function findFailedSubject(scenario: ScenarioResult): Reason | undefined 
 export function decide(scenario: ScenarioResult): Reason[] {
   const violations = judgeChecks(scenario, 'violated');
   const invalid = scenario.invalid.map((_, at): Reason => ({ kind: 'invalid', exitCode: EXIT.invalid, invalid: at }));
+  // Lateness comes last, because any wrong result outranks it.
+  const late = invalid.filter((reason) => isLateness(reason, scenario));
+  const broken = invalid.filter((reason) => !late.includes(reason));
   // If the scenario could not run properly, its failure counts say nothing about the system, so they are not judged.
-  if (scenario.status === 'failed') return [...violations, ...invalid, { kind: 'failed', exitCode: EXIT.error }];
+  if (scenario.status === 'failed') return [...violations, ...broken, { kind: 'failed', exitCode: EXIT.error }, ...late];
   const found = [...judgeMembers(scenario), ...judgeLoads(scenario), ...judgeSubjects(scenario), ...doubtfulThresholds(scenario)];
   const missed = judgeThresholds(scenario);
-  const doubts = [...(invalid.length > 0 ? invalid : unprovenFaults(scenario)), ...judgeChecks(scenario, 'unknown')];
-  const all = [...doubts, ...found, ...missed, ...judgeEnding(scenario, missed), ...judgeLateness(scenario)];
+  const certain = late.length === 0 ? missed : missed.filter((reason) => !isSpoiledByLateness(reason, scenario));
+  const doubts = [...(broken.length > 0 ? broken : unprovenFaults(scenario)), ...judgeChecks(scenario, 'unknown')];
+  const all = [...doubts, ...found, ...certain, ...judgeEnding(scenario, missed), ...late, ...warnOfLateness(scenario)];
   const hasFailures = found.some(({ exitCode }) => exitCode === EXIT.thresholds) || scenario.thresholds.some(hasTooManyFailures);
   return [...violations, ...(hasFailures ? failuresFirst(all) : all)];
 }
@@ -63,8 +69,13 @@ function judgeChecks({ checks, verdicts }: ScenarioResult, verdict: 'violated' |
 }
 
 /** Warns of a late generator, unless it has made the run invalid. */
-function judgeLateness({ lateness = [], invalid }: ScenarioResult): Reason[] {
-  return lateness.some((text) => !invalid.includes(text)) ? [{ kind: 'late-generator', exitCode: EXIT.passed }] : [];
+function warnOfLateness({ lateness = [], invalid }: ScenarioResult): Reason[] {
+  const isWarned = lateness.length > 0 && !lateness.some((text) => invalid.includes(text));
+  return isWarned ? [{ kind: 'late-generator', exitCode: EXIT.passed }] : [];
+}
+
+function isSpoiledByLateness(reason: Reason, { thresholds }: ScenarioResult): boolean {
+  return 'threshold' in reason && dependsOnTiming(known(thresholds[reason.threshold], 'the threshold of a reason'));
 }
 
 function judgeMembers({ casualties = [] }: ScenarioResult): Reason[] {

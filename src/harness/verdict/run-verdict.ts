@@ -4,6 +4,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import type { Reason } from '../result/parts/reasons.ts';
 import type { Microbenchmark, ObserverCost, Run, ScenarioResult } from '../result/schema.ts';
 import { isWarning, reasonsFor } from './decide.ts';
+import { isLateness } from './lateness.ts';
 
 export type JudgedRun = Pick<Run, 'status' | 'microbenchmarks' | 'scenarios' | 'observerCost'>;
 
@@ -41,5 +42,11 @@ export function decideRun({ status, scenarios, microbenchmarks, observerCost }: 
     reasons.push({ kind: 'interrupted', exitCode: EXIT.interrupted });
   else if (scenarios.length + microbenchmarks.length === 0 && observerCost === undefined)
     reasons.push({ kind: 'nothing-measured', exitCode: EXIT.error });
-  return reasons.toSorted((a, b) => SERIOUSNESS.indexOf(a.exitCode) - SERIOUSNESS.indexOf(b.exitCode));
+  return reasons.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** A late generator ranks last, so that it hides no wrong result, also of another scenario. */
+function rank(found: RunReason): number {
+  const isLate = found.kind === 'scenario' && isLateness(found.reason, found.scenario);
+  return isLate ? SERIOUSNESS.length : SERIOUSNESS.indexOf(found.exitCode);
 }

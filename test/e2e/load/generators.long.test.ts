@@ -57,21 +57,20 @@ test('two generators: every operation is issued once, the history is one and che
   expect(out).toMatch(/worst: generator [12] of 2 at/);
 }, 120_000);
 
-test('a generator that is too slow makes the run invalid: exit 96, with the cause by name', async () => {
+test('a generator that is too slow for a threshold on times: exit 96, with one reason and its remedy', async () => {
   // Each operation computes for 20 ms, 75 times a second: more than a thread can do on any machine.
   const spent = '(({ user, system }) => user + system)(process.threadCpuUsage())';
   const busy = `async () => { const until = ${spent} + 20_000; while (${spent} < until); }`;
   const load = `busy: { executor: 'constant-arrival-rate', rate: 75, duration: '3s', preAllocatedVUs: 4, maxVUs: 400, workload: { kind: 'function', run: ${busy} } }`;
   // Delays before the end of a warm-up are forgotten, and a busy machine may reach it only after the load.
-  const { code, out, exit, result } = await run(scenarioFile(load), '--warmup', '0s');
+  const { code, out, exit, result } = await run(scenarioFile(load), '--warmup', '0s', '--threshold', 'max<10ms');
   expect(code, out).toBe(96);
   expect(result.status, result.statusReason).toBe('complete');
   expect(result.verdicts.fast).toBe('invalid');
-  const reasons = result.invalid.join('\n');
-  expect(reasons).toMatch(/the generator started operations late: schedule lag p\d\d .*, worst at \d/);
-  expect(reasons).toMatch(/the generator's event loop was blocked/);
-  expect(reasons).toMatch(/the generator also runs the functions of busy: while one of them uses the CPU/);
-  expect(exit.reasons.join('\n')).toContain('the functions of busy');
+  expect(exit.reasons).toEqual([
+    expect.stringMatching(/cannot be judged, because the generator started operations late: .*limit .* the functions of busy/),
+  ]);
+  expect(result.lateness?.join('\n')).toMatch(/the generator's event loop was blocked/);
   expect(out).toContain('INVALID');
 }, 120_000);
 

@@ -10,6 +10,7 @@ import type { Reason } from '../../result/parts/reasons.ts';
 import type { MemberFailure, CheckResult, Run, ScenarioResult } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
+import { isLateness } from '../../verdict/lateness.ts';
 
 export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'faults' | 'checked' | 'folder'> {
   /** Whether the load never began. */
@@ -28,9 +29,7 @@ export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonl
   const [scenario] = run.scenarios;
   if (scenario === undefined) return brokenOutcome(run.exit.reasons.join('; '));
   // A hunt judges no times, so a try with a late generator counts.
-  const isLateness = (reason: Reason): boolean =>
-    reason.kind === 'invalid' && scenario.lateness?.includes(scenario.invalid[reason.invalid] ?? '') === true;
-  const reasons = reasonsFor(scenario).filter((reason) => !isWarning(reason) && !isLateness(reason));
+  const reasons = reasonsFor(scenario).filter((reason) => !isWarning(reason) && !isLateness(reason, scenario));
   const findings = reasons.flatMap((reason) => findingsFor(reason, scenario, members));
   const doubts = [
     ...(scenario.status === 'interrupted' || run.exit.code === EXIT.interrupted ? ['interrupted before the end'] : []),

@@ -44,7 +44,9 @@ export function whyInvalid({ row, result, fault, operations, warmupMs }: RowEvid
   if (!fault.proof.proven && !wasStopped)
     return `the fault '${fault.kind} ${fault.target}' is not proven: ${fault.proof.observations.join('; ')}`;
   // The delay before a deployment only helps, and needs no proof.
-  return fault.proof.doubt ?? result.invalid.find((reason) => !reason.startsWith('the fault '));
+  const invalid = result.invalid.find((reason) => !reason.startsWith('the fault '));
+  // Detectors judge times, so a late generator counts here even if it gave the run only a warning.
+  return fault.proof.doubt ?? invalid ?? result.lateness?.[0];
 }
 
 /** Returns why the run may have missed a weakness, or undefined. */

@@ -50,11 +50,11 @@ test('the instrument of a run is the lag of all operations, and the worst genera
 test('one generator that was late is enough; it is named, and when, the warm-up left out', () => {
   expect(generatorProblems([good], scenario, ['the generator'])).toEqual([]);
   expect(generatorProblems([good, late], scenario, ['generator 1 (a:1)', 'generator 2 (b:1)'])).toEqual([
-    'generator 2 (b:1) started operations late: schedule lag p99 120ms, limit 50.0ms, worst at 1.0s',
+    'generator 2 (b:1) started operations late: schedule lag p99 120ms, limit 50.0ms (operationTimeout / 40), worst at 1.0s. Lower the rate, or raise --generators',
   ]);
   expect(generatorProblems([late], scenario, ['the generator'])[0]).toMatch(/^the generator started operations late/);
   const early = { ...late, moments: late.moments.slice(0, 1) };
-  expect(generatorProblems([early], { ...scenario, warmupMs: 0 }, ['the generator'])[0]).toMatch(/worst at 0s$/);
+  expect(generatorProblems([early], { ...scenario, warmupMs: 0 }, ['the generator'])[0]).toMatch(/worst at 0s\./);
 });
 
 test('generators with too few operations for a p99 are judged by that of all operations', () => {
@@ -74,13 +74,18 @@ test('a closed loop that kept its generator busy was limited by it, unless it on
   expect(limitedLoads([good], closed, measured('ok'))).toEqual([]);
 });
 
-test('the cause is named: other work on the machine, or the functions that run in it', () => {
-  expect(generatorProblems([{ ...late, cpu: 0.06 }], scenario, ['the generator'])[1]).toBe(
-    'the generator used 0.06 of a core: other work on its machine kept it waiting',
-  );
-  expect(generatorProblems([late], withFunction, ['the generator'])[1]).toMatch(
-    /^the generator also runs the functions of sums:/,
-  );
+test('the generator that was latest comes first', () => {
+  const stalled = { ...late, lag: { ...late.lag, max: 3_000 } };
+  expect(generatorProblems([late, stalled], scenario, ['a', 'b']).map((text) => text[0])).toEqual(['b', 'a']);
+});
+
+test('the remedy fits the cause: other work on the machine, or the functions that run in it', () => {
+  const remedy = (cpu, loads) => generatorProblems([{ ...late, cpu }], loads, ['it']).map((text) => text.split('. ')[1]);
+  expect(remedy(0.06, scenario)).toEqual([
+    'It used 0.06 of a core, so it was kept waiting: stop other work on its machine, or use agents',
+  ]);
+  expect(remedy(0.06, withFunction)).toEqual([expect.stringMatching(/or look for blocking calls in the functions of sums$/)]);
+  expect(remedy(0.7, withFunction)).toEqual([expect.stringMatching(/^It also runs the functions of sums: take slow/)]);
   expect(generatorProblems([good], withFunction, ['the generator'])).toEqual([]);
 });
 

@@ -65,7 +65,8 @@ export function limitedLoads(
 const IDLE_CPU = 0.5;
 
 /**
- * Returns the reasons why the generators make the run invalid. One bad generator is enough.
+ * Returns the reasons why the generators' times are unreliable, those of the latest generator first. One late generator is enough.
+ * The first reason of each generator ends with a remedy.
  * @param wholeP99Ms p99 of the lag of all operations. A generator with too few operations for its own p99 is judged by this
  * value, provided that its maximum lag reaches the value. Otherwise a run could become valid just by having more generators.
  */
@@ -76,22 +77,26 @@ export function generatorProblems(
   wholeP99Ms = Number.POSITIVE_INFINITY,
 ): string[] {
   const functions = Object.entries(scenario.loads).flatMap(([name, { workload }]) => (isFlow(workload) ? [name] : []));
-  return generators.flatMap((each, at) => {
+  const latestFirst = [...generators.entries()].toSorted(([, a], [, b]) => b.lag.max - a.lag.max);
+  return latestFirst.flatMap(([at, each]) => {
     const who = known(names[at], 'every generator has a name');
     const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);
     // The factor allows for rounding: a percentile is the upper edge of its histogram bucket, up to 0.1 % above the real value.
     const lag = each.lag.max * 1.001 >= wholeP99Ms ? { p99: wholeP99Ms, ...each.lag } : each.lag;
     // Ignore the CPU limit for a load of less than a second, because a new thread is busy with JIT compilation.
     const limits = { ...defaultLimits(scenario), ...(each.moments.length === 1 && { cpu: Number.POSITIVE_INFINITY }) };
-    const problems = instrumentProblems({ ...each, lag, moments }, scenario, limits, who);
-    if (problems.length === 0) return [];
-    const causes: string[] = [];
-    if (each.cpu < IDLE_CPU)
-      causes.push(`${who} used ${each.cpu.toFixed(2)} of a core: other work on its machine kept it waiting`);
-    if (functions.length > 0)
-      causes.push(
-        `${who} also runs the functions of ${functions.join(', ')}: while one of them uses the CPU, no request is sent and no response is read`,
-      );
-    return [...problems, ...causes];
+    const [first, ...others] = instrumentProblems({ ...each, lag, moments }, scenario, limits, who);
+    return first === undefined ? [] : [`${first}. ${adviseOnLateness(each, functions)}`, ...others];
   });
+}
+
+/** @param functions names of the loads whose functions run in the generator */
+function adviseOnLateness({ cpu }: GeneratorInstrument, functions: readonly string[]): string {
+  const inFunctions = `the functions of ${functions.join(', ')}`;
+  if (cpu >= IDLE_CPU)
+    return functions.length > 0
+      ? `It also runs ${inFunctions}: take slow synchronous work out of them, lower the rate, or raise --generators`
+      : 'Lower the rate, or raise --generators';
+  const others = `It used ${cpu.toFixed(2)} of a core, so it was kept waiting: stop other work on its machine`;
+  return functions.length > 0 ? `${others}, or look for blocking calls in ${inFunctions}` : `${others}, or use agents`;
 }

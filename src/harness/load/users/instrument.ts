@@ -137,6 +137,9 @@ export interface InstrumentLimits {
   readonly cpu: number;
 }
 
+const MIN_LATENESS_MS = 10;
+const TIMEOUT_PARTS = 40;
+
 /**
  * Allows a lateness of 1/40 of an operation's timeout (50 ms by default). That is still far below what the scenario itself calls
  * slow. The limit is never below 10 ms, because such lateness is normal on any busy machine.
@@ -146,11 +149,11 @@ export interface InstrumentLimits {
  * reported.
  */
 export function defaultLimits({ operationTimeoutMs }: Pick<ValidScenario, 'operationTimeoutMs'>): InstrumentLimits {
-  return { latenessMs: Math.max(10, operationTimeoutMs / 40), cpu: 0.95 };
+  return { latenessMs: Math.max(MIN_LATENESS_MS, operationTimeoutMs / TIMEOUT_PARTS), cpu: 0.95 };
 }
 
 /**
- * Returns why a generator makes the run invalid. Dropped iterations count here only if the generator was late as well: the
+ * Returns why a generator's times are unreliable. Dropped iterations count here only if the generator was late as well: the
  * generator may have been too slow to free its users. Otherwise, dropped-arrivals.ts judges them.
  * @param who name of the generator
  */
@@ -166,7 +169,8 @@ export function instrumentProblems(
   limits: InstrumentLimits = defaultLimits(scenario),
   who = 'the generator',
 ): string[] {
-  const limit = formatDuration(limits.latenessMs);
+  const origin = limits.latenessMs > MIN_LATENESS_MS ? ` (operationTimeout / ${TIMEOUT_PARTS})` : '';
+  const limit = `${formatDuration(limits.latenessMs)}${origin}`;
   const problems: string[] = [];
   // With too few operations for a p99, the median decides, because the maximum is too noisy.
   const [name, lateMs] = lag.p99 === undefined ? (['p50', lag.p50 ?? 0] as const) : (['p99', lag.p99] as const);
@@ -185,7 +189,7 @@ export function instrumentProblems(
     );
   if (cpu > limits.cpu)
     problems.push(
-      `${who} was saturated: ${cpu.toFixed(2)} of a core, limit ${limits.cpu}${worst(moments, (moment) => moment.cpu)}; lower the rate or use a faster machine`,
+      `${who} was saturated: ${cpu.toFixed(2)} of a core, limit ${limits.cpu}${worst(moments, (moment) => moment.cpu)}`,
     );
   return problems;
 }

@@ -119,6 +119,7 @@ const QUOTING = new Set([
   'invalid',
   'labels',
   'lastLines',
+  'lateness',
   'lostBecause',
   'message',
   'missing',

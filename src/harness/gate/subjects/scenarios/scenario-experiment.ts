@@ -117,7 +117,9 @@ export class ScenarioExperiment implements Experiment {
     if (result.status === 'failed') throw new ExperimentError(`${name}: ${result.statusReason ?? 'the scenario failed'}`);
     const [memberFailure] = unexcusedMemberFailures(result);
     if (memberFailure !== undefined) throw new ExperimentError(`${name}: ${memberFailure.reason}`);
-    if (result.invalid[0] !== undefined) throw new DisturbedError(`${name}: ${result.invalid[0]}`);
+    // The gate judges times, so a late generator spoils a round even if it gave the run only a warning.
+    const disturbance = result.invalid[0] ?? result.lateness?.[0];
+    if (disturbance !== undefined) throw new DisturbedError(`${name}: ${disturbance}`);
     // Only successful operations are timed, so a side with many failures could look fast. Reject such rounds.
     const silent = loadsWithoutSuccess(result)[0];
     if (silent !== undefined) throw new ExperimentError(`${name}: ${noSuccessWords(silent)}`);

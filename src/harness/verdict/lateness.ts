@@ -1,0 +1,67 @@
+// Decides what a late generator spoils. It spoils times and rates, and it may keep arrivals from being sent. It cannot make a
+// response wrong.
+
+import { hasShare, isTime, metricNameOf } from '../result/metric-names.ts';
+import type { Reason } from '../result/parts/reasons.ts';
+import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
+import { parseExpression, parseMetric } from '../scenario/thresholds.ts';
+
+/** Metrics that are a rate whatever their aggregation. A flow's own trend counts too, because most trends are times. */
+const RATES: ReadonlySet<string> = new Set(['event_rate', 'knee', 'cpu', 'disk_read', 'disk_written', 'trend']);
+
+/** Metrics that count how much load was sent. A late generator can make their thresholds fail, but cannot make them hold. */
+const AMOUNTS: ReadonlySet<string> = new Set(['operations', 'requests', 'events', 'dropped_iterations']);
+
+/** Whether a late generator may have decided a threshold. */
+export function dependsOnTiming({
+  metric,
+  threshold,
+  passed,
+}: Pick<ThresholdResult, 'metric' | 'threshold' | 'passed'>): boolean {
+  const name = metricNameOf(metric);
+  if (isTime(name) || RATES.has(name)) return true;
+  if (hasShare(name)) return false;
+  if (name === 'dropped_iterations') return !passed;
+  const selector = parseMetric(metric);
+  if (parseExpression(threshold, selector.name).aggregation.kind === 'rate') return true;
+  return !passed && AMOUNTS.has(name) && (selector.tags.outcome ?? 'ok') === 'ok';
+}
+
+export interface LatenessInput {
+  /** Sentences that say how the generators were late. The first has the remedy. Empty if all were on time. */
+  readonly problems: readonly string[];
+  readonly thresholds: readonly ThresholdResult[];
+  /** Whether arrivals were never sent, although the scenario does not allow that. */
+  readonly hasUnsent: boolean;
+  /** Whether the scenario searches for the highest rate that the system sustains. */
+  readonly seeksKnee: boolean;
+}
+
+/** Returns the fields `lateness` and `invalid` that late generators add to a result. `invalid` gets at most one sentence. */
+export function judgeGenerators({ problems, thresholds, hasUnsent, seeksKnee }: LatenessInput): {
+  readonly lateness: string[];
+  readonly invalid: string[];
+} {
+  const [first, ...others] = problems;
+  if (first === undefined) return { lateness: [], invalid: [] };
+  const timed = thresholds.filter(dependsOnTiming);
+  const spoiled = describeSpoiled(timed, hasUnsent, seeksKnee);
+  if (spoiled === undefined) return { lateness: [...problems], invalid: [] };
+  const reason = `${spoiled}, because ${first}`;
+  return { lateness: [reason, ...others], invalid: [reason] };
+}
+
+function describeSpoiled(timed: readonly ThresholdResult[], hasUnsent: boolean, seeksKnee: boolean): string | undefined {
+  const [first, ...others] = timed;
+  if (first !== undefined) {
+    const name = `${first.metric} ${first.threshold}`;
+    return `${others.length === 0 ? `the threshold ${name}` : `the thresholds ${name} and ${others.length} more`} cannot be judged`;
+  }
+  if (seeksKnee) return 'the highest sustained rate cannot be judged';
+  return hasUnsent ? 'the load was not sent in full' : undefined;
+}
+
+/** Whether a reason says that a late generator made the scenario invalid. */
+export function isLateness(reason: Reason, { invalid, lateness = [] }: Pick<ScenarioResult, 'invalid' | 'lateness'>): boolean {
+  return reason.kind === 'invalid' && lateness.includes(invalid[reason.invalid] ?? '');
+}
