@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
+import { isNightly } from './src/runtime/testing/nightly.ts';
 
 /** One plain line at the very end, for machines that read test results out of a log. */
 const closingLine: Reporter = {
@@ -89,6 +90,7 @@ export default defineConfig({
         },
       },
     ],
+    tags: [{ name: 'nightly', description: 'Runs only with NIGHTLY=1.', skip: !isNightly }],
     reporters: ['default', closingLine],
     // Simulations and process clusters share the machine; two at a time keep a 2-core machine responsive.
     maxWorkers: 2,

@@ -8,11 +8,8 @@ import { isNightly } from '../../runtime/testing/nightly.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../../../bin/windtunnel.js');
 
-/**
- * Most tests read details, or wait for a step. Tests of the default screen set WINDTUNNEL_VERBOSE to
- * ''. No test adds to the summary of the job that runs it.
- */
-const OUTPUT = { NO_COLOR: '1', WINDTUNNEL_VERBOSE: '1', GITHUB_STEP_SUMMARY: '' };
+/** Tests see the screen that users get, unless they pass `--verbose`. No test adds to the summary of the job that runs it. */
+const OUTPUT = { NO_COLOR: '1', WINDTUNNEL_VERBOSE: '', GITHUB_STEP_SUMMARY: '' };
 
 export interface Running {
   readonly child: ChildProcess;
