@@ -31,8 +31,7 @@ test('the service answers 200 requests from 4 users', async ({ signal }) => {
     },
     { signal },
   );
-  // 96 says that the machine was too busy to trust the times. The counts hold all the same.
-  expect([0, 96], result.output).toContain(result.exitCode);
+  expect(result.exitCode, result.output).toBe(0);
   expect(result.scenario.totals.ok).toBe(200);
   expect(service.requests).toBe(200);
 });

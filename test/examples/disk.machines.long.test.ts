@@ -1,4 +1,5 @@
 // Runs the examples of power failures on real servers. A sound system must never be accused.
+// @module-tag nightly
 
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,6 @@ import { findProgram, widened } from '../../src/harness/systems/members/find-pro
 import { tryMechanisms } from '../../src/harness/systems/namespaces/mechanisms.ts';
 import { PACKET_FILTER } from '../../src/harness/systems/network/packet-mechanisms.ts';
 import { BRIDGE_AND_VETH, REWRITING } from '../../src/harness/systems/network/private-network.ts';
-import { isNightly } from '../../src/runtime/testing/nightly.ts';
 
 const EXAMPLES = resolve(import.meta.dirname, '../../examples');
 const SERVERS = {
@@ -54,8 +54,7 @@ async function run({ skip }: TestContext, system: keyof typeof SERVERS, env: Rec
 }
 
 function accepted({ code, text, result }: Awaited<ReturnType<typeof run>>): void {
-  // A busy machine may make the run invalid (96). This does not matter here.
-  expect([0, 96], text).toContain(code);
+  expect(code, text).toBe(0);
   expect(result.verdicts.correct, text).toBe('valid');
   expect(result.operationsLost).toBe(0);
   expect(result.casualties).toBeUndefined();
@@ -79,7 +78,7 @@ test('PostgreSQL loses nothing', async (context) => {
 
 test('PostgreSQL with fsync=off loses orders, or does not start again', async (context) => {
   const { code, text, result } = await run(context, 'postgres-power', { FSYNC: 'off' });
-  expect([95, 99], text).toContain(code);
+  expect(code, text).toBe(result.operationsLost ? 95 : 99);
   expect((result.operationsLost ?? 0) + (result.casualties?.length ?? 0), text).toBeGreaterThan(0);
   expect(text).toMatch(/postgres acknowledged [\d,]+ writes and never synced/);
 });
@@ -90,7 +89,7 @@ test('NATS JetStream with its defaults loses acknowledged messages', async (cont
   expect(result.operationsLost).toBeGreaterThan(0);
 });
 
-const SEEDS = Array.from({ length: isNightly ? 20 : 1 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);
 
 test.for(SEEDS)('etcd is valid through torn writes and a partition, with seed %i', async (seed, context) => {
   accepted(await run(context, 'etcd-power', {}, `--seed=${seed}`));

@@ -1,4 +1,5 @@
 // Runs the Kafka example at night, and compares both of its outcomes with the brokers' own logs.
+// @module-tag nightly
 
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,6 @@ import { readOperations } from '../../src/harness/check/own-checks.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { BRIDGE_AND_VETH } from '../../src/harness/systems/network/private-network.ts';
-import { atNight } from '../../src/runtime/testing/loud-skips.ts';
 
 const EXAMPLE = resolve(import.meta.dirname, '../../examples', 'kafka');
 
@@ -52,7 +52,7 @@ async function run(acks: string, { skip, onTestFinished }: TestContext) {
   return { code, output, check, takeover: Number(takeover), oldLog: logOf(result.faults[0]?.nodes[0]), acknowledged, gone };
 }
 
-describe.runIf(atNight('examples/kafka'))('a Kafka leader that is cut off', { timeout: 600_000 }, () => {
+describe('a Kafka leader that is cut off', { timeout: 600_000 }, () => {
   test('loses with acks=1 exactly the records that it truncates', async (context) => {
     const { code, output, check, takeover, oldLog, gone } = await run('1', context);
     expect(code, output).toBe(95);

@@ -24,7 +24,7 @@ import { followTutorial } from './testing/tutorial.ts';
 import { BLOCKS, PROJECT, USE } from './testing/users-project.ts';
 import { start } from '../../src/cli/testing/windtunnel.ts';
 import { gateSchema } from '../../src/harness/result/documents/gate.ts';
-import { atNight } from '../../src/runtime/testing/loud-skips.ts';
+import { readRun } from '../../src/harness/result/storage/files.ts';
 import { nightly } from '../../src/runtime/testing/nightly.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -107,8 +107,8 @@ function nodeOf(version: string): string {
   return older === undefined ? process.execPath : join(folder, 'nodes', 'node_modules', older, 'bin', 'node');
 }
 
-/** 96 means that this machine was too busy to measure. The requests were still made and judged. */
-const RAN = [0, 96];
+const latestScenario = async () =>
+  (await readRun(globSync(join(project, 'results/*/run.json')).sort().at(-1) ?? '')).scenarios[0];
 
 test('an install is small, has nothing that only some need, and npm finds no conflict in it', () => {
   const modules = join(project, 'node_modules');
@@ -169,7 +169,7 @@ test('the programs and scenarios of earlier releases compile against the package
   }
 });
 
-test('an install from a git URL has the same files as the tarball, and runs', async () => {
+test('an install from a git URL has the same files as the tarball, and runs', { tags: 'nightly', timeout: 900_000 }, async () => {
   // A commit of the working tree, so that uncommitted changes count.
   const repository = join(folder, 'repository.git');
   execFileSync('git', ['init', '--quiet', '--bare', repository]);
@@ -185,7 +185,7 @@ test('an install from a git URL has the same files as the tarball, and runs', as
   expect(filesIn(other)).toEqual(filesIn(project));
   expect(filesIn(other)).toContain('CHANGELOG.md');
   expect((await run('npx', ['--no-install', 'windtunnel', 'run', '--list'], { cwd: other })).stdout).toContain('leader-crash');
-}, 900_000);
+});
 
 /** The program of each package manager, and the line of the guide that installs a tarball with it. */
 const MANAGERS = [
@@ -194,8 +194,9 @@ const MANAGERS = [
   ['@yarnpkg/cli-dist@4', '@yarnpkg/cli-dist/bin/yarn.js', /`yarn (add .*FILE)`/],
 ] as const;
 
-test.runIf(atNight('installs with pnpm and yarn')).each(MANAGERS)(
+test.each(MANAGERS)(
   "%s installs the tarball with the guide's line",
+  { tags: 'nightly', timeout: 900_000 },
   async (manager, program, line) => {
     const [tools, other] = ['tools-', 'project-'].map((name) => mkdtempSync(join(folder, name))) as [string, string];
     for (const each of [tools, other]) writeFileSync(join(each, 'package.json'), '{ "name": "shop", "version": "1.0.0" }');
@@ -223,9 +224,8 @@ test.runIf(atNight('installs with pnpm and yarn')).each(MANAGERS)(
       ({ stdout }) => ({ code: 0, stdout }),
       (error: { code: number; stdout: string }) => error,
     );
-    expect(RAN, ended.stdout).toContain(ended.code);
+    expect(ended.code, ended.stdout).toBe(0);
   },
-  900_000,
 );
 
 test('an install in a checkout builds nothing', async () => {
@@ -249,19 +249,19 @@ test.each(VERSIONS)('the building blocks work on Node %s', (version) => {
 describe.each(['22.19.0', ...nightly(...VERSIONS.slice(1))])('on Node %s', (version) => {
   test('http and init find a service, and run takes a scenario with enums and imports of ./x.js', async () => {
     const http = await windtunnel(version, 'http', url, '--duration', '1s');
-    expect(RAN, http.out + http.err).toContain(http.code);
+    expect(http.code, http.out + http.err).toBe(0);
     expect(http.out).toMatch(/✓ operations_failed +rate<0.01 +0%/);
     rmSync(join(project, 'web.scenario.ts'));
     expect(await windtunnel(version, 'init', 'web.scenario.ts', '--http', url)).toMatchObject({ code: 0, err: '' });
     checkTypes();
     const run = await windtunnel(version, 'run', './orders.scenario.ts');
-    expect(RAN, run.out + run.err).toContain(run.code);
+    expect(run.code, run.out + run.err).toBe(0);
     expect(run.out).toMatch(/✓ operations_failed +rate<0.01 +0%/);
   }, 120_000);
 
   test('gate measures benchmarks with enums and imports of ./x.js, on that Node', async () => {
-    const { code, out, err } = await windtunnel(version, 'gate', '--base', 'HEAD', '--budget', '1s', '--format', 'json');
-    expect(RAN, err).toContain(code);
+    const { code, out, err } = await windtunnel(version, 'gate', '--base', 'HEAD', '--inject', '100%', '--format', 'json');
+    expect(code, err).toBe(94);
     const { environment, subjects, broken } = gateSchema.parse(JSON.parse(out));
     expect([environment.nodeVersion, broken]).toEqual([`v${version}`, []]);
     expect(subjects.map(({ id }) => id)).toEqual(['shop/total']);
@@ -272,10 +272,13 @@ describe.each(['22.19.0', ...nightly(...VERSIONS.slice(1))])('on Node %s', (vers
 test('a scenario with nodes of our own runs, with its workers, protocol files and page', async () => {
   expect(await windtunnel('24.15.0', 'init', '--reference', 'store.scenario.ts')).toMatchObject({ code: 0, err: '' });
   checkTypes();
-  const { code, out, err } = await windtunnel('24.15.0', 'run', './store.scenario.ts', '--duration', '9s');
-  // 99 means that a threshold failed because this machine is slow.
-  expect([...RAN, 99], out + err).toContain(code);
-  expect(out).toMatch(/linearizability of\s+registers,\s+acknowledged-writes\s+of\s+set;\s+all/);
+  put(
+    'any-speed.scenario.mjs',
+    "import store from './store.scenario.ts'; export default { ...store, thresholds: { operations_failed: ['rate<1'] } };",
+  );
+  const { code, out, err } = await windtunnel('24.15.0', 'run', './any-speed.scenario.mjs', '--duration', '9s');
+  expect(code, out + err).toBe(0);
+  expect(await latestScenario()).toMatchObject({ verdicts: { correct: 'valid' }, faults: [{ proof: { proven: true } }] });
   // The page's assets are in other places here than in the repository.
   const page = /^ *page +(\S+)$/m.exec(out)?.[1] ?? 'no page';
   expect(readFileSync(join(project, page), 'utf8')).toMatch(/--surface: [^]*var uPlot=[^]*function createChart\(/);
@@ -285,8 +288,7 @@ test('a scenario with nodes of our own runs, with its workers, protocol files an
 }, 120_000);
 
 test('the tutorial works word for word', () => {
-  const empty = join(folder, 'tickets');
-  mkdirSync(empty);
+  const empty = mkdtempSync(join(folder, 'tickets-'));
   expect(followTutorial(empty, `ln -s '${join(project, 'node_modules')}' node_modules`)).toEqual([0, 99, 95, 95, 0]);
 }, 600_000);
 

@@ -1,5 +1,6 @@
 // Somebody has only the package. They build an image, and load a Deployment from agents in real
 // pods. Needs a Docker engine and a base image too: see testing/base-image.ts.
+// @module-tag nightly
 
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -19,7 +20,6 @@ import { writeTree } from '../../../src/harness/systems/packaging/testing/projec
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { makeTemporaryFolder } from '../../../src/runtime/temporary-folder.ts';
-import { atNight } from '../../../src/runtime/testing/loud-skips.ts';
 import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
 
 const { problem } = await baseImage();
@@ -128,8 +128,7 @@ describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed
     const run = windtunnel(['run', './orders.scenario.ts', ...on(2)]);
     const { code } = await run.ended;
     const printed = run.out() + run.err();
-    // The machine may be too busy for a verdict on speed.
-    expect([0, 96], printed).toContain(code);
+    expect(code, printed).toBe(0);
     const [orders] = (await result()).scenarios;
     expect(orders, printed).toMatchObject({
       status: 'complete',
@@ -184,7 +183,7 @@ describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed
   });
 
   // It waits a minute and a half.
-  test.runIf(atNight('the cleanup after a killed run'))('when the run is killed, the cluster removes everything', async () => {
+  test('when the run is killed, the cluster removes everything', async () => {
     const run = windtunnel(http(...on(1)));
     await run.printed(UNDER_LOAD);
     run.child.kill('SIGKILL');

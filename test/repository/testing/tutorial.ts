@@ -38,8 +38,7 @@ export function followTutorial(folder: string, install: string): number[] {
 function run(line: string, cwd: string, code: number): string {
   const env = { ...process.env, NO_COLOR: '1', WINDTUNNEL_VERBOSE: '', GITHUB_STEP_SUMMARY: '' };
   const { status, stdout, stderr } = spawnSync('sh', ['-c', line], { cwd, env, encoding: 'utf8', timeout: 300_000 });
-  // As the page says, a busy machine makes a good run INVALID. Its output must still be right.
-  expect(code === 0 ? [0, 96] : [code], `${line}\n${stdout}${stderr}`).toContain(status);
+  expect(status, `${line}\n${stdout}${stderr}`).toBe(code);
   return stdout;
 }
 

@@ -46,6 +46,7 @@ import web from './web.scenario.js';
 export default defineScenario({
   ...web,
   name: 'orders',
+  thresholds: { operations_failed: ['rate<0.01'] },
   loads: {
     orders: {
       executor: 'constant-vus',

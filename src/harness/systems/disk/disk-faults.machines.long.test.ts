@@ -32,8 +32,6 @@ async function run(options: object, ...flags: string[]) {
 }
 
 const fault = (kind: string, more: object = {}) => ({ kind, target: 'store', at: '1200ms', duration: '600ms', ...more });
-/** A busy machine may make a run invalid. */
-const PASSED = [0, 96];
 
 describe.skipIf(missing !== undefined)('on a simulated disk', () => {
   test('a store that never syncs loses acknowledged writes, and the report says why', async () => {
@@ -48,7 +46,9 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
       expect(report).toContain('the disks were simulated');
     }
   });
+});
 
+describe.skipIf(missing !== undefined)('on a simulated disk', { tags: 'nightly' }, () => {
   test('a store that syncs survives all of them', async () => {
     const faults = [
       fault('slow-disk', { delay: '10ms', duration: '1s' }),
@@ -57,7 +57,7 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
       fault('failing-fsync', { at: '6s' }),
     ];
     const { code, text, result, proofs } = await run({ duration: '7s', faults });
-    expect(PASSED, text).toContain(code);
+    expect(code, text).toBe(0);
     expect(result.verdicts.correct).toBe('valid');
     expect(proofs, text).toEqual([
       expect.stringMatching(/^proven: \d+ fsyncs? of store took 10.0ms longer$/),
@@ -83,13 +83,13 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
   test('a nemesis draws them', async () => {
     const nemesis = { every: '1500ms', lasts: '200ms', mix: [{ kind: 'power-failure', target: 'random' }] };
     const { code, text, proofs } = await run({ duration: '4s', nemesis });
-    expect(PASSED, text).toContain(code);
+    expect(code, text).toBe(0);
     expect(proofs[0], text).toMatch(/^proven: store lost power/);
   });
 
   test.for([false, true])('a member that dies of a failing fsync is started again; mayStop: %s', async (mayStop) => {
     const { code, text, result, proofs } = await run({ habit: 'fragile', faults: [fault('failing-fsync', { mayStop })] });
-    expect(mayStop ? PASSED : [99], text).toContain(code);
+    expect(code, text).toBe(mayStop ? 0 : 99);
     expect(proofs[0], text).toMatch(/^proven: .*store ended \(exit code 4\); store came back/);
     expect(result.casualties).toMatchObject([{ what: 'ended', excused: mayStop, lastLines: ['cannot write: EIO'] }]);
     expect(result.invalid.join()).not.toContain('ended by itself');

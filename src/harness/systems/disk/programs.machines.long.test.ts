@@ -1,4 +1,5 @@
 // Programs that we did not write run on the disk, and survive what they promise to survive.
+// @module-tag nightly
 
 import { expect, test } from 'vitest';
 import { canMount, inside } from './testing/inside.ts';

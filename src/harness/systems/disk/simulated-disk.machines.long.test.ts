@@ -1,3 +1,5 @@
+// @module-tag nightly
+
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type * as Trials from './testing/disk-trials.ts';

@@ -21,6 +21,7 @@ if (hasCluster && missing.length > 0)
   process.stderr.write(`\n!!! SKIPPED: kubernetes() was NOT tested in a real cluster: it needs ${missing.join(', ')}\n\n`);
 
 const PATIENCE = { timeout: 100_000, interval: 300 };
+const NIGHTLY = { tags: 'nightly' };
 const CRASH: IntendedFault = { kind: 'crash', needs: ['processes'] };
 const API = { api: { labels: { app: 'api' } } };
 const onPods = (...verbs: string[]): Rule => ({ apiGroups: [''], resources: ['pods'], verbs });
@@ -130,7 +131,7 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     expect(log('web-1').match(/ \/$/gm)).toHaveLength(lives.join('').match(/^\/$/gm)?.length ?? -1);
   });
 
-  test('etcd in a StatefulSet comes back on its volume, and its metrics are read in every life', async () => {
+  test('etcd in a StatefulSet comes back on its volume, and its metrics are read in every life', NIGHTLY, async () => {
     await using namespace = await TestNamespace.create();
     await namespace.apply(...etcd(namespace));
     const address = await expose(namespace, 'etcd', 2379);
@@ -161,46 +162,57 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     expect(result.log('etcd').match(/etcd Version/g)).toHaveLength(2);
   });
 
-  test('a container that ends by itself comes back, also from CrashLoopBackOff; its sidecar is not the member', async () => {
-    await using namespace = await TestNamespace.create();
-    await namespace.apply(barePod('api', { containers: [script('agent'), script('api')], volumes: [TMP] }));
-    await using system = await attach(namespace, { services: API });
-    const end = (name: string) => namespace.kubectl('exec', 'api', '-c', 'agent', '--', 'sh', '-c', `: >/tmp/end-${name}`);
-    const story = ['started'];
-    for (const _ of ['at once', 'after the back-off']) {
-      await end('api');
-      story.push('fell: exit code 3', 'started');
-      await vi.waitFor(() => expect(storyOf(system)).toEqual(story), PATIENCE);
-    }
-    await end('agent');
-    await vi.waitFor(() => expect(system.notes).toEqual(['the container agent beside api restarted, in the pod api']), PATIENCE);
-    await system.stop();
-    expect(storyOf(system)).toEqual(story);
-    expect(system.events[3]).toMatchObject({ outputTail: 'api begins\napi gives up' });
-    expect(logOf(system).match(/api gives up/g)).toHaveLength(2);
-    expect((await podsIn(namespace, 'app=api')).map((pod) => statusOf(pod, 'api')?.restartCount)).toEqual([2]);
-  });
+  test(
+    'a container that ends by itself comes back, also from CrashLoopBackOff; its sidecar is not the member',
+    NIGHTLY,
+    async () => {
+      await using namespace = await TestNamespace.create();
+      await namespace.apply(barePod('api', { containers: [script('agent'), script('api')], volumes: [TMP] }));
+      await using system = await attach(namespace, { services: API });
+      const end = (name: string) => namespace.kubectl('exec', 'api', '-c', 'agent', '--', 'sh', '-c', `: >/tmp/end-${name}`);
+      const story = ['started'];
+      for (const _ of ['at once', 'after the back-off']) {
+        await end('api');
+        story.push('fell: exit code 3', 'started');
+        await vi.waitFor(() => expect(storyOf(system)).toEqual(story), PATIENCE);
+      }
+      await end('agent');
+      await vi.waitFor(
+        () => expect(system.notes).toEqual(['the container agent beside api restarted, in the pod api']),
+        PATIENCE,
+      );
+      await system.stop();
+      expect(storyOf(system)).toEqual(story);
+      expect(system.events[3]).toMatchObject({ outputTail: 'api begins\napi gives up' });
+      expect(logOf(system).match(/api gives up/g)).toHaveLength(2);
+      expect((await podsIn(namespace, 'app=api')).map((pod) => statusOf(pod, 'api')?.restartCount)).toEqual([2]);
+    },
+  );
 
-  test('a native sidecar can be the member; a bare pod is killed but never deleted; a failed start is told', async () => {
-    await using namespace = await TestNamespace.create();
-    const mesh = script('mesh', '[ ! -e /tmp/lock ] || { echo locked; exit 4; }; : >/tmp/lock', { restartPolicy: 'Always' });
-    const startupProbe = { exec: { command: ['sh', '-c', 'sleep 1'] }, timeoutSeconds: 30, periodSeconds: 1 };
-    await namespace.apply(
-      barePod('api', { initContainers: [{ ...mesh, startupProbe }], containers: [script('api')], volumes: [TMP] }),
-    );
-    const services = (container: string) => ({ services: { api: { ...API.api, container } } });
-    await expect(attach(namespace, services('mess'))).rejects.toThrow(/has no container 'mess'.*\(there are api, mesh\)/);
-    const restart = { kind: 'restart', needs: ['processes'], target: 'api' } as const;
-    await expect(attach(namespace, services('mesh'), [restart])).rejects.toThrow(
-      'the pod api is not deleted, because no controller',
-    );
-    await using system = await attach(namespace, services('mesh'), [CRASH]);
-    expect(await system.processes.crash('api')).toBe('SIGKILL');
-    await expect(system.processes.restart('api')).rejects.toThrow(FailedStartError);
-    expect(system.events[2]).toMatchObject({ how: 'exit code 4', failedStart: 'ended', outputTail: 'mesh begins\nlocked' });
-  });
+  test(
+    'a native sidecar can be the member; a bare pod is killed but never deleted; a failed start is told',
+    NIGHTLY,
+    async () => {
+      await using namespace = await TestNamespace.create();
+      const mesh = script('mesh', '[ ! -e /tmp/lock ] || { echo locked; exit 4; }; : >/tmp/lock', { restartPolicy: 'Always' });
+      const startupProbe = { exec: { command: ['sh', '-c', 'sleep 1'] }, timeoutSeconds: 30, periodSeconds: 1 };
+      await namespace.apply(
+        barePod('api', { initContainers: [{ ...mesh, startupProbe }], containers: [script('api')], volumes: [TMP] }),
+      );
+      const services = (container: string) => ({ services: { api: { ...API.api, container } } });
+      await expect(attach(namespace, services('mess'))).rejects.toThrow(/has no container 'mess'.*\(there are api, mesh\)/);
+      const restart = { kind: 'restart', needs: ['processes'], target: 'api' } as const;
+      await expect(attach(namespace, services('mesh'), [restart])).rejects.toThrow(
+        'the pod api is not deleted, because no controller',
+      );
+      await using system = await attach(namespace, services('mesh'), [CRASH]);
+      expect(await system.processes.crash('api')).toBe('SIGKILL');
+      await expect(system.processes.restart('api')).rejects.toThrow(FailedStartError);
+      expect(system.events[2]).toMatchObject({ how: 'exit code 4', failedStart: 'ended', outputTail: 'mesh begins\nlocked' });
+    },
+  );
 
-  test('a second crash is spared the back-off; a rollout is followed, and is no casualty', async () => {
+  test('a second crash is spared the back-off; a rollout is followed, and is no casualty', NIGHTLY, async () => {
     await using namespace = await TestNamespace.create();
     await namespace.apply(deployment('api', 1, { containers: [script('api', ':', { volumeMounts: [] })] }));
     await made(namespace, 'api');
@@ -221,7 +233,7 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     expect(logOf(system)).toContain('got SIGTERM');
   });
 
-  test('the permissions that this scenario lacks are named, and a crash that may not kill says so', async () => {
+  test('the permissions that this scenario lacks are named, and a crash that may not kill says so', NIGHTLY, async () => {
     await using namespace = await TestNamespace.create();
     await namespace.apply(deployment('api', 1, { containers: [script('api')], volumes: [TMP] }));
     await made(namespace, 'api');
@@ -254,7 +266,7 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     expect(deleting.processes.seenOfReturn?.('api')).toMatch(/in the new pod \S+, without the files/);
   });
 
-  test('a wait has a limit, and Ctrl-C ends it; the killer ends with a run that is killed', async () => {
+  test('a wait has a limit, and Ctrl-C ends it; the killer ends with a run that is killed', NIGHTLY, async () => {
     await using namespace = await TestNamespace.create();
     // It is ready only in its first life.
     const readinessProbe = { exec: { command: ['sh', '-c', '[ ! -e /tmp/again ]'] }, periodSeconds: 1, timeoutSeconds: 30 };

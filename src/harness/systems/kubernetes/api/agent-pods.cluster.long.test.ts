@@ -1,5 +1,6 @@
 // Agents that never become ready, in a real cluster. test/e2e/load/agents.cluster.long.test.ts has those
 // that do.
+// @module-tag nightly
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
