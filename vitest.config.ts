@@ -1,24 +1,9 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import type { Reporter } from 'vitest/node';
 import { isNightly } from './src/runtime/testing/nightly.ts';
-
-/** One plain line at the very end, for machines that read test results out of a log. */
-const closingLine: Reporter = {
-  onTestRunEnd(modules) {
-    const counts = { passed: 0, failed: 0, skipped: 0 };
-    for (const module of modules) {
-      for (const test of module.children.allTests()) {
-        const { state } = test.result();
-        if (state !== 'pending') counts[state]++;
-      }
-      // A file that fails before its tests are known has none to count.
-      counts.failed += module.errors().length;
-    }
-    process.stdout.write(`\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
-  },
-};
+import { ALLOWED_SKIPS } from './tools/allowed-skips.ts';
+import { testSummary } from './tools/test-summary.ts';
 
 // Tests start many threads and processes. Without Node's cache, which bin/windtunnel.js uses too,
 // each of them strips the types from the same sources again.
@@ -49,7 +34,7 @@ const ALONE = [
 ];
 /** Long tests that compare times. They run last, when the others no longer disturb them. */
 const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/load/generators/http-load.long.test.ts'];
-/** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. */
+/** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. The summary counts repeats. */
 const retry = { count: 2, condition: /^(?![^]*violated)[^]*INVALID/ };
 const quick = {
   // Node loads the modules, as in the product. Vite would transform them, and slow down every import.
@@ -91,7 +76,7 @@ export default defineConfig({
       },
     ],
     tags: [{ name: 'nightly', description: 'Runs only with NIGHTLY=1.', skip: !isNightly }],
-    reporters: ['default', closingLine],
+    reporters: ['default', testSummary({ allowed: ALLOWED_SKIPS, isNightly, file: process.env['CI_SUMMARY'] || undefined })],
     // Simulations and process clusters share the machine; two at a time keep a 2-core machine responsive.
     maxWorkers: 2,
     // Tests wait for conditions. The limit is for those that hang, also on a machine that is ten times slower.

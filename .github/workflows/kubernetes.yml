@@ -10,6 +10,7 @@ on:
       [
         Dockerfile,
         'src/cli/**/*agent*',
+        'test/e2e/load/agents*',
         'src/cli/**/image*',
         'src/cli/**/kubernetes*',
         'src/harness/load/generators/**',
@@ -56,12 +57,9 @@ jobs:
           helm repo add chaos-mesh https://charts.chaos-mesh.org
           helm install chaos-mesh chaos-mesh/chaos-mesh --namespace chaos-mesh --create-namespace --wait --timeout 10m \
             --set chaosDaemon.runtime=containerd --set chaosDaemon.socketPath=/run/containerd/containerd.sock
-      # It may be too slow here for its thresholds (99), or too busy to say (96).
       - name: load from three agents
         run: |
-          code=0
-          npm run --silent windtunnel -- http http://api/ --rate 100 --duration 20s --on kubernetes --agents 3 --agent-cpu 250m --agent-image "$IMAGE" --results load || code=$?
-          test "$code" -eq 0 || test "$code" -eq 96 || test "$code" -eq 99
+          npm run --silent windtunnel -- http http://api/ --rate 100 --duration 20s --on kubernetes --agents 3 --agent-cpu 250m --agent-image "$IMAGE" --results load
           jq --exit-status '.scenarios[0] | .totals.ok > 1900 and (.instrument.agents | length) == 3' load/*/run.json
       - name: pods of the system are killed, cut off and slowed
         run: |

@@ -81,14 +81,20 @@ jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        step: [simulate, check, quick, bench, gate, long, machines, kubernetes, macos]
+    env:
+      NIGHTLY: 1
     steps:
       - uses: actions/checkout@v7
         with:
+          # The gate and the tests of releases check out earlier commits.
           fetch-depth: 0
-      - uses: actions/setup-node@v7
+      - uses: ./.github/actions/ci-step
         with:
-          node-version: 20
-      - run: NIGHTLY=1 bash .ci/run
+          step: ${{ matrix.step }}
 
   # Mutation tests. Each night draws another sample of the large areas.
   mutation:

@@ -15,18 +15,21 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        step: [simulate, check, quick, bench, gate, long, machines, kubernetes]
     steps:
       - uses: actions/checkout@v7
         with:
-          # The gate checks out the commit before, too.
+          # The gate and the tests of releases check out earlier commits.
           fetch-depth: 0
-      - uses: actions/setup-node@v7
+      - uses: ./.github/actions/ci-step
         with:
-          node-version: 20
-      - run: bash .ci/run
+          step: ${{ matrix.step }}
 
-  # The README's two commands. Exit code 96 means that the runner was too busy to measure.
+  # The README's two commands.
   macos:
     runs-on: macos-latest
     timeout-minutes: 30
@@ -38,6 +41,6 @@ jobs:
         with:
           node-version: 20
       - run: npm ci
-      - run: npm run bench -- --seed 1 || test $? -eq 96
+      - run: npm run bench -- --seed 1
       - if: ${{ !cancelled() }}
         run: npm test

@@ -1,0 +1,29 @@
+name: ci-step
+description: Runs one step of .ci/run on a runner of GitHub, with all that its tests need. For this repository's own workflows.
+
+inputs:
+  step:
+    description: The name of the step.
+    required: true
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v7
+      with:
+        node-version: 20
+    # Jaeger, Compose and Kubernetes come from conda-forge.
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+    - name: allow user namespaces, and trust Debian's archive for the base image
+      shell: bash
+      run: |
+        sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+        sudo apt-get update
+        sudo apt-get install -y debian-archive-keyring
+    # Containers, simulated disks and Kubernetes need root. sudo would replace the PATH.
+    - shell: bash
+      env:
+        STEP: ${{ inputs.step }}
+      run: sudo --preserve-env env "PATH=$PATH" bash .ci/run "$STEP"
