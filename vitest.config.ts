@@ -75,7 +75,9 @@ export default defineConfig({
         },
       },
     ],
-    tags: [{ name: 'nightly', description: 'Runs only with NIGHTLY=1.', skip: !isNightly }],
+    tags: [{ name: 'nightly', description: 'Runs only with NIGHTLY=1.' }],
+    // The tag's own option `skip` would lose against `skipIf(false)`.
+    ...(!isNightly && { tagsFilter: ['!nightly'] }),
     reporters: ['default', testSummary({ allowed: ALLOWED_SKIPS, isNightly, file: process.env['CI_SUMMARY'] || undefined })],
     // Simulations and process clusters share the machine; two at a time keep a 2-core machine responsive.
     maxWorkers: 2,
