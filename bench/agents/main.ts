@@ -148,8 +148,8 @@ async function measure(rate: number, seconds: number, processes: readonly Agents
       clock: systemClock,
       signal: new AbortController().signal,
       agents: { addresses, version: VERSION },
-      onStep(step) {
-        if (step === 'load') usedSoFar = watchUse(processes);
+      onStep(_text, stage) {
+        if (stage === 'loading') usedSoFar = watchUse(processes);
         else usedByLoad ??= usedSoFar?.();
       },
       onProgress({ elapsedMs, snapshot: { ok } }) {

@@ -342,13 +342,13 @@ async function runOne(
       onMetrics: (source) => {
         if (metrics) metrics.source = source;
       },
-      onStep: (step) => {
+      onStep: (step, stage) => {
         if (loading) {
           compiler.end();
           progress.end();
           record.saveUnfinished();
         }
-        loading = step === 'load';
+        loading = stage === 'loading';
         if (loading && plan.agents === undefined) compiler.begin(scenario);
         if (loading) progress.begin(scenario.name, scenario.totalDurationMs);
         else progress.step(`${scenario.name}: ${step}`);

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { runScenario, type RunScenarioOptions } from './run.ts';
+import type { RunStage } from './stage.ts';
 import { loadScenarios } from '../scenario/discover.ts';
 import { external } from '../scenario/scenario.ts';
 import { withOverrides } from '../scenario/validate.ts';
@@ -46,11 +47,12 @@ function violatedIn({ checks }: ScenarioResult): string[] {
 }
 
 test('the load waits for `beforeLoad`, and does not begin if that rejects', async () => {
-  const steps: string[] = [];
+  const stages: RunStage[] = [];
   const beforeLoad = () => Promise.reject(new Error('the others have left'));
-  const result = run(undefined, { folder: join(folder, 'unbegun'), beforeLoad, onStep: (step) => steps.push(step) });
+  const result = run(undefined, { folder: join(folder, 'unbegun'), beforeLoad, onStep: (_text, stage) => stages.push(stage) });
   await expect(result).rejects.toThrow('the others have left');
-  expect(steps).not.toContain('load');
+  expect(stages).toContain('starting');
+  expect(stages).not.toContain('loading');
 });
 
 describe.concurrent('every checked workload, on a server that is', () => {

@@ -24,6 +24,7 @@ import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunMembers } from './run-members.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
+import type { StepListener } from './stage.ts';
 import { knownMembers } from './known-members.ts';
 import { withLeader } from './with-leader.ts';
 import { askedFor } from '../scenario/asked-for.ts';
@@ -46,7 +47,7 @@ import { generatorSource, otlpSource } from '../observe/traces/span-sources.ts';
 export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
   readonly folder: string;
-  readonly onStep: (step: string) => void;
+  readonly onStep: StepListener;
   /** Awaited when system and generators are ready. Delays the start of the scenario. */
   readonly beforeLoad?: () => Promise<void>;
   /** Returns extra environment variables for a member. Used to start deliberately faulty variants of a node. */
@@ -84,7 +85,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   await using cleanup = new AsyncDisposableStack();
   const facts = factsOf(scenario.system);
   if (facts.isLaunched) await checkClientSources(scenario);
-  onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting');
+  onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
   const random = new Random(options.seed);
   const members = new RunMembers(scenario, options);
   cleanup.defer(() => members.close());
@@ -112,7 +113,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   );
   traces?.follow(generators.operationIds);
   cleanup.defer(async () => void (await generators.hooks.tearDown()));
-  if (scenario.hooks?.setup === true) onStep('setup');
+  if (scenario.hooks?.setup === true) onStep('setup', 'setting-up');
   await generators.hooks.setUp();
   if (!signal.aborted) await generators.readInitialData(signal);
   const memberSpans = (traces && askedFor(scenario).protocol ? await system.spans?.() : undefined) ?? [];
@@ -122,22 +123,22 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   // tables, which such a system must not get.
   const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
   const isWarmedUp = facts.store?.warmUp === true && wantsWarmUp && scenario.warmupLimitMs > 0;
-  if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
+  if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`, 'warming-up');
   const warmUp = isWarmedUp ? await generators.warmUp(signal) : undefined;
   await options.beforeLoad?.();
-  onStep('load');
+  onStep('load', 'loading');
   const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
   const parts = { system, metrics, folder, watch, generators, random, traces, members, spanSources, warmUp };
   const measured = await measure(scenario, options, parts);
 
-  if (traces) onStep('collecting traces');
+  if (traces) onStep('collecting traces', 'collecting-traces');
   const notes: string[] = [];
   // Gather the traces now, while every process that holds spans is still running.
   const notKept = (error: unknown): undefined => void notes.push(`the traces could not be kept: ${errorMessage(error)}`);
   await traces?.gather({ statistics: measured.recorder.statistics(), isAborted: signal.aborted }).catch(notKept);
   // Ctrl-C skips the final reads. The final reads still run if a threshold ended the load.
   if (!signal.aborted && generators.failures.length === 0) {
-    onStep('reading everything back');
+    onStep('reading everything back', 'reading-back');
     const isGone = facts.isLaunched && system.members.every(({ id }) => watch.fallen.includes(id));
     const timeoutMs = isGone ? HOPELESS_TIMEOUT_MS : FINAL_TIMEOUT_MS;
     const problem = await generators.readBack(measured.finalReads, timeoutMs, knownMembers(system, facts));
@@ -146,9 +147,9 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     if (problem !== undefined)
       (lost.some(({ member }) => watch.fallen.includes(member)) ? notes : measured.invalid).push(problem);
   }
-  if (scenario.hooks?.teardown === true) onStep('teardown');
+  if (scenario.hooks?.teardown === true) onStep('teardown', 'tearing-down');
   const teardownProblem = await generators.hooks.tearDown();
-  onStep('completing the history');
+  onStep('completing the history', 'completing-history');
   const histories = await generators.close().catch((error: unknown): EndedRun['histories'] => ({
     files: [],
     complete: false,
@@ -156,12 +157,12 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     problem: `the histories could not be completed: ${errorMessage(error)}`,
   }));
   await members.profiles();
-  if (facts.isLaunched) onStep('stopping the system');
+  if (facts.isLaunched) onStep('stopping the system', 'stopping');
   await system.stop();
   const kept = await traces?.finish(measured.faults).catch(notKept);
   if (traces && kept) notes.push(...traces.notesOn(kept));
 
-  onStep('checking the history');
+  onStep('checking the history', 'checking');
   const result = await judge(scenario, options, {
     ...launched,
     agents,
@@ -262,7 +263,7 @@ export async function startSystem(
     profiling: members.nodeOptions,
     faults: [...faults, ...(nemesis?.mix ?? [])].map(({ kind, target }) => ({ kind, target, needs: faultKind(kind).needs })),
     signal: options.signal,
-    onStep: options.onStep,
+    onStep: (text) => options.onStep(text, 'starting'),
   });
   cleanup.defer(() => system.stop());
   const watch = new SystemWatch(system.events);

@@ -109,7 +109,7 @@ class Variant {
 
   #onMessage(message: VariantMessage): void {
     if (message.type === 'ready') this.stage = STAGE.ready;
-    else if (message.step === 'load') this.stage = STAGE.loading;
+    else if (message.stage === 'loading') this.stage = STAGE.loading;
     else if (this.stage === STAGE.loading) this.stage = STAGE.checking;
   }
 }

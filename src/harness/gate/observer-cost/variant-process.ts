@@ -8,6 +8,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { runScenario } from '../../run/run.ts';
 import type { TraceOptions } from '../../run/run-traces.ts';
 import { serveOrder } from '../../run/serve-order.ts';
+import type { RunStage } from '../../run/stage.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 
@@ -21,7 +22,7 @@ export interface VariantOrder {
 
 export type VariantMessage =
   /** After this message the variant waits for any message from its parent. */
-  { readonly type: 'ready' } | { readonly type: 'step'; readonly step: string };
+  { readonly type: 'ready' } | { readonly type: 'step'; readonly stage: RunStage };
 
 await serveOrder(async (order: VariantOrder, signal): Promise<ScenarioResult> => {
   const folder = makeTemporaryFolder('observer');
@@ -33,7 +34,7 @@ await serveOrder(async (order: VariantOrder, signal): Promise<ScenarioResult> =>
       clock: systemClock,
       signal,
       beforeLoad: () => waitForOthers(signal),
-      onStep: (step) => void tellParent({ type: 'step', step }),
+      onStep: (_text, stage) => void tellParent({ type: 'step', stage }),
       onProgress: () => {},
     });
     if (result.status !== 'complete') throw new Error(result.statusReason ?? result.status);
