@@ -32,11 +32,11 @@ import { writeWhole } from '../harness/result/storage/whole-file.ts';
 import { loadScenarios, scenarioIn } from '../harness/scenario/discover.ts';
 import { secretOptions } from '../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../harness/scenario/variables.ts';
-import { packageFolder, shortPath } from './folders.ts';
-import { catchInterrupts } from './interrupt.ts';
+import { packageFolder, shortPath } from '../runtime/folders.ts';
+import { catchInterrupts } from '../harness/run/process/interrupt.ts';
 import { attempt } from './run-record.ts';
 import { asArgument, createFile } from './init/scenario-file.ts';
-import { wantsColour, widthOf } from './terminal.ts';
+import { wantsColour, widthOf } from '../runtime/terminal.ts';
 
 export interface HuntOrder extends Wishes {
   /** Name or path of the scenario. */

@@ -8,9 +8,9 @@ import { COMMANDS } from './commands/registry.ts';
 import { endProcess } from './end-process.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
-import { allowRestart } from './restart.ts';
-import { guardTerminal } from './terminal-guard.ts';
-import { widthOf } from './terminal.ts';
+import { allowRestart } from '../harness/run/process/restart.ts';
+import { guardTerminal } from '../runtime/terminal-guard.ts';
+import { widthOf } from '../runtime/terminal.ts';
 import { version } from '../runtime/version.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {

@@ -29,19 +29,19 @@ import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { codeProblems } from '../harness/run/error-codes.ts';
 import { checkDestination } from '../telemetry/destination-check.ts';
 import { findJaegerPage } from '../telemetry/jaeger-page.ts';
-import { canaryEnvironment } from './canaries.ts';
+import { canaryEnvironment } from '../harness/run/process/canaries.ts';
 import { UsageError } from './command.ts';
-import { CompilerPause } from './compiler-pause.ts';
-import { enterNamespaces } from './enter-namespaces.ts';
+import { CompilerPause } from '../harness/run/process/compiler-pause.ts';
+import { enterNamespaces } from '../harness/run/process/enter-namespaces.ts';
 import { countMicrobenchmarks } from './count-microbenchmarks.ts';
-import { shortPath } from './folders.ts';
-import { catchInterrupts } from './interrupt.ts';
+import { shortPath } from '../runtime/folders.ts';
+import { catchInterrupts } from '../harness/run/process/interrupt.ts';
 import { addJobSummary } from './job-summary.ts';
-import { LiveUi } from './live-ui.ts';
+import { LiveUi } from '../harness/run/display/live-ui.ts';
 import { OutsideTools, wantedTools } from './outside-tools.ts';
 import { isPrinted, makeReport, prepareFiles, type Report } from './reports.ts';
 import { attempt, RunRecord } from './run-record.ts';
-import { wantsColour } from './terminal.ts';
+import { wantsColour } from '../runtime/terminal.ts';
 
 /** Delay of a scenario's first save. There is nothing to save until its first second has ended. */
 const FIRST_SAVE_MS = 1_200;

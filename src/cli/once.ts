@@ -4,8 +4,8 @@ import { runOnce } from '../harness/run/once.ts';
 import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { EXIT } from '../runtime/exit-code.ts';
-import { enterNamespaces } from './enter-namespaces.ts';
-import { catchInterrupts } from './interrupt.ts';
+import { enterNamespaces } from '../harness/run/process/enter-namespaces.ts';
+import { catchInterrupts } from '../harness/run/process/interrupt.ts';
 
 /** Resolves with the exit code. */
 export async function tryOnce(scenarios: readonly ValidScenario[], seed: number): Promise<number> {

@@ -10,7 +10,7 @@ import { writeWhole } from '../harness/result/storage/whole-file.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { type Invocation, type OptionSpec, UsageError } from './command.ts';
-import { wantsColour, widthOf } from './terminal.ts';
+import { wantsColour, widthOf } from '../runtime/terminal.ts';
 
 export interface Report {
   readonly reporter: Reporter;

@@ -12,12 +12,12 @@ import { json } from '../harness/report/formats/json.ts';
 import { receiveOrder } from '../harness/run/serve-order.ts';
 import { acceptScenario, loadScenarios } from '../harness/scenario/discover.ts';
 import { withOverrides } from '../harness/scenario/validate.ts';
-import { packageFolder } from './folders.ts';
+import { packageFolder } from '../runtime/folders.ts';
 import { measure } from './measure.ts';
 import { tracesOf } from './options/trace-options.ts';
-import { allowRestart } from './restart.ts';
+import { allowRestart } from '../harness/run/process/restart.ts';
 import { RESULT_COPY, type RunOrder } from './run-order.ts';
-import { guardTerminal } from './terminal-guard.ts';
+import { guardTerminal } from '../runtime/terminal-guard.ts';
 
 guardTerminal();
 allowRestart();

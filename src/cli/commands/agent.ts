@@ -7,7 +7,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
 import { type CommandDefinition, flag, readNamedFile, text, UsageError } from '../command.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { version } from '../../runtime/version.ts';
 
 const LISTEN = '127.0.0.1:7480';

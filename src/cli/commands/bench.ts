@@ -4,7 +4,7 @@ import { freshSeed } from '../../runtime/random.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { choice, type CommandDefinition, flag, type Invocation, UsageError, wholeNumber } from '../command.ts';
-import { packageFolder } from '../folders.ts';
+import { packageFolder } from '../../runtime/folders.ts';
 import type { Plan } from '../measure.ts';
 import {
   BENCHMARKS_OPTION,

@@ -22,8 +22,8 @@ import { STANDARD_INPUT } from '../../harness/history/source.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { CheckedHistory } from '../../harness/result/documents/checked-history.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
-import { resultsFolder, shortPath } from '../folders.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { attempt } from '../../runtime/attempt.ts';
 
 const DEFAULT_TIME_LIMIT = '5m';

@@ -17,7 +17,7 @@ import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-c
 import { prepareTls } from '../cluster/cluster-access.ts';
 import { bringBack } from '../cluster/cluster-restart.ts';
 import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import {
   ACCESS_OPTIONS,
   clusterOf,

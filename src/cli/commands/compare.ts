@@ -15,9 +15,9 @@ import type { Comparison } from '../../harness/result/documents/comparison.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
 import type { Run } from '../../harness/result/schema.ts';
 import { choice, type CommandDefinition, flag, text, UsageError } from '../command.ts';
-import { resultsFolder, shortPath } from '../folders.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { asksForResilience, compareMatrices } from '../resilience/compare.ts';
-import { wantsColour, widthOf } from '../terminal.ts';
+import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 const COMPARISON_PAGE = 'comparison.html';
 const FORMATS = ['text', 'json', 'markdown'] as const;

@@ -18,14 +18,14 @@ import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.ts';
 import { renderGate } from '../../harness/report/text/gate/gate-text.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
-import { canaryEnvironment } from '../canaries.ts';
+import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { packageFolder, resultsFolder, shortPath } from '../folders.ts';
+import { packageFolder, resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { DEFAULT_GATES, runValidation } from '../gate/gate-validation.ts';
 import { DEFAULT_TURNS } from '../gate/instructions-validation.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION } from '../options/measure-options.ts';
-import { wantsColour, widthOf } from '../terminal.ts';
+import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 const FORMATS = ['text', 'json', 'markdown'] as const;
 

@@ -13,9 +13,9 @@ import { ResultError } from '../../harness/result/storage/error.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { listRuns } from '../../harness/result/storage/find.ts';
 import { choice, type CommandDefinition, flag, text, UsageError } from '../command.ts';
-import { resultsFolder, shortPath } from '../folders.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
-import { wantsColour, widthOf } from '../terminal.ts';
+import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 const HISTORY_PAGE = 'history.html';
 const FORMATS = ['text', 'json'] as const;

@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { type CommandDefinition, flag, grouped, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { resultsFolder } from '../folders.ts';
+import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { scenarioNameOf } from '../init/scenario-file.ts';
 

@@ -14,8 +14,8 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { type CommandDefinition, type Invocation, text, UsageError } from '../command.ts';
-import { packageFolder, shortPath } from '../folders.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { packageFolder, shortPath } from '../../runtime/folders.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 /** Matches an image name: [HOST[:PORT]/]PATH[:TAG]. */
 const IMAGE_NAME = /^([\w.-]+(:\d+)?\/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]{0,127})?$/;

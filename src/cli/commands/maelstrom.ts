@@ -13,8 +13,8 @@ import { parseDuration } from '../../runtime/duration.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { exitOf } from './check.ts';
 import { type CommandDefinition, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { resultsFolder, shortPath } from '../folders.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { formatCount } from '../../runtime/numbers.ts';
 
 export const maelstrom: CommandDefinition = {

@@ -11,7 +11,7 @@ import { text as summary } from '../../harness/report/formats/text.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
 import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
-import { resultsFolder, shortPath } from '../folders.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
 import { isPrinted, makeReport, prepareFiles, type Report, REPORTER_OPTION, reportsOf } from '../reports.ts';
 

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { type CommandDefinition, grouped, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { resultsFolder } from '../folders.ts';
+import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { prepareFiles, REPORTER_OPTION, reportsOf } from '../reports.ts';
 

@@ -10,7 +10,7 @@ import { withOverrides } from '../../harness/scenario/validate.ts';
 import { MAX_VIRTUAL_USERS } from '../../harness/workloads/executors/arrival-rate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
 import { choice, type CommandDefinition, flag, grouped, groupsFirst, text, UsageError, wholeNumber } from '../command.ts';
-import { packageFolder } from '../folders.ts';
+import { packageFolder } from '../../runtime/folders.ts';
 import { ENV_FILE_OPTION, loadEnvFiles } from '../options/env-file.ts';
 import { countOf, rateOf } from '../options/load-options.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
@@ -19,7 +19,7 @@ import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_O
 import { CPU_PROFILE_OPTION } from '../options/member-options.ts';
 import { scenarioList } from '../scenario-list.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
-import { wantsColour, widthOf } from '../terminal.ts';
+import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 /** The everyday flags come first in the help text. */
 const GROUPS = ['Options', 'Load', 'Result', 'Metrics and profiles', 'Traces', 'System'];

@@ -7,7 +7,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 const DEFAULT_SEEDS = 300;
 const MAX_NODES = 9;

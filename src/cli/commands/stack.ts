@@ -21,7 +21,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { describeEnd, startProgram } from '../../runtime/program.ts';
 import { poll } from '../../runtime/wait.ts';
 import { type CommandDefinition, UsageError, wholeNumber } from '../command.ts';
-import { shortPath } from '../folders.ts';
+import { shortPath } from '../../runtime/folders.ts';
 
 const ACTIONS = ['up', 'write', 'status', 'down'];
 /** How long Prometheus, Grafana and Jaeger may take to respond after their containers have started. */

@@ -17,8 +17,8 @@ import type { Validation } from '../../harness/result/documents/gate-validation.
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { runInstructionsValidation } from './instructions-validation.ts';
-import { catchInterrupts } from '../interrupt.ts';
-import { resultsFolder, shortPath } from '../folders.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 
 export const DEFAULT_GATES = 10;
 

@@ -19,8 +19,8 @@ import {
 } from '../../harness/result/documents/instructions-validation.ts';
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { resultsFolder, shortPath } from '../folders.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 /**
  * Default number of turns (repetitions over all benchmarks) of the validation. With ten benchmarks, two turns give 20 comparisons

@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../command.ts';
-import { packageFolder } from '../folders.ts';
+import { packageFolder } from '../../runtime/folders.ts';
 
 /** Import path for projects that have installed the package. */
 export const PACKAGE = '@windtunnel/harness/scenario';

@@ -3,7 +3,7 @@
 
 import { MAX_GENERATORS } from '../../harness/scenario/validate.ts';
 import { flag, type Invocation, type OptionSpec, text, wholeNumber } from '../command.ts';
-import { resultsFolder } from '../folders.ts';
+import { resultsFolder } from '../../runtime/folders.ts';
 import type { Plan } from '../measure.ts';
 import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 import { METRICS_OPTION, metricsAddressOf, PUSH_OPTION, pushAddressOf } from './metrics-option.ts';

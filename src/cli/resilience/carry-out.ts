@@ -29,13 +29,13 @@ import {
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { shortPath } from '../folders.ts';
-import { catchInterrupts } from '../interrupt.ts';
+import { shortPath } from '../../runtime/folders.ts';
+import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { appendToJobSummary } from '../job-summary.ts';
 import { isPrinted, type Report } from '../reports.ts';
 import { attempt } from '../run-record.ts';
 import { asArgument } from '../init/scenario-file.ts';
-import { wantsColour, widthOf } from '../terminal.ts';
+import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder } from './target.ts';
 
 export interface ResilienceOrder extends TargetOrder {

@@ -11,7 +11,7 @@ import { readChecked } from '../../harness/result/storage/checked-json.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
 import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../../harness/result/documents/resilience.ts';
 import { flag, type Invocation, text, UsageError } from '../command.ts';
-import { wantsColour, widthOf } from '../terminal.ts';
+import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 export function asksForResilience(invocation: Invocation): boolean {
   const isResult = (path: string) => basename(path) === RESILIENCE_FILE || existsSync(join(path, RESILIENCE_FILE));

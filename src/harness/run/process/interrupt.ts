@@ -1,8 +1,8 @@
 // Ctrl-C: the first one ends the work and keeps its results, the second one ends the process.
 
-import { EXIT } from '../runtime/exit-code.ts';
-import { type Clock, systemClock } from '../runtime/clock.ts';
-import { exitWithoutThreads } from '../runtime/exit-at-once.ts';
+import { EXIT } from '../../../runtime/exit-code.ts';
+import { type Clock, systemClock } from '../../../runtime/clock.ts';
+import { exitWithoutThreads } from '../../../runtime/exit-at-once.ts';
 
 /** Active signal handlers. Disposing removes them and restores the default behaviour. */
 export interface Interruption extends Disposable {

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { validateScenario } from '../harness/scenario/validate.ts';
+import { validateScenario } from '../../scenario/validate.ts';
 import { CompilerPause } from './compiler-pause.ts';
 
 const workload = { kind: 'http', url: 'http://127.0.0.1:1/' };

@@ -3,7 +3,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
-import { hideSecrets } from '../runtime/secrets.ts';
+import { hideSecrets } from './secrets.ts';
 import { wantsColour } from './terminal.ts';
 
 /* oxlint-disable no-control-regex -- these are what it looks for */

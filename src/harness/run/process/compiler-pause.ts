@@ -5,9 +5,9 @@
 // V8's flags apply to the whole process. So only the command line uses this, where the process runs no system under test.
 
 import { setFlagsFromString } from 'node:v8';
-import { runsUserCode, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import { executorOf } from '../harness/workloads/executors/registry.ts';
-import { sum } from '../runtime/sum.ts';
+import { runsUserCode, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import { executorOf } from '../../workloads/executors/registry.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 /** Highest rate, in operations a second, that counts as a light load. */
 const LIGHT_RATE = 10_000;

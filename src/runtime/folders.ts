@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 
 /** Returns this package's `bench` or `scenarios` folder, in the sources or the build. */
 export function packageFolder(name: 'bench' | 'scenarios'): string {
-  // src/cli/folders.ts or dist/src/cli/folders.js: the folder is two levels up in both cases.
+  // src/runtime/folders.ts or dist/src/runtime/folders.js: the folder is two levels up in both cases.
   return join(import.meta.dirname, '..', '..', name);
 }
 

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { known } from '../runtime/assert.ts';
-import { VirtualClock } from '../runtime/virtual-clock.ts';
+import { known } from '../../../runtime/assert.ts';
+import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import { catchInterrupts } from './interrupt.ts';
 
 test('a signal that arrives twice at once ends the work, and only a later one ends the process', () => {

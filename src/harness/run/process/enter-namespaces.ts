@@ -1,14 +1,14 @@
 // Restarts the command in new Linux namespaces, if a scenario needs them. The whole run must be inside the namespaces, because
 // users' functions and the load connect to the members' real addresses.
 
-import { ConfigurationError } from '../runtime/exit-code.ts';
-import { checkMachineFor, namespaceNeeds } from '../harness/scenario/namespace-needs.ts';
-import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import { inNamespaces, isInside } from '../harness/systems/namespaces/namespaces.ts';
-import { Relay, startRelay } from '../harness/systems/namespaces/relay.ts';
-import { checkDestination } from '../telemetry/destination-check.ts';
-import { JAEGER_PAGE_PORT } from '../telemetry/jaeger-page.ts';
-import type { TraceDestination } from '../telemetry/trace-destination.ts';
+import { ConfigurationError } from '../../../runtime/exit-code.ts';
+import { checkMachineFor, namespaceNeeds } from '../../scenario/namespace-needs.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { inNamespaces, isInside } from '../../systems/namespaces/namespaces.ts';
+import { Relay, startRelay } from '../../systems/namespaces/relay.ts';
+import { checkDestination } from '../../../telemetry/destination-check.ts';
+import { JAEGER_PAGE_PORT } from '../../../telemetry/jaeger-page.ts';
+import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
 import { ownCommand, restartAs } from './restart.ts';
 
 export interface Entering {

@@ -1,12 +1,12 @@
 // `--ui`: shows the run's page in the browser during the run.
 
-import { systemClock } from '../runtime/clock.ts';
-import type { Listen } from '../runtime/listen.ts';
-import type { RunningState } from '../harness/report/page/parts/live-part.ts';
-import { LiveServer } from '../harness/report/page/live-server.ts';
-import type { Run, ScenarioResult } from '../harness/result/schema.ts';
-import type { ScenarioProgress } from '../harness/run/measurement.ts';
-import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import type { Listen } from '../../../runtime/listen.ts';
+import type { RunningState } from '../../report/page/parts/live-part.ts';
+import { LiveServer } from '../../report/page/live-server.ts';
+import type { Run, ScenarioResult } from '../../result/schema.ts';
+import type { ScenarioProgress } from '../measurement.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 
 /** Returns the run as it would be written now, including unfinished scenarios. */
 type RunSoFar = (underWay: readonly ScenarioResult[]) => Run;
