@@ -34,7 +34,7 @@ import { secretOptions } from '../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../harness/scenario/variables.ts';
 import { packageFolder, shortPath } from '../runtime/folders.ts';
 import { catchInterrupts } from '../harness/run/process/interrupt.ts';
-import { attempt } from './run-record.ts';
+import { attemptWrite } from './attempt-write.ts';
 import { asArgument, createFile } from './init/scenario-file.ts';
 import { wantsColour, widthOf } from '../runtime/terminal.ts';
 
@@ -142,7 +142,7 @@ async function survey(
  */
 async function keep(target: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
-    attempt(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));
+    attemptWrite(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));
   await write(HUNT_FILE, `${JSON.stringify(huntSchema.parse(hunted.hunt), null, 2)}\n`);
   const source = smallestSource(target, hunted, join(folder, SMALLEST_FILE));
   if (source !== undefined) await write(SMALLEST_FILE, source);
@@ -166,7 +166,7 @@ async function leave(target: HuntTarget, hunted: Hunted, folder: string, save: s
   if (whole.failure === undefined || smallest === undefined) return undefined;
   let file = join(folder, SMALLEST_FILE);
   if (save !== undefined)
-    await attempt('--save', async () => {
+    await attemptWrite('--save', async () => {
       const path = join(await realpath(dirname(save)), basename(save));
       await createFile(path, smallestSource(target, hunted, path) ?? '');
       file = path;

@@ -3,15 +3,16 @@
 import { appendFile } from 'node:fs/promises';
 import { markdown } from '../harness/report/formats/markdown.ts';
 import type { Run } from '../harness/result/schema.ts';
-import { attempt } from './run-record.ts';
+import type { Warn } from '../telemetry/otel-variables.ts';
+import { attemptWrite } from './attempt-write.ts';
 
 /** Appends the job summary. An error is printed but does not fail the run, because the user did not request this report. */
-export function addJobSummary(run: Run): Promise<void> {
-  return appendToJobSummary(() => markdown.render(run));
+export function addJobSummary(run: Run, warn: Warn): Promise<void> {
+  return appendToJobSummary(() => markdown.render(run), warn);
 }
 
-export async function appendToJobSummary(render: () => Promise<string>): Promise<void> {
+export async function appendToJobSummary(render: () => Promise<string>, warn?: Warn): Promise<void> {
   const file = process.env['GITHUB_STEP_SUMMARY'];
   // Append with a leading newline, because other commands of the same CI step may have written to the file.
-  if (file) await attempt('no job summary', async () => appendFile(file, `\n${await render()}`));
+  if (file) await attemptWrite('no job summary', async () => appendFile(file, `\n${await render()}`), warn);
 }

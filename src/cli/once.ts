@@ -6,19 +6,24 @@ import { systemClock } from '../runtime/clock.ts';
 import { EXIT } from '../runtime/exit-code.ts';
 import { enterNamespaces } from '../harness/run/process/enter-namespaces.ts';
 import { catchInterrupts } from '../harness/run/process/interrupt.ts';
+import type { RunDisplay } from './display.ts';
 
 /** Resolves with the exit code. */
-export async function tryOnce(scenarios: readonly ValidScenario[], seed: number): Promise<number> {
+export async function tryOnce(
+  scenarios: readonly ValidScenario[],
+  seed: number,
+  display: Pick<RunDisplay, 'printLine'>,
+): Promise<number> {
   await enterNamespaces({ scenarios });
   using interruption = catchInterrupts(() =>
-    process.stderr.write('interrupted: stopping (press Ctrl-C again to exit at once)\n'),
+    display.printLine('interrupted: stopping (press Ctrl-C again to exit at once)', 'stderr'),
   );
   const { signal } = interruption;
-  const print = (line: string) => void process.stdout.write(`${line}\n`);
+  const print = (line: string) => display.printLine(line, 'stdout');
   let isGood = true;
   for (const scenario of scenarios) {
     if (signal.aborted) break;
-    const onStep = (step: string) => void process.stderr.write(`${scenario.name}: ${step}\n`);
+    const onStep = (step: string) => display.printLine(`${scenario.name}: ${step}`, 'stderr');
     if (!(await runOnce(scenario, { seed, clock: systemClock, signal, print, onStep }))) isGood = false;
   }
   return signal.aborted ? EXIT.interrupted : isGood ? EXIT.passed : EXIT.error;

@@ -18,7 +18,7 @@ import {
 import { factsOf } from '../harness/systems/registry.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { warnOnStandardError } from '../telemetry/otel-variables.ts';
-import { DEFAULT_SAMPLE } from './options/trace-options.ts';
+import { DEFAULT_SAMPLE } from './trace-settings.ts';
 
 /** The tools that a run may send data to. Their availability has not been checked yet. */
 export interface WantedTools {

@@ -13,8 +13,10 @@ import { receiveOrder } from '../harness/run/serve-order.ts';
 import { acceptScenario, loadScenarios } from '../harness/scenario/discover.ts';
 import { withOverrides } from '../harness/scenario/validate.ts';
 import { packageFolder } from '../runtime/folders.ts';
-import { measure } from './measure.ts';
-import { tracesOf } from './options/trace-options.ts';
+import { traceDestinationOf } from '../telemetry/trace-destination.ts';
+import { runPlan } from './run-plan.ts';
+import { createTerminalDisplay } from './terminal-display.ts';
+import { resolveTraceOptions } from './trace-settings.ts';
 import { allowRestart } from '../harness/run/process/restart.ts';
 import { RESULT_COPY, type RunOrder } from './run-order.ts';
 import { guardTerminal } from '../runtime/terminal-guard.ts';
@@ -38,12 +40,17 @@ async function carryOut({ scenario, seed = freshSeed(), duration, warmup, system
     : [await acceptScenario(scenario, 'scenario')];
   const [durationMs, warmupMs] = [duration, warmup].map((each) => (each === undefined ? undefined : parseDuration(each)));
   const valid = withOverrides(known(loaded, 'a scenario'), { durationMs, warmupMs, system });
-  return measure({
-    command: ['run', isFile ? scenario : valid.name],
-    seed,
-    scenarios: [valid],
-    traces: tracesOf({ options: {}, positionals: [] }, process.env),
-    results,
-    reports: [{ reporter: json, file: join(folder, RESULT_COPY) }],
-  });
+  const display = createTerminalDisplay();
+  const destination = traceDestinationOf(process.env, display.warn);
+  return runPlan(
+    {
+      command: ['run', isFile ? scenario : valid.name],
+      seed,
+      scenarios: [valid],
+      traces: resolveTraceOptions({ destination }, process.env, display.warn),
+      results,
+      reports: [{ reporter: json, file: join(folder, RESULT_COPY) }],
+    },
+    display,
+  );
 }

@@ -5,7 +5,7 @@ import { mkdtemp, rm, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../runtime/clock.ts';
-import { errorMessage } from '../runtime/error-message.ts';
+import type { Warn } from '../telemetry/otel-variables.ts';
 import { exitOf } from '../harness/report/text/verdict/exit.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { captureEnvironment } from '../harness/result/environment.ts';
@@ -21,7 +21,8 @@ import {
 } from '../harness/result/schema.ts';
 import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/storage/secrets.ts';
 import { decide } from '../harness/verdict/decide.ts';
-import { makeReport } from './reports.ts';
+import { attemptWrite } from './attempt-write.ts';
+import { makeReport } from './make-report.ts';
 
 /** Tells which of the result's files were written successfully. */
 export interface Saved {
@@ -142,14 +143,14 @@ export class RunRecord {
   }
 
   /**
-   * Writes run.json and the page, and says on standard error what could not be written. If the
+   * Writes run.json and the page, and warns of what could not be written. If the
    * folder has no room, the result goes to the temporary folder.
    */
-  async save(run: Run): Promise<Saved> {
-    const hasResult = await attempt(`${this.path} was not written`, () => writeRun(this.folder, run));
-    if (!hasResult) await attempt('no copy of the result either', () => saveElsewhere(run));
+  async save(run: Run, warn: Warn): Promise<Saved> {
+    const hasResult = await attemptWrite(`${this.path} was not written`, () => writeRun(this.folder, run), warn);
+    if (!hasResult) await attemptWrite('no copy of the result either', () => saveElsewhere(run, warn), warn);
     const writePage = () => makeReport({ reporter: html }, run, { resultPath: this.path });
-    return { hasResult, hasPage: hasResult && (await attempt('no page', writePage)) };
+    return { hasResult, hasPage: hasResult && (await attemptWrite('no page', writePage, warn)) };
   }
 
   /** Removes the folder if nothing has been saved. */
@@ -158,22 +159,11 @@ export class RunRecord {
   }
 }
 
-async function saveElsewhere(run: Run): Promise<void> {
+async function saveElsewhere(run: Run, warn: Warn): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'windtunnel-result-'));
   const path = await writeRun(folder, run).catch(async (error: unknown) => {
     await rmdir(folder);
     throw error;
   });
-  process.stderr.write(`windtunnel: the result is in ${path}\n`);
-}
-
-/** Runs `write` and resolves with whether it succeeded. On an error, prints `failure` and the reason. */
-export async function attempt(failure: string, write: () => Promise<unknown>): Promise<boolean> {
-  try {
-    await write();
-    return true;
-  } catch (error) {
-    process.stderr.write(`windtunnel: ${failure}: ${errorMessage(error)}\n`);
-    return false;
-  }
+  warn(`the result is in ${path}`);
 }

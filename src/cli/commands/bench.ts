@@ -5,7 +5,7 @@ import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { choice, type CommandDefinition, flag, type Invocation, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder } from '../../runtime/folders.ts';
-import type { Plan } from '../measure.ts';
+import type { CommandPlan } from '../measure.ts';
 import {
   BENCHMARKS_OPTION,
   GENERATORS_OPTION,
@@ -76,7 +76,7 @@ export const bench: CommandDefinition = {
   },
 };
 
-async function carryOut(plan: Plan): Promise<number> {
+async function carryOut(plan: CommandPlan): Promise<number> {
   const { measure } = await import('../measure.ts');
   return measure(plan);
 }
@@ -85,7 +85,7 @@ async function carryOut(plan: Plan): Promise<number> {
  * Builds the plan for --observer-cost.
  * @throws UsageError for flags that have no effect on that plan
  */
-function observerPlan(invocation: Invocation, observerRounds: number): Plan {
+function observerPlan(invocation: Invocation, observerRounds: number): CommandPlan {
   const stray = [
     'preset',
     'benchmarks',

@@ -33,7 +33,8 @@ Examples:
     return measure({
       seed: 0,
       scenarios: [],
-      micro: { timeBudgetMs, instructions, patterns: patternsOf(invocation), ...(filter !== undefined && { filter }) },
+      instructions,
+      micro: { timeBudgetMs, patterns: patternsOf(invocation), ...(filter !== undefined && { filter }) },
       ...outputsOf(invocation),
     });
   },

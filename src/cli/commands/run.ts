@@ -127,7 +127,11 @@ Examples:
     if (flag(invocation, 'once')) {
       const other = ['agents', 'on', 'reporter', 'requests', 'ui'].find((name) => invocation.options[name] !== undefined);
       if (other !== undefined) throw new UsageError(`--once runs on this machine and measures nothing: leave out --${other}`);
-      return (await import('../once.ts')).tryOnce(scenarios, seed);
+      const [{ tryOnce }, { createTerminalDisplay }] = await Promise.all([
+        import('../once.ts'),
+        import('../terminal-display.ts'),
+      ]);
+      return tryOnce(scenarios, seed, createTerminalDisplay());
     }
     const agents = await agentsOf(invocation, loadMs);
     const { measure } = await import('../measure.ts');

@@ -4,7 +4,7 @@
 import { MAX_GENERATORS } from '../../harness/scenario/validate.ts';
 import { flag, type Invocation, type OptionSpec, text, wholeNumber } from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
-import type { Plan } from '../measure.ts';
+import type { CommandPlan } from '../measure.ts';
 import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 import { METRICS_OPTION, metricsAddressOf, PUSH_OPTION, pushAddressOf } from './metrics-option.ts';
 import { TRACE_OPTIONS, tracesOf } from './trace-options.ts';
@@ -59,7 +59,7 @@ export const OUTPUT_OPTIONS = {
 };
 
 /** Reads OUTPUT_OPTIONS. @throws UsageError */
-export function outputsOf(invocation: Invocation): Pick<Plan, 'results' | 'reports' | 'uiPort' | 'isVerbose'> {
+export function outputsOf(invocation: Invocation): Pick<CommandPlan, 'results' | 'reports' | 'uiPort' | 'isVerbose'> {
   return {
     isVerbose: flag(invocation, 'verbose') || !['', '0', 'false'].includes(process.env['WINDTUNNEL_VERBOSE'] ?? ''),
     results: text(invocation, 'results') ?? resultsFolder(),
@@ -78,7 +78,7 @@ export const RECORDING_OPTIONS = {
 };
 
 /** Reads RECORDING_OPTIONS. @throws UsageError, TraceDestinationError */
-export function recordingOf(invocation: Invocation): Omit<Plan, 'seed' | 'scenarios'> {
+export function recordingOf(invocation: Invocation): Omit<CommandPlan, 'seed' | 'scenarios'> {
   return {
     traces: tracesOf(invocation, process.env),
     metricsAddress: metricsAddressOf(invocation),

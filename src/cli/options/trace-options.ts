@@ -1,14 +1,12 @@
 // Flags for traces.
 
+import { DEFAULT_SAMPLE, resolveTraceOptions } from '../trace-settings.ts';
 import type { TraceOptions } from '../../harness/run/run-traces.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
-import { OtelVariables, otlpSettingsOf, sampledShareOf, type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';
-import { HARNESS_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
+import { type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';
 import { parseTraceDestination, traceDestinationOf } from '../../telemetry/trace-destination.ts';
 import { grouped, type Invocation, text, UsageError } from '../command.ts';
 import { listenAddressOf } from './metrics-option.ts';
-
-export const DEFAULT_SAMPLE = 0.01;
 
 export const TRACE_OPTIONS = grouped('Traces', {
   traces: {
@@ -68,15 +66,8 @@ export function tracesOf(
     throw new UsageError('--trace-page requires --traces or --read-traces: it names the page that shows those traces');
   if (page !== undefined && !/^https?:\/\/.*\{traceId\}/.test(page))
     throw new UsageError(`--trace-page takes a URL with {traceId} in it, not '${page}'`);
-  if (destination === 'off') return undefined;
-  const resource = resourceFrom(environment, HARNESS_SERVICE, {}, warn);
-  const unsent = { destination: undefined, sample: 0, resource, page, ...service };
-  if (!isSent) return unsent;
-  const variables = new OtelVariables(environment, warn);
-  // Read the OTEL_ variables now only to print their warnings. Every thread that exports spans reads them again.
-  if (destination.kind === 'otlp') otlpSettingsOf(variables);
-  const share = sample === undefined ? (sampledShareOf(variables) ?? DEFAULT_SAMPLE) : Number(sample);
-  return share === 0 && word === undefined ? unsent : { destination, sample: share, resource, page, ...service };
+  const share = sample === undefined ? undefined : Number(sample);
+  return resolveTraceOptions({ destination, isChosen: word !== undefined, sample: share, page, ...service }, environment, warn);
 }
 
 /** Reads --receive and --read-traces, which get the spans of a service that already runs. @throws UsageError */

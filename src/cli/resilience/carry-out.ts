@@ -32,8 +32,8 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { appendToJobSummary } from '../job-summary.ts';
-import { isPrinted, type Report } from '../reports.ts';
-import { attempt } from '../run-record.ts';
+import { isPrinted, type Report } from '../make-report.ts';
+import { attemptWrite } from '../attempt-write.ts';
 import { asArgument } from '../init/scenario-file.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder } from './target.ts';
@@ -116,7 +116,7 @@ async function render(format: string, result: Resilience, context: ReportContext
 }
 
 function writeReport(format: string, result: Resilience, context: ReportContext & { readonly file: string }): Promise<boolean> {
-  return attempt(`${shortPath(context.file)} was not written`, async () => {
+  return attemptWrite(`${shortPath(context.file)} was not written`, async () => {
     const text = await render(format, result, context);
     await writeWhole(context.file, (file) => file.writeFile(text));
   });
@@ -139,7 +139,7 @@ function repeatWriter({ valid, timeoutMs }: ResilienceTarget, folder: string): R
       `  ${command}`,
       ...(variables.length === 0 ? [] : [`These variables were set: ${variables.join(', ')}`]),
     ];
-    await attempt(`${file} was not written`, () => writeFile(path, variantSource(variant, path, heading)));
+    await attemptWrite(`${file} was not written`, () => writeFile(path, variantSource(variant, path, heading)));
     return { file, command };
   };
 }

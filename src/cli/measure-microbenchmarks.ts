@@ -1,0 +1,50 @@
+// Times the microbenchmarks of the project in the working directory, and shows their progress.
+
+import { ExpectedError } from '../runtime/exit-code.ts';
+import { hideSecrets } from '../runtime/secrets.ts';
+import { whereBenchmarksAre } from '../harness/benchmarks/micro/discover.ts';
+import { measureProject } from '../harness/benchmarks/micro/project.ts';
+import type { MicroOptions } from '../harness/benchmarks/micro/runner.ts';
+import type { Microbenchmark } from '../harness/result/schema.ts';
+import type { LiveUi } from '../harness/run/display/live-ui.ts';
+import type { ProgressDisplay } from './display.ts';
+import type { MicroPlan } from './plan.ts';
+
+interface MicroListeners {
+  readonly progress: ProgressDisplay;
+  readonly ui: LiveUi | undefined;
+  readonly onResult: (result: Microbenchmark) => void;
+}
+
+/** @throws ExpectedError if no benchmark matches the filter, or the run would measure nothing */
+export async function measureMicrobenchmarks(
+  micro: MicroPlan,
+  /** Whether the run measures only microbenchmarks. */
+  isAlone: boolean,
+  instruments: Pick<MicroOptions, 'now' | 'speedNow' | 'watchThread'>,
+  { progress, ui, onResult }: MicroListeners,
+  signal: AbortSignal,
+): Promise<Microbenchmark[]> {
+  const { results, skipped, suites } = await measureProject(process.cwd(), {
+    patterns: micro.patterns,
+    timeBudgetMs: micro.timeBudgetMs,
+    ...(micro.filter !== undefined && { filter: micro.filter }),
+    signal,
+    ...instruments,
+    onProgress: ({ id, suiteIndex, suiteCount, benchmarkIndex, benchmarkCount, result }) => {
+      if (result !== undefined) {
+        onResult(result);
+        return;
+      }
+      const step = `microbenchmark ${id} (suite ${suiteIndex + 1} of ${suiteCount}, ${benchmarkIndex + 1} of ${benchmarkCount})`;
+      progress.step(step, (suiteIndex + benchmarkIndex / benchmarkCount) / suiteCount);
+      ui?.microbenchmark(step);
+    },
+  });
+  for (const { file, reason } of skipped) progress.note(hideSecrets(`not run: ${file}: ${reason}`));
+  if (signal.aborted || results.length > 0) return results;
+  if (micro.filter !== undefined && suites.length > 0)
+    throw new ExpectedError(`no microbenchmark matches '${micro.filter}'; the suites are ${suites.join(', ')}`);
+  if (isAlone) throw new ExpectedError(await whereBenchmarksAre(process.cwd(), { patterns: micro.patterns }));
+  return results;
+}

@@ -1,0 +1,68 @@
+// Measures the parts of a plan: microbenchmarks, the cost of tracing, and scenarios.
+
+import { systemClock } from '../runtime/clock.ts';
+import { OwnTime } from '../harness/benchmarks/micro/own-time.ts';
+import { MachineSpeed } from '../harness/benchmarks/micro/yardstick.ts';
+import { measureMicrobenchmarks } from './measure-microbenchmarks.ts';
+import { measureScenario, type Surroundings } from './measure-scenario.ts';
+import type { Plan } from './plan.ts';
+import type { RunRecord } from './run-record.ts';
+
+/**
+ * Measures the plan's parts in order. Saves the unfinished run after each part, so that the results so far survive if this
+ * process is killed.
+ */
+export async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroundings): Promise<void> {
+  const { signal, progress, ui } = surroundings;
+  using ownTime = new OwnTime(systemClock);
+  using machine = new MachineSpeed(ownTime.now);
+  record.yardstick = await machine.summary();
+  if (plan.micro) {
+    record.microbenchmarks = await measureMicrobenchmarks(
+      plan.micro,
+      plan.scenarios.length === 0,
+      { now: ownTime.now, speedNow: () => machine.now(), watchThread: ownTime.watch },
+      {
+        progress,
+        ui,
+        onResult: (result) => {
+          record.microbenchmarks = [...record.microbenchmarks, result];
+          record.saveIfDue();
+        },
+      },
+      signal,
+    );
+    record.yardstick = await machine.summary();
+    record.saveUnfinished();
+    if (plan.countInstructions !== undefined)
+      record.microbenchmarks = await plan.countInstructions(record.microbenchmarks, {
+        signal,
+        onStep: (step) => progress.step(step),
+      });
+  }
+  if (plan.measureObserverCost !== undefined) {
+    const costs = plan.measureObserverCost({
+      signal,
+      onStep: (step) => {
+        progress.note(step);
+        ui?.step(step);
+      },
+    });
+    for await (const cost of costs) {
+      record.observerCost = cost;
+      record.saveUnfinished();
+    }
+  }
+  await using agents = await plan.agents?.({ signal, onStep: (step) => progress.note(step) }).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+    return undefined;
+  });
+  for (const scenario of plan.scenarios) {
+    if (signal.aborted) break;
+    record.scenarios.push(await measureScenario(scenario, { ...plan, agents }, record, surroundings));
+    record.underWay = undefined;
+    ui?.scenarioEnded();
+    record.saveUnfinished();
+    await surroundings.tools.scenarioEnded();
+  }
+}

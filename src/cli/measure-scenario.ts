@@ -1,0 +1,88 @@
+// Runs one scenario of a plan, and passes its progress to the record, the display and the outside tools.
+
+import { systemClock } from '../runtime/clock.ts';
+import { errorMessage } from '../runtime/error-message.ts';
+import type { AgentsOptions } from '../harness/load/generators/agents/agents.ts';
+import type { RequestLog } from '../harness/load/statistics/request-log.ts';
+import type { MetricsServer } from '../harness/observe/metrics/metrics-server.ts';
+import type { ScenarioResult } from '../harness/result/schema.ts';
+import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import type { LiveUi } from '../harness/run/display/live-ui.ts';
+import { canaryEnvironment } from '../harness/run/process/canaries.ts';
+import { CompilerPause } from '../harness/run/process/compiler-pause.ts';
+import { runScenario } from '../harness/run/run.ts';
+import { failedResult } from '../harness/run/scenario-result.ts';
+import type { ProgressDisplay } from './display.ts';
+import type { OutsideTools } from './outside-tools.ts';
+import type { Plan } from './plan.ts';
+import type { RunRecord } from './run-record.ts';
+
+/** Delay of a scenario's first save. There is nothing to save until its first second has ended. */
+const FIRST_SAVE_MS = 1_200;
+
+export interface Surroundings {
+  readonly progress: ProgressDisplay;
+  readonly ui: LiveUi | undefined;
+  readonly metrics: MetricsServer | undefined;
+  readonly tools: OutsideTools;
+  readonly requests: RequestLog | undefined;
+  readonly signal: AbortSignal;
+}
+
+export async function measureScenario(
+  scenario: ValidScenario,
+  plan: Omit<Plan, 'agents'> & { readonly agents: AgentsOptions | undefined },
+  record: RunRecord,
+  { progress, ui, metrics, tools, requests, signal }: Surroundings,
+): Promise<ScenarioResult> {
+  const startedWallMs = systemClock.wallTime();
+  let loading = false;
+  using compiler = new CompilerPause();
+  try {
+    return await runScenario(scenario, {
+      folder: record.folder,
+      seed: plan.seed,
+      clock: systemClock,
+      signal,
+      environment: canaryEnvironment,
+      traces: plan.traces,
+      profiles: plan.profiles,
+      agents: plan.agents,
+      requests,
+      onScrape: (target, scrape) => tools.scraped(scenario.name, target, scrape),
+      onMetrics: (source) => {
+        if (metrics) metrics.source = source;
+      },
+      onStep: (step, stage) => {
+        if (loading) {
+          compiler.end();
+          progress.end();
+          record.saveUnfinished();
+        }
+        loading = stage === 'loading';
+        if (loading && plan.agents === undefined) compiler.begin(scenario);
+        if (loading) progress.beginLoad(scenario);
+        else progress.step(`${scenario.name}: ${step}`);
+        ui?.step(`${scenario.name}: ${step}`);
+      },
+      onProgress: (known) => {
+        const { elapsedMs } = known;
+        compiler.observe(elapsedMs);
+        // Flush, so that readers of the log see new requests soon and a killed run loses only the last ones.
+        requests?.flush();
+        record.underWay = known.soFar;
+        if (elapsedMs >= FIRST_SAVE_MS) record.saveIfDue();
+        ui?.progress(scenario, known);
+        progress.updateLoad(known);
+      },
+    });
+  } catch (error) {
+    // Return a failed result instead of throwing, so that earlier results are kept and later scenarios still run.
+    progress.end();
+    const reason = errorMessage(error);
+    const measured = record.underWay?.();
+    return measured
+      ? { ...measured, status: 'failed', statusReason: reason }
+      : failedResult(scenario, plan.seed, startedWallMs, reason);
+  }
+}

@@ -1,0 +1,56 @@
+// Describes all that one run measures, and where its results go.
+
+import type { AgentsSource } from '../harness/load/generators/agents/agents.ts';
+import type { ListenAddress } from '../harness/observe/metrics/metrics-server.ts';
+import type { Microbenchmark, ObserverCost } from '../harness/result/schema.ts';
+import type { TraceOptions } from '../harness/run/run-traces.ts';
+import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import type { Report } from './make-report.ts';
+
+/** The run passes this to each part of a plan that its caller provides. */
+export interface PartContext {
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+}
+
+export interface MicroPlan {
+  readonly timeBudgetMs: number;
+  readonly filter?: string;
+  /** Globs of benchmark files in the working directory. Default: see `suiteFiles`. */
+  readonly patterns?: readonly string[] | undefined;
+}
+
+export interface Plan {
+  readonly profile?: string;
+  readonly seed: number;
+  readonly scenarios: readonly ValidScenario[];
+  /** Microbenchmark options. If absent, no microbenchmarks run. */
+  readonly micro?: MicroPlan;
+  /** Adds counted CPU instructions to the timed microbenchmarks. If absent, they are only timed. */
+  readonly countInstructions?:
+    | ((timed: readonly Microbenchmark[], context: PartContext) => Promise<Microbenchmark[]>)
+    | undefined;
+  /** Measures the cost of tracing, and yields it as far as it is known. If absent, that cost is not measured. */
+  readonly measureObserverCost?: ((context: PartContext) => AsyncIterable<ObserverCost>) | undefined;
+  readonly traces?: TraceOptions | undefined;
+  /** Whether to take CPU profiles of the members. */
+  readonly profiles?: boolean;
+  /** The parent of all result folders. */
+  readonly results: string;
+  /** Reports to make at the end, in addition to the summary and the HTML page. */
+  readonly reports: readonly Report[];
+  /** Agents that generate the load. If absent, this machine generates it. */
+  readonly agents?: AgentsSource | undefined;
+  /** Path of the request log. If absent, requests are not logged. */
+  readonly requests?: string | undefined;
+  /** Address at which the harness serves its own metrics. If absent, they are not served. */
+  readonly metricsAddress?: ListenAddress | undefined;
+  /**
+   * URL of a Prometheus or collector to push metrics to. If absent, the metrics go to `windtunnel stack` if the stack is running.
+   */
+  readonly pushTo?: string | undefined;
+  /** Port of the live page; 0 picks a free one. If absent, there is no live page. */
+  readonly uiPort?: number | undefined;
+  /** The command line to record in the result. Default: the arguments of this process. */
+  readonly command?: readonly string[];
+}

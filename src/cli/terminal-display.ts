@@ -1,0 +1,51 @@
+// Prints a run on standard output and standard error. The command line and the child process of `run()` print the same text.
+
+import { systemClock } from '../runtime/clock.ts';
+import { wantsColour } from '../runtime/terminal.ts';
+import { warnOnStandardError } from '../telemetry/otel-variables.ts';
+import { screen } from '../harness/report/formats/screen.ts';
+import { text } from '../harness/report/formats/text.ts';
+import { createProgress } from '../harness/report/text/progress.ts';
+import type { Phase } from '../harness/result/schema.ts';
+import type { ProgressDisplay, RunDisplay } from './display.ts';
+import { makeReport } from './make-report.ts';
+
+/** Labels of the phases that the progress line shows. During a fault, the line shows the fault's name. */
+const PHASE_WORDS: Partial<Record<Phase, string>> = { warmup: 'warm-up', recovery: 'recovery' };
+
+export interface TerminalOptions {
+  /** Prints every step and the whole summary. Default: one screen. */
+  readonly isVerbose?: boolean | undefined;
+}
+
+export function createTerminalDisplay({ isVerbose = false }: TerminalOptions = {}): RunDisplay {
+  return {
+    openProgress: () => openProgress(isVerbose),
+    async summarise(run, paths, asked, stream) {
+      await makeReport(asked ?? { reporter: isVerbose ? text : screen }, run, paths, process[stream]);
+    },
+    printLine: (line, stream) => void process[stream].write(`${line}\n`),
+    warn: warnOnStandardError,
+  };
+}
+
+function openProgress(isVerbose: boolean): ProgressDisplay {
+  const stream = process.stderr;
+  const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream), isVerbose });
+  return {
+    note: (line) => progress.note(line),
+    step: (step, share) => progress.step(step, share),
+    beginLoad: ({ name, totalDurationMs }) => progress.begin(name, totalDurationMs),
+    updateLoad: ({ elapsedMs, phase, fault, snapshot, awaited }) =>
+      progress.update({
+        elapsedMs,
+        second: snapshot.second,
+        failed: snapshot.failed,
+        dropped: isVerbose || snapshot.dropped > 0 ? snapshot.dropped : undefined,
+        phase: isVerbose ? phase : PHASE_WORDS[phase],
+        ...(fault !== undefined && { fault }),
+        awaited,
+      }),
+    end: () => progress.end(),
+  };
+}
