@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
 const source = join(import.meta.dirname, '../../src');
-const isCheckout = existsSync(join(source, 'cli/run-function.ts'));
+const isCheckout = existsSync(join(source, 'harness/run/function/run-function.ts'));
 
 export default defineConfig({
   test: {
@@ -13,7 +13,7 @@ export default defineConfig({
     alias: !isCheckout
       ? {}
       : {
-          '@windtunnel/harness/run': join(source, 'cli/run-function.ts'),
+          '@windtunnel/harness/run': join(source, 'harness/run/function/run-function.ts'),
           '@windtunnel/harness/scenario': join(source, 'harness/scenario/scenario.ts'),
         },
   },

@@ -34,7 +34,7 @@ import { secretOptions } from '../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../harness/scenario/variables.ts';
 import { packageFolder, shortPath } from '../runtime/folders.ts';
 import { catchInterrupts } from '../harness/run/process/interrupt.ts';
-import { attemptWrite } from './attempt-write.ts';
+import { attemptWrite } from '../harness/run/display/attempt-write.ts';
 import { asArgument, createFile } from './init/scenario-file.ts';
 import { wantsColour, widthOf } from '../runtime/terminal.ts';
 

@@ -4,9 +4,9 @@
 import { systemClock } from '../runtime/clock.ts';
 import { measureObserverCost } from '../harness/gate/observer-cost/observer-cost.ts';
 import { countMicrobenchmarks } from './count-microbenchmarks.ts';
-import type { Plan } from './plan.ts';
-import { runPlan } from './run-plan.ts';
-import { createTerminalDisplay, type TerminalOptions } from './terminal-display.ts';
+import type { Plan } from '../harness/run/plan/plan.ts';
+import { runPlan } from '../harness/run/plan/run-plan.ts';
+import { createTerminalDisplay, type TerminalOptions } from '../harness/run/display/terminal-display.ts';
 
 /** A plan as the flags of a command describe it. */
 export interface CommandPlan extends Omit<Plan, 'countInstructions' | 'measureObserverCost'>, TerminalOptions {

@@ -4,7 +4,7 @@ import { basename, resolve } from 'node:path';
 import { REPORTERS } from '../harness/report/formats/registry.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import { type Invocation, type OptionSpec, UsageError } from './command.ts';
-import { isPrinted, type Report } from './make-report.ts';
+import { isPrinted, type Report } from '../harness/run/display/make-report.ts';
 
 const FORMATS = REPORTERS.map(({ name, makes, defaultFile = 'printed' }) => `${name} (${makes}, ${defaultFile})`);
 

@@ -13,7 +13,7 @@ import { findRun } from '../../harness/result/storage/find.ts';
 import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
-import { isPrinted, makeReport, prepareFiles, type Report } from '../make-report.ts';
+import { isPrinted, makeReport, prepareFiles, type Report } from '../../harness/run/display/make-report.ts';
 import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 
 export const report: CommandDefinition = {

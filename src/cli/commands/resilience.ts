@@ -5,7 +5,7 @@ import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { type CommandDefinition, grouped, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
-import { prepareFiles } from '../make-report.ts';
+import { prepareFiles } from '../../harness/run/display/make-report.ts';
 import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 
 const MAX_RATE = 2_000;

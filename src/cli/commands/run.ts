@@ -128,8 +128,8 @@ Examples:
       const other = ['agents', 'on', 'reporter', 'requests', 'ui'].find((name) => invocation.options[name] !== undefined);
       if (other !== undefined) throw new UsageError(`--once runs on this machine and measures nothing: leave out --${other}`);
       const [{ tryOnce }, { createTerminalDisplay }] = await Promise.all([
-        import('../once.ts'),
-        import('../terminal-display.ts'),
+        import('../../harness/run/plan/try-once.ts'),
+        import('../../harness/run/display/terminal-display.ts'),
       ]);
       return tryOnce(scenarios, seed, createTerminalDisplay());
     }

@@ -1,6 +1,6 @@
 // Flags for traces.
 
-import { DEFAULT_SAMPLE, resolveTraceOptions } from '../trace-settings.ts';
+import { DEFAULT_SAMPLE, resolveTraceOptions } from '../../harness/run/plan/trace-settings.ts';
 import type { TraceOptions } from '../../harness/run/run-traces.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
 import { type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';

@@ -7,15 +7,15 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { known } from '../runtime/assert.ts';
-import { didYouMean } from '../runtime/did-you-mean.ts';
-import type { Duration } from '../runtime/duration.ts';
-import { entryPoint } from '../runtime/entry-point.ts';
-import { EXIT } from '../runtime/exit-code.ts';
-import { readRun } from '../harness/result/storage/files.ts';
-import type { Run, ScenarioResult } from '../harness/result/schema.ts';
-import { startChildRun } from '../harness/run/child-run.ts';
-import type { Scenario, System } from '../harness/scenario/scenario.ts';
+import { known } from '../../../runtime/assert.ts';
+import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import type { Duration } from '../../../runtime/duration.ts';
+import { entryPoint } from '../../../runtime/entry-point.ts';
+import { EXIT } from '../../../runtime/exit-code.ts';
+import { readRun } from '../../result/storage/files.ts';
+import type { Run, ScenarioResult } from '../../result/schema.ts';
+import { startChildRun } from '../child-run.ts';
+import type { Scenario, System } from '../../scenario/scenario.ts';
 import { RESULT_COPY, type RunOrder } from './run-order.ts';
 
 export type { Run, ScenarioResult };

@@ -1,8 +1,8 @@
 // The interface through which a run shows its progress, its summary and its messages.
 
-import type { Run } from '../harness/result/schema.ts';
-import type { ScenarioProgress } from '../harness/run/measurement.ts';
-import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import type { Run } from '../../result/schema.ts';
+import type { ScenarioProgress } from '../measurement.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Report, ResultPaths } from './make-report.ts';
 
 export type OutputStream = 'stdout' | 'stderr';

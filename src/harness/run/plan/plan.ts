@@ -1,11 +1,11 @@
 // Describes all that one run measures, and where its results go.
 
-import type { AgentsSource } from '../harness/load/generators/agents/agents.ts';
-import type { ListenAddress } from '../harness/observe/metrics/metrics-server.ts';
-import type { Microbenchmark, ObserverCost } from '../harness/result/schema.ts';
-import type { TraceOptions } from '../harness/run/run-traces.ts';
-import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import type { Report } from './make-report.ts';
+import type { AgentsSource } from '../../load/generators/agents/agents.ts';
+import type { ListenAddress } from '../../observe/metrics/metrics-server.ts';
+import type { Microbenchmark, ObserverCost } from '../../result/schema.ts';
+import type { TraceOptions } from '../run-traces.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { Report } from '../display/make-report.ts';
 
 /** The run passes this to each part of a plan that its caller provides. */
 export interface PartContext {

@@ -1,7 +1,7 @@
 // The input that `run()` sends to its child process, and the file in which the child returns the result.
 
-import type { Duration } from '../runtime/duration.ts';
-import type { Scenario, System } from '../harness/scenario/scenario.ts';
+import type { Duration } from '../../../runtime/duration.ts';
+import type { Scenario, System } from '../../scenario/scenario.ts';
 
 export interface RunOrder {
   /** The scenario to run. A string is a path, or the name of a scenario that comes with Windtunnel. */

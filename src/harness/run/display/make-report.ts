@@ -2,13 +2,13 @@
 
 import { lstat, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { errorMessage } from '../runtime/error-message.ts';
-import { ExpectedError } from '../runtime/exit-code.ts';
-import { wantsColour, widthOf } from '../runtime/terminal.ts';
-import type { ReportContext, Reporter } from '../harness/report/formats/reporter.ts';
-import type { Run } from '../harness/result/schema.ts';
-import { ResultError } from '../harness/result/storage/error.ts';
-import { writeWhole } from '../harness/result/storage/whole-file.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { wantsColour, widthOf } from '../../../runtime/terminal.ts';
+import type { ReportContext, Reporter } from '../../report/formats/reporter.ts';
+import type { Run } from '../../result/schema.ts';
+import { ResultError } from '../../result/storage/error.ts';
+import { writeWhole } from '../../result/storage/whole-file.ts';
 
 export interface Report {
   readonly reporter: Reporter;

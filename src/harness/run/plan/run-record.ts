@@ -4,13 +4,13 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Clock } from '../runtime/clock.ts';
-import type { Warn } from '../telemetry/otel-variables.ts';
-import { exitOf } from '../harness/report/text/verdict/exit.ts';
-import { html } from '../harness/report/formats/html.ts';
-import { captureEnvironment } from '../harness/result/environment.ts';
-import { createResultFolder, resultId, RUN_FILE, writeRun } from '../harness/result/storage/files.ts';
-import { layOut } from '../harness/result/storage/layout.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { Warn } from '../../../telemetry/otel-variables.ts';
+import { exitOf } from '../../report/text/verdict/exit.ts';
+import { html } from '../../report/formats/html.ts';
+import { captureEnvironment } from '../../result/environment.ts';
+import { createResultFolder, resultId, RUN_FILE, writeRun } from '../../result/storage/files.ts';
+import { layOut } from '../../result/storage/layout.ts';
 import {
   type Microbenchmark,
   type ObserverCost,
@@ -18,11 +18,11 @@ import {
   runSchema,
   SCHEMA_VERSION,
   type ScenarioResult,
-} from '../harness/result/schema.ts';
-import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/storage/secrets.ts';
-import { decide } from '../harness/verdict/decide.ts';
-import { attemptWrite } from './attempt-write.ts';
-import { makeReport } from './make-report.ts';
+} from '../../result/schema.ts';
+import { commandWithoutSecrets, runWithoutSecrets } from '../../result/storage/secrets.ts';
+import { decide } from '../../verdict/decide.ts';
+import { attemptWrite } from '../display/attempt-write.ts';
+import { makeReport } from '../display/make-report.ts';
 
 /** Tells which of the result's files were written successfully. */
 export interface Saved {

@@ -1,23 +1,16 @@
 // Connects a run to external tools: the receiver of --push-metrics, or `windtunnel stack` if it runs.
 
-import type { TargetName } from '../harness/observe/metrics/record.ts';
-import type { Scrape } from '../harness/observe/metrics/scraper.ts';
-import type { TraceOptions } from '../harness/run/run-traces.ts';
-import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import { type Link, liveLink, runLinks } from '../harness/observe/stack/links.ts';
-import { MetricsPush } from '../harness/observe/stack/metrics-push.ts';
-import type { MetricsReceiver } from '../harness/observe/stack/metrics-receiver.ts';
-import {
-  addressOf,
-  type Answering,
-  answering,
-  readStackNote,
-  type Stack,
-  stackNotePath,
-} from '../harness/observe/stack/stack.ts';
-import { factsOf } from '../harness/systems/registry.ts';
-import { errorMessage } from '../runtime/error-message.ts';
-import { warnOnStandardError } from '../telemetry/otel-variables.ts';
+import type { TargetName } from '../../observe/metrics/record.ts';
+import type { Scrape } from '../../observe/metrics/scraper.ts';
+import type { TraceOptions } from '../run-traces.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { type Link, liveLink, runLinks } from '../../observe/stack/links.ts';
+import { MetricsPush } from '../../observe/stack/metrics-push.ts';
+import type { MetricsReceiver } from '../../observe/stack/metrics-receiver.ts';
+import { addressOf, type Answering, answering, readStackNote, type Stack, stackNotePath } from '../../observe/stack/stack.ts';
+import { factsOf } from '../../systems/registry.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { warnOnStandardError } from '../../../telemetry/otel-variables.ts';
 import { DEFAULT_SAMPLE } from './trace-settings.ts';
 
 /** The tools that a run may send data to. Their availability has not been checked yet. */
@@ -72,7 +65,7 @@ export class OutsideTools {
     const running = stack && answers?.prometheus === true ? { stack, answers } : undefined;
     if (pushTo === undefined && running === undefined) return new OutsideTools(undefined, undefined, false);
     // Import on demand, because OpenTelemetry's exporter is slow to load.
-    const { findMetricsReceiver } = await import('../harness/observe/stack/metrics-receiver.ts');
+    const { findMetricsReceiver } = await import('../../observe/stack/metrics-receiver.ts');
     if (pushTo !== undefined) return new OutsideTools(running, await findMetricsReceiver(pushTo), false);
     const receiver = await findMetricsReceiver(addressOf(stack as Stack, 'prometheus')).catch(warnOf);
     return new OutsideTools(running, receiver, receiver !== undefined);

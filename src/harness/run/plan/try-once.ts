@@ -1,12 +1,12 @@
 // `windtunnel run --once`: runs one iteration of each load, to debug a flow before a load test.
 
-import { runOnce } from '../harness/run/once.ts';
-import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import { systemClock } from '../runtime/clock.ts';
-import { EXIT } from '../runtime/exit-code.ts';
-import { enterNamespaces } from '../harness/run/process/enter-namespaces.ts';
-import { catchInterrupts } from '../harness/run/process/interrupt.ts';
-import type { RunDisplay } from './display.ts';
+import { runOnce } from '../once.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { EXIT } from '../../../runtime/exit-code.ts';
+import { enterNamespaces } from '../process/enter-namespaces.ts';
+import { catchInterrupts } from '../process/interrupt.ts';
+import type { RunDisplay } from '../display/display.ts';
 
 /** Resolves with the exit code. */
 export async function tryOnce(

@@ -1,12 +1,12 @@
 // Prints a run on standard output and standard error. The command line and the child process of `run()` print the same text.
 
-import { systemClock } from '../runtime/clock.ts';
-import { wantsColour } from '../runtime/terminal.ts';
-import { warnOnStandardError } from '../telemetry/otel-variables.ts';
-import { screen } from '../harness/report/formats/screen.ts';
-import { text } from '../harness/report/formats/text.ts';
-import { createProgress } from '../harness/report/text/progress.ts';
-import type { Phase } from '../harness/result/schema.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { wantsColour } from '../../../runtime/terminal.ts';
+import { warnOnStandardError } from '../../../telemetry/otel-variables.ts';
+import { screen } from '../../report/formats/screen.ts';
+import { text } from '../../report/formats/text.ts';
+import { createProgress } from '../../report/text/progress.ts';
+import type { Phase } from '../../result/schema.ts';
 import type { ProgressDisplay, RunDisplay } from './display.ts';
 import { makeReport } from './make-report.ts';
 

@@ -1,9 +1,9 @@
 // Decides how a run traces, from the user's choices and OpenTelemetry's environment variables.
 
-import { OtelVariables, otlpSettingsOf, sampledShareOf, type Warn } from '../telemetry/otel-variables.ts';
-import { HARNESS_SERVICE, resourceFrom } from '../telemetry/resource.ts';
-import type { TraceDestination } from '../telemetry/trace-destination.ts';
-import type { TraceOptions } from '../harness/run/run-traces.ts';
+import { OtelVariables, otlpSettingsOf, sampledShareOf, type Warn } from '../../../telemetry/otel-variables.ts';
+import { HARNESS_SERVICE, resourceFrom } from '../../../telemetry/resource.ts';
+import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
+import type { TraceOptions } from '../run-traces.ts';
 
 export const DEFAULT_SAMPLE = 0.01;
 

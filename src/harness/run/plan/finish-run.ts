@@ -1,18 +1,18 @@
 // Ends a measured run: saves its files, shows its summary and decides its exit code.
 
-import { systemClock } from '../runtime/clock.ts';
-import { errorMessage } from '../runtime/error-message.ts';
-import { EXIT } from '../runtime/exit-code.ts';
-import { shortPath } from '../runtime/folders.ts';
-import { formatCount } from '../runtime/numbers.ts';
-import { withTimeout } from '../runtime/wait.ts';
-import type { RequestLog } from '../harness/load/statistics/request-log.ts';
-import { screen } from '../harness/report/formats/screen.ts';
-import { text } from '../harness/report/formats/text.ts';
-import type { Run } from '../harness/result/schema.ts';
-import { attemptWrite } from './attempt-write.ts';
-import type { RunDisplay } from './display.ts';
-import { isPrinted, makeReport, type Report, type ResultPaths } from './make-report.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { EXIT } from '../../../runtime/exit-code.ts';
+import { shortPath } from '../../../runtime/folders.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
+import type { RequestLog } from '../../load/statistics/request-log.ts';
+import { screen } from '../../report/formats/screen.ts';
+import { text } from '../../report/formats/text.ts';
+import type { Run } from '../../result/schema.ts';
+import { attemptWrite } from '../display/attempt-write.ts';
+import type { RunDisplay } from '../display/display.ts';
+import { isPrinted, makeReport, type Report, type ResultPaths } from '../display/make-report.ts';
 import type { OutsideTools } from './outside-tools.ts';
 import type { RunRecord } from './run-record.ts';
 

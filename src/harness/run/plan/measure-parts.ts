@@ -1,8 +1,8 @@
 // Measures the parts of a plan: microbenchmarks, the cost of tracing, and scenarios.
 
-import { systemClock } from '../runtime/clock.ts';
-import { OwnTime } from '../harness/benchmarks/micro/own-time.ts';
-import { MachineSpeed } from '../harness/benchmarks/micro/yardstick.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { OwnTime } from '../../benchmarks/micro/own-time.ts';
+import { MachineSpeed } from '../../benchmarks/micro/yardstick.ts';
 import { measureMicrobenchmarks } from './measure-microbenchmarks.ts';
 import { measureScenario, type Surroundings } from './measure-scenario.ts';
 import type { Plan } from './plan.ts';

@@ -1,18 +1,18 @@
 // Carries out a whole run: enters its namespaces, opens what it needs, handles interrupts, measures and saves.
 
 import { basename } from 'node:path';
-import { systemClock } from '../runtime/clock.ts';
-import { shortPath } from '../runtime/folders.ts';
-import { RequestLog } from '../harness/load/statistics/request-log.ts';
-import { serveMetrics } from '../harness/observe/metrics/metrics-server.ts';
-import { LiveUi } from '../harness/run/display/live-ui.ts';
-import { enterNamespaces } from '../harness/run/process/enter-namespaces.ts';
-import { catchInterrupts } from '../harness/run/process/interrupt.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { shortPath } from '../../../runtime/folders.ts';
+import { RequestLog } from '../../load/statistics/request-log.ts';
+import { serveMetrics } from '../../observe/metrics/metrics-server.ts';
+import { LiveUi } from '../display/live-ui.ts';
+import { enterNamespaces } from '../process/enter-namespaces.ts';
+import { catchInterrupts } from '../process/interrupt.ts';
 import { checkPlan, readyForTraces } from './check-plan.ts';
-import type { RunDisplay } from './display.ts';
+import type { RunDisplay } from '../display/display.ts';
 import { finishRun } from './finish-run.ts';
-import { addJobSummary } from './job-summary.ts';
-import { prepareFiles } from './make-report.ts';
+import { addJobSummary } from '../display/job-summary.ts';
+import { prepareFiles } from '../display/make-report.ts';
 import { measureParts } from './measure-parts.ts';
 import { OutsideTools, wantedTools } from './outside-tools.ts';
 import type { Plan } from './plan.ts';

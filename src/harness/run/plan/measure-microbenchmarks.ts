@@ -1,13 +1,13 @@
 // Times the microbenchmarks of the project in the working directory, and shows their progress.
 
-import { ExpectedError } from '../runtime/exit-code.ts';
-import { hideSecrets } from '../runtime/secrets.ts';
-import { whereBenchmarksAre } from '../harness/benchmarks/micro/discover.ts';
-import { measureProject } from '../harness/benchmarks/micro/project.ts';
-import type { MicroOptions } from '../harness/benchmarks/micro/runner.ts';
-import type { Microbenchmark } from '../harness/result/schema.ts';
-import type { LiveUi } from '../harness/run/display/live-ui.ts';
-import type { ProgressDisplay } from './display.ts';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { whereBenchmarksAre } from '../../benchmarks/micro/discover.ts';
+import { measureProject } from '../../benchmarks/micro/project.ts';
+import type { MicroOptions } from '../../benchmarks/micro/runner.ts';
+import type { Microbenchmark } from '../../result/schema.ts';
+import type { LiveUi } from '../display/live-ui.ts';
+import type { ProgressDisplay } from '../display/display.ts';
 import type { MicroPlan } from './plan.ts';
 
 interface MicroListeners {

@@ -1,25 +1,25 @@
 // The child process of `run()`.
 
-import '../runtime/node-22.ts';
+import '../../../runtime/node-22.ts';
 import { join } from 'node:path';
-import { known } from '../runtime/assert.ts';
-import { parseDuration } from '../runtime/duration.ts';
-import { errorMessage } from '../runtime/error-message.ts';
-import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
-import { freshSeed } from '../runtime/random.ts';
-import { ScenarioError } from '../harness/options/options.ts';
-import { json } from '../harness/report/formats/json.ts';
-import { receiveOrder } from '../harness/run/serve-order.ts';
-import { acceptScenario, loadScenarios } from '../harness/scenario/discover.ts';
-import { withOverrides } from '../harness/scenario/validate.ts';
-import { packageFolder } from '../runtime/folders.ts';
-import { traceDestinationOf } from '../telemetry/trace-destination.ts';
-import { runPlan } from './run-plan.ts';
-import { createTerminalDisplay } from './terminal-display.ts';
-import { resolveTraceOptions } from './trace-settings.ts';
-import { allowRestart } from '../harness/run/process/restart.ts';
+import { known } from '../../../runtime/assert.ts';
+import { parseDuration } from '../../../runtime/duration.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { EXIT, ExpectedError } from '../../../runtime/exit-code.ts';
+import { freshSeed } from '../../../runtime/random.ts';
+import { ScenarioError } from '../../options/options.ts';
+import { json } from '../../report/formats/json.ts';
+import { receiveOrder } from '../serve-order.ts';
+import { acceptScenario, loadScenarios } from '../../scenario/discover.ts';
+import { withOverrides } from '../../scenario/validate.ts';
+import { packageFolder } from '../../../runtime/folders.ts';
+import { traceDestinationOf } from '../../../telemetry/trace-destination.ts';
+import { runPlan } from '../plan/run-plan.ts';
+import { createTerminalDisplay } from '../display/terminal-display.ts';
+import { resolveTraceOptions } from '../plan/trace-settings.ts';
+import { allowRestart } from '../process/restart.ts';
 import { RESULT_COPY, type RunOrder } from './run-order.ts';
-import { guardTerminal } from '../runtime/terminal-guard.ts';
+import { guardTerminal } from '../../../runtime/terminal-guard.ts';
 
 guardTerminal();
 allowRestart();

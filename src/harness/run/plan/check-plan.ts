@@ -1,11 +1,11 @@
 // Checks a plan before anything starts, and fits its scenarios to this machine.
 
-import { checkDestination } from '../telemetry/destination-check.ts';
-import { findJaegerPage } from '../telemetry/jaeger-page.ts';
-import { fileLimitProblems, fitToFileLimit } from '../harness/load/generators/file-limit.ts';
-import { ScenarioError } from '../harness/options/options.ts';
-import { codeProblems } from '../harness/run/error-codes.ts';
-import type { TraceOptions } from '../harness/run/run-traces.ts';
+import { checkDestination } from '../../../telemetry/destination-check.ts';
+import { findJaegerPage } from '../../../telemetry/jaeger-page.ts';
+import { fileLimitProblems, fitToFileLimit } from '../../load/generators/file-limit.ts';
+import { ScenarioError } from '../../options/options.ts';
+import { codeProblems } from '../error-codes.ts';
+import type { TraceOptions } from '../run-traces.ts';
 import type { Plan } from './plan.ts';
 
 export interface CheckedPlan {

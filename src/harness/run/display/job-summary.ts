@@ -1,9 +1,9 @@
 // On GitHub Actions, a run adds its summary to the page of the job.
 
 import { appendFile } from 'node:fs/promises';
-import { markdown } from '../harness/report/formats/markdown.ts';
-import type { Run } from '../harness/result/schema.ts';
-import type { Warn } from '../telemetry/otel-variables.ts';
+import { markdown } from '../../report/formats/markdown.ts';
+import type { Run } from '../../result/schema.ts';
+import type { Warn } from '../../../telemetry/otel-variables.ts';
 import { attemptWrite } from './attempt-write.ts';
 
 /** Appends the job summary. An error is printed but does not fail the run, because the user did not request this report. */

@@ -1,18 +1,18 @@
 // Runs one scenario of a plan, and passes its progress to the record, the display and the outside tools.
 
-import { systemClock } from '../runtime/clock.ts';
-import { errorMessage } from '../runtime/error-message.ts';
-import type { AgentsOptions } from '../harness/load/generators/agents/agents.ts';
-import type { RequestLog } from '../harness/load/statistics/request-log.ts';
-import type { MetricsServer } from '../harness/observe/metrics/metrics-server.ts';
-import type { ScenarioResult } from '../harness/result/schema.ts';
-import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import type { LiveUi } from '../harness/run/display/live-ui.ts';
-import { canaryEnvironment } from '../harness/run/process/canaries.ts';
-import { CompilerPause } from '../harness/run/process/compiler-pause.ts';
-import { runScenario } from '../harness/run/run.ts';
-import { failedResult } from '../harness/run/scenario-result.ts';
-import type { ProgressDisplay } from './display.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { AgentsOptions } from '../../load/generators/agents/agents.ts';
+import type { RequestLog } from '../../load/statistics/request-log.ts';
+import type { MetricsServer } from '../../observe/metrics/metrics-server.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { LiveUi } from '../display/live-ui.ts';
+import { canaryEnvironment } from '../process/canaries.ts';
+import { CompilerPause } from '../process/compiler-pause.ts';
+import { runScenario } from '../run.ts';
+import { failedResult } from '../scenario-result.ts';
+import type { ProgressDisplay } from '../display/display.ts';
 import type { OutsideTools } from './outside-tools.ts';
 import type { Plan } from './plan.ts';
 import type { RunRecord } from './run-record.ts';
