@@ -2,7 +2,7 @@
 // threads, for several milliseconds at a time. On a small machine those threads keep the generator or the server from a core, which
 // raises the p99. A generator that is mostly idle is fast enough with the middle tier, Maglev.
 //
-// V8's flags apply to the whole process. So only the command line uses this, where the process runs no system under test.
+// V8's flags apply to the whole process. So only `runPlan` uses this, where the process runs no system under test.
 
 import { setFlagsFromString } from 'node:v8';
 import { runsUserCode, type ValidScenario } from '../../scenario/valid-scenario.ts';
