@@ -28,33 +28,59 @@ export interface OptionSpec {
   readonly group?: string;
 }
 
-/** A command's options by long name, in the order of the help text. */
+/**
+ * A command's options by long name, in the order of the help text. Declare options with `satisfies OptionSpecs`, because an
+ * annotation would erase their names.
+ */
 export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 
 /**
  * Moves the options of these groups to the front, in this order. The help text and the reference show groups
  * in the order of their first options.
  */
-export function groupsFirst(groups: readonly string[], options: OptionSpecs): OptionSpecs {
+export function groupsFirst<Specs extends OptionSpecs>(groups: readonly string[], options: Specs): Specs {
   const rank = ([, { group = 'Options' }]: [string, OptionSpec]): number =>
     groups.includes(group) ? groups.indexOf(group) : groups.length;
-  return Object.fromEntries(Object.entries(options).toSorted((a, b) => rank(a) - rank(b)));
+  return Object.fromEntries(Object.entries(options).toSorted((a, b) => rank(a) - rank(b))) as Specs;
 }
 
 /** Puts options under one heading of the help text. */
-export function grouped(group: string, options: OptionSpecs): OptionSpecs {
-  return Object.fromEntries(Object.entries(options).map(([name, spec]) => [name, { ...spec, group }]));
+export function grouped<Specs extends OptionSpecs>(group: string, options: Specs): Specs {
+  return Object.fromEntries(Object.entries(options).map(([name, spec]) => [name, { ...spec, group }])) as OptionSpecs as Specs;
 }
 
-export interface Invocation {
-  readonly options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
+/** Stands for an option with one value, in the type of a function that reads the option but does not declare it. */
+export type TextSpec = OptionSpec & { readonly placeholder: string };
+
+type AnyValue = string | true | readonly string[];
+
+/** The value of an option that was given. If the declaration is only known as an `OptionSpec`, it may be of any kind. */
+type OptionValue<Spec> = Spec extends { readonly multiple: true }
+  ? readonly string[]
+  : Spec extends { readonly placeholder: string }
+    ? string
+    : 'placeholder' extends keyof Spec
+      ? AnyValue
+      : true;
+
+/** Names of the options whose values have the type `Value`. By default, names of all options. */
+export type OptionName<Specs, Value = AnyValue> = string &
+  { [Name in keyof Specs]: OptionValue<Specs[Name]> extends Value ? Name : never }[keyof Specs];
+
+/**
+ * The parsed arguments of a command that declares `Specs`. A function that reads a group of options takes an
+ * `Invocation<typeof GROUP>`, so that only commands that declare the whole group can call it.
+ */
+export interface Invocation<Specs extends OptionSpecs> {
+  /** An option that was not given is undefined. */
+  readonly options: { readonly [Name in keyof Specs]: OptionValue<Specs[Name]> | undefined };
   readonly positionals: readonly string[];
   /** The options in the order in which they were typed. */
   readonly typed?: readonly TypedOption[];
 }
 
-interface TypedOption {
-  readonly name: string;
+interface TypedOption<Name extends string = string> {
+  readonly name: Name;
   /** The name as it was typed: '-d' or '--data'. */
   readonly rawName: string;
   readonly value: string | undefined;
@@ -71,16 +97,16 @@ export interface Synopsis {
 }
 
 /** The definition that each command's file exports. */
-export interface CommandDefinition {
-  readonly options: OptionSpecs;
+export interface CommandDefinition<Specs extends OptionSpecs> {
+  readonly options: Specs;
   /** Maps option names of other tools to Windtunnel's, for hints in errors: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
   /** Text that the help shows below the options. */
   readonly notes?: string;
-  run(invocation: Invocation): Promise<number>;
+  run(invocation: Invocation<Specs>): Promise<number>;
 }
 
-export type Command = Synopsis & CommandDefinition;
+export type Command = Synopsis & CommandDefinition<OptionSpecs>;
 
 /** The command line is wrong. Exit code 1. */
 export class UsageError extends ExpectedError {
@@ -91,7 +117,10 @@ export class UsageError extends ExpectedError {
  * Parses a command's arguments.
  * @throws UsageError that names the wrong flag and, if possible, suggests the right flag
  */
-export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, argv: readonly string[]): Invocation {
+export function parseInvocation<Specs extends OptionSpecs>(
+  command: Pick<CommandDefinition<Specs>, 'options' | 'elsewhere'> & Partial<Synopsis>,
+  argv: readonly string[],
+): Invocation<Specs> {
   const accepted = withAliases(command.options);
   const options = Object.fromEntries(
     Object.entries(accepted).map(([name, { placeholder, short, multiple = false }]) => [
@@ -138,11 +167,11 @@ function currentName(options: OptionSpecs, nameOrAlias: string): string {
 /**
  * Collects the values by option name. A repeatable option gets all of its values, in order. Any other option gets its last value.
  */
-function collectValues(options: OptionSpecs, typed: readonly TypedOption[]): Invocation['options'] {
-  const values: Record<string, string | boolean | readonly string[]> = {};
+function collectValues<Specs extends OptionSpecs>(options: Specs, typed: readonly TypedOption[]): Invocation<Specs>['options'] {
+  const values: Record<string, AnyValue> = {};
   for (const [name, uses] of Map.groupBy(typed, (option) => option.name))
     values[name] = options[name]?.multiple === true ? uses.map(({ value }) => value ?? '') : (uses.at(-1)?.value ?? true);
-  return values;
+  return values as Invocation<Specs>['options'];
 }
 
 /** Returns the arguments before '--', because those after it are not options. */
@@ -173,19 +202,54 @@ function withValues(options: OptionSpecs, argv: readonly string[]): string[] {
 /**
  * Returns an integer option, or undefined if it is absent. @throws UsageError if it is out of range
  */
-export function wholeNumber(invocation: Invocation, name: string, low: number, high: number): number | undefined {
-  const text = invocation.options[name];
-  if (text === undefined) return undefined;
-  const value = Number(text);
-  if (String(text).trim() === '' || !Number.isSafeInteger(value) || value < low || value > high) {
-    throw new UsageError(`--${name} takes a whole number from ${low} to ${high}, not '${String(text)}'`);
+export function wholeNumber<Specs extends OptionSpecs>(
+  invocation: Invocation<Specs>,
+  name: OptionName<Specs, string>,
+  low: number,
+  high: number,
+): number | undefined {
+  const given = text(invocation, name);
+  if (given === undefined) return undefined;
+  const value = Number(given);
+  if (given.trim() === '' || !Number.isSafeInteger(value) || value < low || value > high) {
+    throw new UsageError(`--${name} takes a whole number from ${low} to ${high}, not '${given}'`);
   }
   return value;
 }
 
-export function text(invocation: Invocation, name: string): string | undefined {
-  const value = invocation.options[name];
-  return typeof value === 'string' ? value : undefined;
+export function text<Specs extends OptionSpecs>(
+  invocation: Invocation<Specs>,
+  name: OptionName<Specs, string>,
+): string | undefined {
+  return invocation.options[name] as string | undefined;
+}
+
+/** Returns all values of a repeatable option, in order. */
+export function list<Specs extends OptionSpecs>(
+  invocation: Invocation<Specs>,
+  name: OptionName<Specs, readonly string[]>,
+): readonly string[] {
+  return (invocation.options[name] ?? []) as readonly string[];
+}
+
+/** Returns the first of `names` that was given. */
+export function firstGiven<Specs extends OptionSpecs>(
+  invocation: Invocation<Specs>,
+  names: readonly OptionName<Specs>[],
+): string | undefined {
+  return names.find((name) => invocation.options[name] !== undefined);
+}
+
+/** Returns each use of these options, in the order in which they were typed. */
+export function findUses<Specs extends OptionSpecs, Name extends OptionName<Specs>>(
+  { typed = [] }: Invocation<Specs>,
+  names: readonly Name[],
+): TypedOption<Name>[] {
+  return typed.filter((option): option is TypedOption<Name> => names.some((name) => name === option.name));
+}
+
+export function optionNames<Specs extends OptionSpecs>(options: Specs): OptionName<Specs>[] {
+  return Object.keys(options);
 }
 
 /** Reads a file that an option names. @throws UsageError */
@@ -195,7 +259,7 @@ export function readNamedFile(path: string): Promise<string> {
   });
 }
 
-export function flag(invocation: Invocation, name: string): boolean {
+export function flag<Specs extends OptionSpecs>(invocation: Invocation<Specs>, name: OptionName<Specs, true>): boolean {
   return invocation.options[name] === true;
 }
 
@@ -203,7 +267,12 @@ export function flag(invocation: Invocation, name: string): boolean {
  * Returns the option's value, or `otherwise` if it is absent.
  * @throws UsageError unless the value is one of `choices`
  */
-export function choice<T extends string>(invocation: Invocation, name: string, choices: readonly T[], otherwise: T): T {
+export function choice<Specs extends OptionSpecs, T extends string>(
+  invocation: Invocation<Specs>,
+  name: OptionName<Specs, string>,
+  choices: readonly T[],
+  otherwise: T,
+): T {
   const value = text(invocation, name);
   if (value === undefined) return otherwise;
   const found = choices.find((known) => known === value);

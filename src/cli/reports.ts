@@ -3,22 +3,22 @@
 import { basename, resolve } from 'node:path';
 import { REPORTERS } from '../harness/report/formats/registry.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
-import { type Invocation, type OptionSpec, UsageError } from './command.ts';
+import { type Invocation, list, type OptionSpec, UsageError } from './command.ts';
 import { isPrinted, type Report } from '../harness/run/display/make-report.ts';
 
 const FORMATS = REPORTERS.map(({ name, makes, defaultFile = 'printed' }) => `${name} (${makes}, ${defaultFile})`);
 
-export const REPORTER_OPTION: OptionSpec = {
+export const REPORTER_OPTION = {
   multiple: true,
   placeholder: 'NAME[=FILE]',
   description: `make a report: ${FORMATS.join(', ')}; without FILE, files lie beside the result; FILE - prints; may be repeated`,
-};
+} satisfies OptionSpec;
 
 /** @throws UsageError */
-export function reportsOf(invocation: Invocation): Report[] {
+export function reportsOf(invocation: Invocation<{ reporter: typeof REPORTER_OPTION }>): Report[] {
   const names = REPORTERS.map(({ name }) => name);
   const places = new Set<string>();
-  return ((invocation.options['reporter'] ?? []) as readonly string[]).map((word) => {
+  return list(invocation, 'reporter').map((word) => {
     const [name = '', file] = word.split(/=(.*)/s);
     const reporter = REPORTERS.find((each) => each.name === name);
     if (reporter === undefined)

@@ -8,56 +8,21 @@ import { metricNameOf } from '../harness/result/metric-names.ts';
 import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
-import { flag, grouped, type Invocation, type OptionSpecs, text, UsageError, wholeNumber } from './command.ts';
+import { firstGiven, flag, grouped, type Invocation, list, type OptionSpecs, text, UsageError, wholeNumber } from './command.ts';
+import type { CONNECTION_OPTIONS } from './options/connection-options.ts';
 import { manifestsOf } from './options/kubernetes-options.ts';
-import { DEFAULT_DURATION, DEFAULT_RATE, DEFAULT_VUS, durationOf, loadOf } from './options/load-options.ts';
+import { DEFAULT_TIMEOUT, durationOf, LOAD_SHAPE_OPTIONS, loadOf } from './options/load-options.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
 import { metricsUrlsOf, CPU_PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from './init/scenario-file.ts';
 import { type PlainScenario, scenarioSource } from './init/scenario-source.ts';
 
-const DEFAULT_TIMEOUT = '10s';
-
 /** The everyday flags come first in the help text. */
 export const REQUEST_GROUPS = ['Request', 'Load', 'Result', 'Connection', 'Metrics and profiles', 'Traces'];
 
-export const LOAD_OPTIONS: OptionSpecs = {
+export const LOAD_OPTIONS = {
+  ...LOAD_SHAPE_OPTIONS,
   ...grouped('Load', {
-    rate: {
-      placeholder: 'N[/s|/min]',
-      description: "start N requests a second, however long responses take: '200', '1k', '100/min'",
-      defaultText: `${DEFAULT_RATE}, without --vus and --iterations`,
-    },
-    vus: {
-      short: 'c',
-      placeholder: 'N',
-      description: 'N users, who send the next request after the last response; with --rate, the limit on concurrent requests',
-    },
-    duration: {
-      placeholder: 'D',
-      description: "how long the load lasts: '30s', '5m'",
-      defaultText: DEFAULT_DURATION,
-    },
-    stage: {
-      multiple: true,
-      placeholder: 'D:N[/s]',
-      description: "go to N users, or N/s requests, within D: '30s:50', '1m:1k/s'; may be repeated; starts from --vus or --rate",
-    },
-    iterations: {
-      short: 'n',
-      placeholder: 'N',
-      description: `send N requests in all, by ${DEFAULT_VUS} users or --vus`,
-    },
-    timeout: {
-      placeholder: 'D',
-      description: 'a request without a response after D has failed',
-      defaultText: DEFAULT_TIMEOUT,
-    },
-    warmup: {
-      placeholder: 'D',
-      description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
-      defaultText: '2s or less, and longer while response times fall; none with --iterations',
-    },
     threshold: {
       multiple: true,
       placeholder: '[METRIC:]EXPR',
@@ -77,7 +42,7 @@ export const LOAD_OPTIONS: OptionSpecs = {
   ...grouped('Result', {
     write: { placeholder: 'FILE.ts', description: 'also save this load as a scenario, for windtunnel run' },
   }),
-};
+} satisfies OptionSpecs;
 
 /** Maps option names of wrk, hey, vegeta and k6 to Windtunnel's. */
 export const LOAD_OPTIONS_ELSEWHERE: Readonly<Record<string, string>> = {
@@ -108,7 +73,10 @@ export interface Request {
  * Runs the load that the flags describe, and resolves with the exit code of `windtunnel run`.
  * @throws UsageError for a malformed flag, ScenarioError for a scenario that cannot run
  */
-export async function runRequests(request: Request, invocation: Invocation): Promise<number> {
+export async function runRequests(
+  request: Request,
+  invocation: Invocation<typeof LOAD_OPTIONS & typeof CONNECTION_OPTIONS>,
+): Promise<number> {
   const file = text(invocation, 'write');
   const scenario = requestScenario(request, invocation, file);
   const valid = validateScenario(scenario, request.name);
@@ -131,7 +99,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
   // Warn if --connections is given without a flag that sets the load. In autocannon and wrk, --connections sets the load, but
   // here it is only a limit.
   const connections = text(invocation, 'connections');
-  if (connections !== undefined && ['vus', 'rate', 'iterations', 'stage'].every((name) => invocation.options[name] === undefined))
+  if (connections !== undefined && firstGiven(invocation, ['vus', 'rate', 'iterations', 'stage']) === undefined)
     process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
   const { measure } = await import('./measure.ts');
   return measure({ ...options, scenarios: [valid] });
@@ -142,7 +110,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
  * @param file the file to write, which names the scenario
  * @throws UsageError
  */
-export function requestScenario(request: Request, invocation: Invocation, file?: string): PlainScenario {
+export function requestScenario(request: Request, invocation: Invocation<typeof LOAD_OPTIONS>, file?: string): PlainScenario {
   const timeout = durationOf(invocation, 'timeout') ?? DEFAULT_TIMEOUT;
   const { load, how } = loadOf(request.workload, invocation, timeout);
   // No warm-up for --iterations: the load may end at any time, and every request should count.
@@ -168,9 +136,9 @@ const FAILURES: ThresholdInput[] = ['rate<0.01', { threshold: 'rate<1', abortOnF
  * Returns the given thresholds, plus the default thresholds for failures unless the user has given a threshold for failures.
  * @throws UsageError
  */
-function thresholdsOf(invocation: Invocation): Readonly<Record<string, readonly ThresholdInput[]>> {
+function thresholdsOf(invocation: Invocation<typeof LOAD_OPTIONS>): Readonly<Record<string, readonly ThresholdInput[]>> {
   const thresholds: Record<string, ThresholdInput[]> = {};
-  for (const word of (invocation.options['threshold'] ?? []) as readonly string[]) {
+  for (const word of list(invocation, 'threshold')) {
     // Split METRIC:EXPRESSION at the first colon outside braces, because tags contain colons too:
     // response_time{phase:baseline}:p(99)<250.
     const [, named, expression = ''] = /^(?:([^:{]+(?:\{[^}]*\})?):)?(.*)$/.exec(word) ?? [];

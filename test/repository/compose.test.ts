@@ -5,7 +5,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { type CommandDefinition, type Invocation, parseInvocation } from '../../src/cli/command.ts';
+import {
+  type CommandDefinition,
+  type Invocation,
+  type OptionName,
+  type OptionSpecs,
+  parseInvocation,
+} from '../../src/cli/command.ts';
 import { metricsAddressOf } from '../../src/cli/options/metrics-option.ts';
 import { node } from '../../src/cli/commands/node.ts';
 import { run } from '../../src/cli/commands/run.ts';
@@ -49,13 +55,14 @@ function service(name: string): Service {
   return found;
 }
 
-function invocationOf(name: string, command: CommandDefinition): Invocation {
+function invocationOf<Specs extends OptionSpecs>(name: string, command: CommandDefinition<Specs>): Invocation<Specs> {
   const [word, ...args] = service(name).command?.map((each) => withDefaults(each)) ?? [];
   expect({ node, run }[String(word)]).toBe(command);
   return parseInvocation(command, args);
 }
 
-const option = (invocation: Invocation, name: string) => invocation.options[name] as string;
+const option = <Specs extends OptionSpecs>(invocation: Invocation<Specs>, name: OptionName<Specs, string>) =>
+  invocation.options[name] as string;
 const listOption = (invocation: Invocation, name: string) => (invocation.options[name] ?? []) as readonly string[];
 
 /** Returns the published ports of a service by the port inside. */

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { type AccessFiles, readAccess } from '../../reference/rpc/access-files.ts';
-import { type Invocation, type OptionSpec, text, UsageError } from '../command.ts';
+import { type Invocation, type OptionSpec, text, type TextSpec, UsageError } from '../command.ts';
 
 /** File in the data folder in which `cluster up` records the addresses. */
 export const ENDPOINTS_FILE = 'endpoints.json';
@@ -33,7 +33,9 @@ export const ACCESS_OPTIONS = {
 } as const satisfies Record<string, OptionSpec>;
 
 /** Reads ACCESS_OPTIONS and `--data`. @throws UsageError, AccessFileError */
-export async function clusterOf(invocation: Invocation): Promise<ClientAccess & { readonly endpoints: readonly string[] }> {
+export async function clusterOf(
+  invocation: Invocation<typeof ACCESS_OPTIONS & { data: TextSpec }>,
+): Promise<ClientAccess & { readonly endpoints: readonly string[] }> {
   const listed = text(invocation, 'endpoints')?.split(',');
   const malformed = listed?.find((endpoint) => !/^.+:\d+$/.test(endpoint));
   if (malformed !== undefined) throw new UsageError(`--endpoints takes host:port,host:port,..., not '${malformed}'`);

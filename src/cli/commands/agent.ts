@@ -6,29 +6,31 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
-import { type CommandDefinition, flag, readNamedFile, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type OptionSpecs, readNamedFile, text, UsageError } from '../command.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { version } from '../../runtime/version.ts';
 
 const LISTEN = '127.0.0.1:7480';
 
-export const agent: CommandDefinition = {
-  options: {
-    listen: { placeholder: 'HOST:PORT', description: 'address to listen on', defaultText: LISTEN },
-    'token-file': {
-      placeholder: 'FILE',
-      description: 'token that runs must present',
-      defaultText: "this user's local token",
-    },
-    'tls-cert': { placeholder: 'FILE', description: 'certificate (PEM); turns TLS on' },
-    'tls-key': { placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
-    'idle-limit': {
-      placeholder: 'D',
-      description: "exit after this long without a run: '10m'",
-      defaultText: 'never',
-    },
-    insecure: { description: 'listen on any address without TLS; for closed networks' },
+const OPTIONS = {
+  listen: { placeholder: 'HOST:PORT', description: 'address to listen on', defaultText: LISTEN },
+  'token-file': {
+    placeholder: 'FILE',
+    description: 'token that runs must present',
+    defaultText: "this user's local token",
   },
+  'tls-cert': { placeholder: 'FILE', description: 'certificate (PEM); turns TLS on' },
+  'tls-key': { placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
+  'idle-limit': {
+    placeholder: 'D',
+    description: "exit after this long without a run: '10m'",
+    defaultText: 'never',
+  },
+  insecure: { description: 'listen on any address without TLS; for closed networks' },
+} satisfies OptionSpecs;
+
+export const agent: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `A run brings its scenario with it, and the agent executes its code: whoever has the token can run any program here.
 Scenarios find the packages that are installed in the agent's working directory.
 

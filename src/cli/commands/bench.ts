@@ -3,7 +3,17 @@
 import { freshSeed } from '../../runtime/random.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
-import { choice, type CommandDefinition, flag, type Invocation, UsageError, wholeNumber } from '../command.ts';
+import {
+  choice,
+  type CommandDefinition,
+  firstGiven,
+  flag,
+  type Invocation,
+  optionNames,
+  type OptionSpecs,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 import { packageFolder } from '../../runtime/folders.ts';
 import type { CommandPlan } from '../measure.ts';
 import {
@@ -29,29 +39,33 @@ const STANDARD_SCENARIOS = ['steady', 'leader-crash'] as const;
 /** Number of rounds for --observer-cost, which measures the cost of tracing. Six rounds give 96.9 % confidence intervals. */
 const OBSERVER_ROUNDS = 6;
 
-export const bench: CommandDefinition = {
-  options: {
-    preset: {
-      aliases: ['profile'],
-      placeholder: 'NAME',
-      description: 'quick (under two minutes) or full (several)',
-      defaultText: 'quick',
-    },
-    ...SYSTEM_OPTIONS,
-    benchmarks: BENCHMARKS_OPTION,
-    generators: GENERATORS_OPTION,
-    'observer-cost': {
-      description:
-        'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; a round takes over two minutes',
-    },
-    rounds: {
-      placeholder: 'N',
-      description: 'with --observer-cost: number of rounds, 3 to 50',
-      defaultText: String(OBSERVER_ROUNDS),
-    },
-    seed: SEED_OPTION,
-    ...RECORDING_OPTIONS,
+const OPTIONS = {
+  preset: {
+    aliases: ['profile'],
+    placeholder: 'NAME',
+    description: 'quick (under two minutes) or full (several)',
+    defaultText: 'quick',
   },
+  ...SYSTEM_OPTIONS,
+  benchmarks: BENCHMARKS_OPTION,
+  generators: GENERATORS_OPTION,
+  'observer-cost': {
+    description:
+      'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; a round takes over two minutes',
+  },
+  rounds: {
+    placeholder: 'N',
+    description: 'with --observer-cost: number of rounds, 3 to 50',
+    defaultText: String(OBSERVER_ROUNDS),
+  },
+  seed: SEED_OPTION,
+  ...RECORDING_OPTIONS,
+} satisfies OptionSpecs;
+
+type BenchInvocation = Invocation<typeof OPTIONS>;
+
+export const bench: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `The standard scenarios: ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names; the microbenchmarks in this process. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
     if (invocation.positionals.length > 0) {
@@ -85,8 +99,8 @@ async function carryOut(plan: CommandPlan): Promise<number> {
  * Builds the plan for --observer-cost.
  * @throws UsageError for flags that have no effect on that plan
  */
-function observerPlan(invocation: Invocation, observerRounds: number): CommandPlan {
-  const stray = [
+function observerPlan(invocation: BenchInvocation, observerRounds: number): CommandPlan {
+  const stray = firstGiven(invocation, [
     'preset',
     'benchmarks',
     'generators',
@@ -96,8 +110,8 @@ function observerPlan(invocation: Invocation, observerRounds: number): CommandPl
     'read-traces',
     'metrics-port',
     'requests',
-    ...Object.keys(SYSTEM_OPTIONS),
-  ].find((name) => invocation.options[name] !== undefined);
+    ...optionNames(SYSTEM_OPTIONS),
+  ]);
   if (stray !== undefined)
     throw new UsageError(`--${stray} cannot be used with --observer-cost, which runs its own load on local processes`);
   return {

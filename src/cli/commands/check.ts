@@ -21,7 +21,7 @@ import { CONSISTENCIES, CONSISTENCY_NAMES, consistencyNamed } from '../../harnes
 import { STANDARD_INPUT } from '../../harness/history/source.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { CheckedHistory } from '../../harness/result/documents/checked-history.ts';
-import { choice, type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, type Invocation, type OptionSpecs, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { attempt } from '../../runtime/attempt.ts';
@@ -29,37 +29,41 @@ import { attempt } from '../../runtime/attempt.ts';
 const DEFAULT_TIME_LIMIT = '5m';
 const NAMES = Math.max(...HISTORY_MODELS.map((model) => model.length)) + 2;
 
-export const check: CommandDefinition = {
-  options: {
-    model: {
-      short: 'm',
-      placeholder: 'MODEL',
-      description: 'the data type that the operations use; see the models below',
-      defaultText: 'what the file says, or the shape of its values',
-    },
-    'consistency-model': {
-      placeholder: 'NAME',
-      description: `what the history has to satisfy: ${CONSISTENCIES.join(', ')}`,
-      defaultText: 'what the file says, or the strongest',
-    },
-    initial: {
-      placeholder: 'VALUE',
-      description: 'initial value of the object, as JSON',
-      defaultText: 'nothing; 0 where only that fits',
-    },
-    nil: {
-      placeholder: 'absent|unknown',
-      description: 'whether a read that returned nil found no value, or has an unknown result',
-      defaultText: "absent in Windtunnel's format and in transactions, else unknown",
-    },
-    'time-limit': {
-      placeholder: 'D',
-      description: 'give up, with the verdict unknown, after this long for one file',
-      defaultText: DEFAULT_TIME_LIMIT,
-    },
-    json: { description: 'print JSON, one object per file' },
-    html: { placeholder: 'FILE', description: 'draw the violations on one page' },
+const OPTIONS = {
+  model: {
+    short: 'm',
+    placeholder: 'MODEL',
+    description: 'the data type that the operations use; see the models below',
+    defaultText: 'what the file says, or the shape of its values',
   },
+  'consistency-model': {
+    placeholder: 'NAME',
+    description: `what the history has to satisfy: ${CONSISTENCIES.join(', ')}`,
+    defaultText: 'what the file says, or the strongest',
+  },
+  initial: {
+    placeholder: 'VALUE',
+    description: 'initial value of the object, as JSON',
+    defaultText: 'nothing; 0 where only that fits',
+  },
+  nil: {
+    placeholder: 'absent|unknown',
+    description: 'whether a read that returned nil found no value, or has an unknown result',
+    defaultText: "absent in Windtunnel's format and in transactions, else unknown",
+  },
+  'time-limit': {
+    placeholder: 'D',
+    description: 'give up, with the verdict unknown, after this long for one file',
+    defaultText: DEFAULT_TIME_LIMIT,
+  },
+  json: { description: 'print JSON, one object per file' },
+  html: { placeholder: 'FILE', description: 'draw the violations on one page' },
+} satisfies OptionSpecs;
+
+type CheckInvocation = Invocation<typeof OPTIONS>;
+
+export const check: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `HISTORY is a file, a folder such as Jepsen's store/, 'latest' for the newest result, or - for standard input; each may be compressed with gzip. Supported formats are
 Windtunnel's own format (results/*/*/history-*.jsonl), Jepsen's history.edn and its logs, and operations as JSON.
 docs/reference/histories.md describes them, and how to write one.
@@ -102,7 +106,7 @@ function write(path: string, content: string): void {
   }
 }
 
-function optionsOf(invocation: Invocation): AskedOfFile {
+function optionsOf(invocation: CheckInvocation): AskedOfFile {
   const model = choice(invocation, 'model', ['', ...HISTORY_MODELS], '');
   const timeLimitMs = parseDuration(text(invocation, 'time-limit') ?? DEFAULT_TIME_LIMIT);
   if (timeLimitMs <= 0) throw new UsageError('--time-limit must be above 0');

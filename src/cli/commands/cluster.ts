@@ -16,7 +16,7 @@ import type { MemberChange } from '../../reference/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
 import { prepareTls } from '../cluster/cluster-access.ts';
 import { bringBack } from '../cluster/cluster-restart.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, UsageError, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import {
   ACCESS_OPTIONS,
@@ -29,34 +29,38 @@ import {
 const DEFAULT_NODES = 3;
 const DEFAULT_PORT = 7_401;
 
-export const cluster: CommandDefinition = {
-  options: {
-    nodes: {
-      short: 'n',
-      placeholder: 'N',
-      description: 'how many nodes, 1 to 9',
-      defaultText: String(DEFAULT_NODES),
-    },
-    voters: {
-      placeholder: 'N',
-      description: 'how many of them start as voters; the others wait to be added',
-      defaultText: 'all',
-    },
-    data: {
-      short: 'd',
-      placeholder: 'DIR',
-      description: 'where the nodes keep their data',
-      defaultText: DEFAULT_DATA_FOLDER,
-    },
-    port: {
-      short: 'p',
-      placeholder: 'PORT',
-      description: 'gRPC port of the first node; the other nodes and then their HTTP ports follow it',
-      defaultText: String(DEFAULT_PORT),
-    },
-    tls: { description: 'encrypt everything, and require a token from clients' },
-    ...ACCESS_OPTIONS,
+const OPTIONS = {
+  nodes: {
+    short: 'n',
+    placeholder: 'N',
+    description: 'how many nodes, 1 to 9',
+    defaultText: String(DEFAULT_NODES),
   },
+  voters: {
+    placeholder: 'N',
+    description: 'how many of them start as voters; the others wait to be added',
+    defaultText: 'all',
+  },
+  data: {
+    short: 'd',
+    placeholder: 'DIR',
+    description: 'where the nodes keep their data',
+    defaultText: DEFAULT_DATA_FOLDER,
+  },
+  port: {
+    short: 'p',
+    placeholder: 'PORT',
+    description: 'gRPC port of the first node; the other nodes and then their HTTP ports follow it',
+    defaultText: String(DEFAULT_PORT),
+  },
+  tls: { description: 'encrypt everything, and require a token from clients' },
+  ...ACCESS_OPTIONS,
+} satisfies OptionSpecs;
+
+type ClusterInvocation = Invocation<typeof OPTIONS>;
+
+export const cluster: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `'up' starts the cluster. The other actions change a running cluster:
   transfer [NODE]  NODE leads from now on, or whichever node is best prepared: no write waits for an election timeout
   add NODE         NODE gets the data, and does not vote
@@ -85,7 +89,7 @@ Examples:
 /** Time limit for `cluster transfer`, `add`, `promote` and `remove`, which normally take a fraction of a second. */
 const OPERATOR_TIMEOUT_MS = 10_000;
 
-async function transfer(invocation: Invocation, to: string | undefined): Promise<number> {
+async function transfer(invocation: ClusterInvocation, to: string | undefined): Promise<number> {
   const options = { ...(await clusterOf(invocation)), timeoutMs: OPERATOR_TIMEOUT_MS, clock: systemClock };
   const { leader, term } = await transferLeadership(options, to);
   process.stdout.write(`${leader} leads in term ${term}\n`);
@@ -93,7 +97,7 @@ async function transfer(invocation: Invocation, to: string | undefined): Promise
   return to === undefined || to === leader ? EXIT.passed : EXIT.error;
 }
 
-async function change(invocation: Invocation, change: MemberChange): Promise<number> {
+async function change(invocation: ClusterInvocation, change: MemberChange): Promise<number> {
   const options = { ...(await clusterOf(invocation)), timeoutMs: OPERATOR_TIMEOUT_MS, clock: systemClock };
   const { voters, learners } = await changeMembers(options, change);
   const others = learners.length === 0 ? '' : `; without a vote: ${learners.toSorted().join(', ')}`;
@@ -101,7 +105,7 @@ async function change(invocation: Invocation, change: MemberChange): Promise<num
   return EXIT.passed;
 }
 
-async function up(invocation: Invocation): Promise<number> {
+async function up(invocation: ClusterInvocation): Promise<number> {
   const nodes = wholeNumber(invocation, 'nodes', 1, 9) ?? DEFAULT_NODES;
   const voters = wholeNumber(invocation, 'voters', 1, nodes) ?? nodes;
   const firstPort = wholeNumber(invocation, 'port', 1, 65_535 - 2 * nodes + 1) ?? DEFAULT_PORT;

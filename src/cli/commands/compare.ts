@@ -14,31 +14,33 @@ import { renderSideBySide } from '../../harness/report/text/comparison/compariso
 import type { Comparison } from '../../harness/result/documents/comparison.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
 import type { Run } from '../../harness/result/schema.ts';
-import { choice, type CommandDefinition, flag, text, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
-import { asksForResilience, compareMatrices } from '../resilience/compare.ts';
+import { asksForResilience, compareMatrices, RESILIENCE_OPTION } from '../resilience/compare.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 const COMPARISON_PAGE = 'comparison.html';
 const FORMATS = ['text', 'json', 'markdown'] as const;
 
-export const compare: CommandDefinition = {
-  options: {
-    format: {
-      placeholder: 'FORMAT',
-      description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
-      defaultText: 'text',
-    },
-    all: { short: 'a', description: 'list what did not change, too' },
-    html: {
-      placeholder: 'PATH',
-      valueIfMatches: /\.html?$/i,
-      description: 'write an HTML page that overlays the results',
-      defaultText: 'comparison.html beside the results',
-    },
-    resilience: { description: 'compare the matrices of windtunnel resilience; exit code 99 for a new weakness' },
-    results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+const OPTIONS = {
+  format: {
+    placeholder: 'FORMAT',
+    description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
+    defaultText: 'text',
   },
+  all: { short: 'a', description: 'list what did not change, too' },
+  html: {
+    placeholder: 'PATH',
+    valueIfMatches: /\.html?$/i,
+    description: 'write an HTML page that overlays the results',
+    defaultText: 'comparison.html beside the results',
+  },
+  resilience: RESILIENCE_OPTION,
+  results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+} satisfies OptionSpecs;
+
+export const compare: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'. They may also be files of other benchmark runners,
 in the formats of gate --command.
 

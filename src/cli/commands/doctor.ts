@@ -17,7 +17,7 @@ import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
-import { type CommandDefinition, flag } from '../command.ts';
+import { type CommandDefinition, flag, type OptionSpecs } from '../command.ts';
 
 interface Finding {
   readonly what: string;
@@ -26,14 +26,16 @@ interface Finding {
   readonly warning?: string;
 }
 
-export const doctor: CommandDefinition = {
-  options: {
-    json: { description: 'print JSON' },
-    clean: {
-      description:
-        'remove what killed runs and failed builds have left in the temporary folder and the Docker engine, and images of earlier states of this checkout',
-    },
+const OPTIONS = {
+  json: { description: 'print JSON' },
+  clean: {
+    description:
+      'remove what killed runs and failed builds have left in the temporary folder and the Docker engine, and images of earlier states of this checkout',
   },
+} satisfies OptionSpecs;
+
+export const doctor: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   async run(invocation) {
     if (flag(invocation, 'clean')) return clean();
     const findings = await examine();

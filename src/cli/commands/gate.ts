@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { every, systemClock } from '../../runtime/clock.ts';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { FORMATS as RUNNERS } from '../../harness/benchmarks/formats/registry.ts';
 import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/gate/rounds/play-rounds.ts';
 import { writeGate } from '../../harness/gate/gate-files.ts';
@@ -19,111 +18,19 @@ import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.t
 import { renderGate } from '../../harness/report/text/gate/gate-text.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
-import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, list, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder, resultsFolder, shortPath } from '../../runtime/folders.ts';
-import { DEFAULT_GATES, runValidation } from '../gate/gate-validation.ts';
-import { DEFAULT_TURNS } from '../gate/instructions-validation.ts';
+import { FORMATS, GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
+import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
-import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION } from '../options/measure-options.ts';
+import { patternsOf } from '../options/measure-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
-
-const FORMATS = ['text', 'json', 'markdown'] as const;
 
 /** Time between updates of the progress display. */
 const TICK_MS = 1_000;
 
-export const gate: CommandDefinition = {
-  options: {
-    base: { placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
-    head: {
-      placeholder: 'REF',
-      description: 'the commit, branch or tag to judge',
-      defaultText: 'the working tree, uncommitted changes included',
-    },
-    filter: { placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
-    all: { description: 'also measure the benchmarks that use no changed file, and so are not affected' },
-    benchmarks: {
-      ...BENCHMARKS_OPTION,
-      description: `${BENCHMARKS_OPTION.description}; 'off': none`,
-    },
-    suites: {
-      placeholder: 'own|head',
-      description: "whose benchmarks BASE runs; 'head': those of HEAD, also where BASE has none",
-      defaultText: 'own',
-    },
-    'cpu-profile': {
-      aliases: ['profile'],
-      description: 'profile the benchmarks that got slower, and name the functions that take more time',
-    },
-    instructions: {
-      description:
-        'count the instructions of synchronous benchmarks with valgrind instead of timing them: finds 1% on a busy machine',
-    },
-    shard: {
-      placeholder: 'I/N',
-      description: 'measure only the I-th of N parts of the benchmarks and scenarios, split by their names: 2/4',
-      defaultText: 'all',
-    },
-    prepare: {
-      placeholder: 'COMMAND',
-      description: "run in both trees before anything is measured: 'npm run build'",
-      defaultText: 'none',
-    },
-    command: {
-      placeholder: 'COMMAND',
-      multiple: true,
-      description: `run in both trees in turns, and judge the figures that it prints, or writes to {output}: ${RUNNERS.map(({ name }) => name).join(', ')}`,
-      defaultText: 'none',
-    },
-    scenarios: {
-      placeholder: 'NAMES',
-      description: "scenarios to measure on the systems of both: 'steady,leader-crash,closed-loop', paths work too",
-      defaultText: 'none',
-    },
-    window: {
-      placeholder: 'DURATION',
-      description: 'how long the load of a scenario lasts, for each side in each round',
-      defaultText: "the scenario's",
-    },
-    budget: {
-      placeholder: 'DURATION',
-      description: 'time limit for measuring, without the set-up; the gate ends earlier when everything is decided',
-      defaultText: 'as long as the measurements need, at least 10m; with --validate 10m, unless it counts instructions',
-    },
-    format: {
-      placeholder: 'FORMAT',
-      description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
-      defaultText: 'text',
-    },
-    strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
-    seed: {
-      placeholder: 'N',
-      description: 'seed for the order of rounds and samples',
-      defaultText: 'a fresh one',
-    },
-    accepted: {
-      placeholder: 'FILE',
-      description: 'file that lists accepted slowdowns; it must exist',
-      defaultText: 'results/accepted.json of the working tree',
-    },
-    inject: {
-      placeholder: '[KIND:]SHARE',
-      description: `make HEAD slower on purpose, to test the gate: 20%, or ${INJECTION_KINDS.join(', ')}:20%`,
-    },
-    validate: {
-      description: 'measure how often the gate is right: compare HEAD with itself, and with a slowed copy',
-    },
-    gates: {
-      placeholder: 'N',
-      description: 'with --validate: number of gates for each condition',
-      defaultText: `${DEFAULT_GATES}; with --instructions ${DEFAULT_TURNS}`,
-    },
-    from: {
-      placeholder: 'PATH',
-      description: 'with --validate: judge recorded validations again, from a file or a whole folder',
-    },
-    results: RESULTS_OPTION,
-  },
+export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
+  options: GATE_OPTIONS,
   notes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
 side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     the signed-rank test says so at 0.5% over all benchmarks and stages, by more than 3%, and a fresh rerun confirms it
@@ -171,7 +78,7 @@ Examples:
     if (invocation.positionals.length > 0)
       throw new UsageError(`gate takes no arguments, not '${invocation.positionals.join(' ')}'`);
     if (flag(invocation, 'validate')) return runValidation(invocation);
-    for (const name of ['gates', 'from'])
+    for (const name of ['gates', 'from'] as const)
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} requires --validate`);
     const base = text(invocation, 'base');
     if (base === undefined || base === '')
@@ -242,16 +149,16 @@ Examples:
  * Reads the flags that select benchmarks, scenarios and commands.
  * @throws UsageError or ScenarioError
  */
-async function subjectsOf(invocation: Invocation) {
+async function subjectsOf(invocation: GateInvocation) {
   const patterns = patternsOf(invocation);
   const isOff = patterns?.includes('off') === true;
-  const commands = (invocation.options['command'] ?? []) as readonly string[];
+  const commands = list(invocation, 'command');
   if (commands.some((command) => command.trim() === ''))
     throw new UsageError('--command takes a shell command, not an empty string');
   if (commands.length > 0 && text(invocation, 'inject') !== undefined)
     throw new UsageError('--inject cannot slow down the benchmarks of a --command');
   if (isOff && commands.length === 0) {
-    for (const name of ['filter', 'inject'])
+    for (const name of ['filter', 'inject'] as const)
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} cannot be used with --benchmarks off`);
   }
   const scenarios = await scenariosOf(invocation);
@@ -261,7 +168,7 @@ async function subjectsOf(invocation: Invocation) {
 }
 
 /** @throws UsageError or ScenarioError */
-async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {
+async function scenariosOf(invocation: GateInvocation): Promise<ValidScenario[]> {
   const names = text(invocation, 'scenarios');
   const window = text(invocation, 'window');
   if (names === undefined) {
@@ -281,7 +188,7 @@ async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {
  * Parses --shard, such as '2/4'.
  * @throws UsageError
  */
-function shardOf(invocation: Invocation): Shard | undefined {
+function shardOf(invocation: GateInvocation): Shard | undefined {
   const value = text(invocation, 'shard');
   if (value === undefined) return undefined;
   const [, index = 0, of = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(value)?.map(Number) ?? [];
@@ -294,7 +201,7 @@ function shardOf(invocation: Invocation): Shard | undefined {
  * Parses --inject, such as '20%' or 'tail:1%'.
  * @throws UsageError
  */
-function injectionOf(invocation: Invocation): Injection | undefined {
+function injectionOf(invocation: GateInvocation): Injection | undefined {
   const value = text(invocation, 'inject');
   if (value === undefined) return undefined;
   const [, kindText = 'work', percent = ''] = /^(?:([a-z]+):)?(\d+(?:\.\d+)?)%$/.exec(value) ?? [];

@@ -6,47 +6,51 @@ import { decodeSavedText, readSavedText } from '../../runtime/saved-text.ts';
 import { byteSize } from '../../harness/options/options.ts';
 import { external } from '../../harness/systems/external/options.ts';
 import type { GrpcMessage, GrpcWorkload } from '../../harness/scenario/scenario.ts';
-import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, list, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
 import { asScenarioName } from '../init/scenario-file.ts';
 
-export const grpc: CommandDefinition = {
-  options: groupsFirst(REQUEST_GROUPS, {
-    ...grouped('Request', {
-      proto: {
-        placeholder: 'FILE',
-        description: 'the .proto file that describes the method',
-        defaultText: 'ask the server, by reflection',
-      },
-      'import-path': {
-        multiple: true,
-        placeholder: 'DIR',
-        description: 'where imported .proto files are; may be repeated',
-      },
-      data: {
-        short: 'd',
-        multiple: true,
-        placeholder: 'JSON',
-        description: "the request, or a list of them for a stream; '@FILE' reads a file, '@-' standard input",
-        defaultText: '{}',
-      },
-      header: {
-        short: 'H',
-        multiple: true,
-        placeholder: "'NAME: VALUE'",
-        description: 'metadata; may be repeated',
-      },
-      'max-answer-bytes': {
-        placeholder: 'SIZE',
-        description: "size limit for one response: '64MiB', or bytes",
-        defaultText: '4MiB',
-      },
-    }),
-    tls: { group: 'Connection', description: 'use TLS; --insecure, --cacert and --cert imply it' },
-    ...CONNECTION_OPTIONS,
-    ...LOAD_OPTIONS,
+const OPTIONS = groupsFirst(REQUEST_GROUPS, {
+  ...grouped('Request', {
+    proto: {
+      placeholder: 'FILE',
+      description: 'the .proto file that describes the method',
+      defaultText: 'ask the server, by reflection',
+    },
+    'import-path': {
+      multiple: true,
+      placeholder: 'DIR',
+      description: 'where imported .proto files are; may be repeated',
+    },
+    data: {
+      short: 'd',
+      multiple: true,
+      placeholder: 'JSON',
+      description: "the request, or a list of them for a stream; '@FILE' reads a file, '@-' standard input",
+      defaultText: '{}',
+    },
+    header: {
+      short: 'H',
+      multiple: true,
+      placeholder: "'NAME: VALUE'",
+      description: 'metadata; may be repeated',
+    },
+    'max-answer-bytes': {
+      placeholder: 'SIZE',
+      description: "size limit for one response: '64MiB', or bytes",
+      defaultText: '4MiB',
+    },
   }),
+  tls: { group: 'Connection', description: 'use TLS; --insecure, --cacert and --cert imply it' },
+  ...CONNECTION_OPTIONS,
+  ...LOAD_OPTIONS,
+});
+
+type GrpcInvocation = Invocation<typeof OPTIONS>;
+
+export const grpc: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   elsewhere: {
     ...LOAD_OPTIONS_ELSEWHERE,
     '-s': '--stage',
@@ -71,15 +75,15 @@ Examples:
 };
 
 /** @throws UsageError */
-export async function grpcRequest(address: string, method: string, invocation: Invocation): Promise<Request> {
+export async function grpcRequest(address: string, method: string, invocation: GrpcInvocation): Promise<Request> {
   if (!/^[^/\s]+:\d+$/.test(address)) throw new UsageError(`grpc takes an address such as localhost:50051, not '${address}'`);
   // grpcurl also accepts a dot before the method.
   const path = method.includes('/') ? method : method.replace(/\.(\w+)$/, '/$1');
   if (!/^[\w.]+\/\w+$/.test(path)) throw new UsageError(`grpc takes a method such as package.Service/Method, not '${method}'`);
   const proto = text(invocation, 'proto');
-  const request = await dataOf((invocation.options['data'] ?? []) as readonly string[]);
+  const request = await dataOf(list(invocation, 'data'));
   const metadata = metadataOf(invocation);
-  const importPaths = (invocation.options['import-path'] ?? []) as readonly string[];
+  const importPaths = list(invocation, 'import-path');
   const connections = connectionsOf(invocation);
   const tls = tlsOf(invocation) ?? (flag(invocation, 'tls') ? true : undefined);
   const workload: GrpcWorkload = {
@@ -134,9 +138,9 @@ function maxAnswerOf(word: string | undefined): Pick<GrpcWorkload, 'maxAnswerByt
   return { maxAnswerBytes };
 }
 
-function metadataOf(invocation: Invocation): Record<string, string> {
+function metadataOf(invocation: GrpcInvocation): Record<string, string> {
   return Object.fromEntries(
-    ((invocation.options['header'] ?? []) as readonly string[]).map((line) => {
+    list(invocation, 'header').map((line) => {
       const [, name, value = ''] = /^([^:\s]+):\s*(.*)$/s.exec(line) ?? [];
       // The message does not quote the header, because it may contain a secret.
       if (name === undefined) throw new UsageError("--header takes 'name: value'");

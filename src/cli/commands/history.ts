@@ -12,7 +12,7 @@ import { renderTrends } from '../../harness/report/text/comparison/trends-text.t
 import { ResultError } from '../../harness/result/storage/error.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { listRuns } from '../../harness/result/storage/find.ts';
-import { choice, type CommandDefinition, flag, text, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
@@ -20,24 +20,26 @@ import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 const HISTORY_PAGE = 'history.html';
 const FORMATS = ['text', 'json'] as const;
 
-export const history: CommandDefinition = {
-  options: {
-    metric: {
-      short: 'm',
-      placeholder: 'M',
-      description: "only series whose name contains this text: 'raft/', 'p99', 'leader-crash'",
-      defaultText: 'all',
-    },
-    format: { placeholder: 'FORMAT', description: `one of ${FORMATS.join(', ')}`, defaultText: 'text' },
-    html: {
-      placeholder: 'PATH',
-      valueIfMatches: /\.html?$/i,
-      description: 'write a page with a plot of each series',
-      defaultText: `${HISTORY_PAGE} beside the results`,
-    },
-    open: { description: 'write the page and show it in a browser' },
-    results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+const OPTIONS = {
+  metric: {
+    short: 'm',
+    placeholder: 'M',
+    description: "only series whose name contains this text: 'raft/', 'p99', 'leader-crash'",
+    defaultText: 'all',
   },
+  format: { placeholder: 'FORMAT', description: `one of ${FORMATS.join(', ')}`, defaultText: 'text' },
+  html: {
+    placeholder: 'PATH',
+    valueIfMatches: /\.html?$/i,
+    description: 'write a page with a plot of each series',
+    defaultText: `${HISTORY_PAGE} beside the results`,
+  },
+  open: { description: 'write the page and show it in a browser' },
+  results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+} satisfies OptionSpecs;
+
+export const history: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `Results are those of runs and of gates. Medians are corrected by the yardstick of the run, for how fast the machine was. Results of
 different machines, and scenarios of different configurations, are different series. Change points are found by E-divisive with a permutation
 test: at most 1 % of series that are pure noise show one. This is not a gate: the exit code is 0.

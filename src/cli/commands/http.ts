@@ -12,19 +12,23 @@ import { contentOf } from '../options/http-content.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
 import { asScenarioName } from '../init/scenario-file.ts';
 
-export const http: CommandDefinition = {
-  options: groupsFirst(REQUEST_GROUPS, {
-    ...CURL_OPTIONS,
-    'expect-status': {
-      group: 'Request',
-      placeholder: 'LIST',
-      description: "response statuses that count as successes: '2xx,404'",
-      defaultText: '2xx',
-    },
-    ...ROUTE_OPTIONS,
-    ...CONNECTION_OPTIONS,
-    ...LOAD_OPTIONS,
-  }),
+const OPTIONS = groupsFirst(REQUEST_GROUPS, {
+  ...CURL_OPTIONS,
+  'expect-status': {
+    group: 'Request',
+    placeholder: 'LIST',
+    description: "response statuses that count as successes: '2xx,404'",
+    defaultText: '2xx',
+  },
+  ...ROUTE_OPTIONS,
+  ...CONNECTION_OPTIONS,
+  ...LOAD_OPTIONS,
+});
+
+type HttpInvocation = Invocation<typeof OPTIONS>;
+
+export const http: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   elsewhere: {
     ...LOAD_OPTIONS_ELSEWHERE,
     '-m': '--request for the method, --timeout for the time of one request',
@@ -60,7 +64,7 @@ Examples:
 };
 
 /** @throws UsageError unless the command has exactly one URL */
-export function urlIn(invocation: Invocation): string {
+export function urlIn(invocation: HttpInvocation): string {
   const urls = [...invocation.positionals, ...[text(invocation, 'url') ?? []].flat()];
   // Skip the word 'curl', with which a pasted curl command begins.
   const [url, ...more] = urls.length > 1 && /^curl(\.exe)?$/.test(urls[0] ?? '') ? urls.slice(1) : urls;
@@ -77,7 +81,7 @@ export function urlIn(invocation: Invocation): string {
 }
 
 /** @throws UsageError */
-export async function httpRequest(word: string, invocation: Invocation): Promise<Request> {
+export async function httpRequest(word: string, invocation: HttpInvocation): Promise<Request> {
   refuseAmbiguousFlags(invocation);
   // A browser's "Copy as cURL" puts a backslash before brackets.
   const url = urlOf(flag(invocation, 'globoff') ? word : word.replaceAll(/\\([[\]{}])/g, '$1'));

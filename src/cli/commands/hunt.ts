@@ -4,7 +4,17 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { type CommandDefinition, flag, grouped, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import {
+  type CommandDefinition,
+  flag,
+  grouped,
+  type Invocation,
+  type OptionName,
+  type OptionSpecs,
+  text,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { scenarioNameOf } from '../init/scenario-file.ts';
@@ -15,40 +25,44 @@ const MAX_REPEATS = 1_000;
 /** Shortest allowed try (one run of the hunt). It needs time for a warm-up, a fault that causes an election, and the recovery. */
 const SHORTEST_TRY_MS = 10_000;
 
-export const hunt: CommandDefinition = {
-  options: {
-    ...grouped('Search', {
-      budget: {
-        short: 'b',
-        placeholder: 'D',
-        description: "how long to search: '10m', '2h'; the last try runs to its end",
-        defaultText: '10m',
-      },
-      faults: {
-        placeholder: 'KINDS',
-        description: "kinds of faults to draw, with commas; 'usual' is all that a sound system survives: usual,wipe",
-        defaultText: "those of the scenario's nemesis, or usual",
-      },
-      majorities: { description: 'also kill a majority of a service, or all members, at once' },
-      duration: {
-        short: 'd',
-        placeholder: 'D',
-        description: 'how long the load of a try lasts, at least 10s',
-        defaultText: "the scenario's, but from 30s to 1m",
-      },
-      seed: { placeholder: 'N', description: 'repeat the tries of the hunt that printed this seed', defaultText: 'a fresh one' },
-    }),
-    ...grouped('After a failure', {
-      shrink: { placeholder: 'D', description: "how long to shrink it; '0s' leaves it as it is", defaultText: 'as --budget' },
-      repeats: {
-        placeholder: 'N',
-        description: 'how often to run the smallest case, to tell how often it fails',
-        defaultText: String(DEFAULT_REPEATS),
-      },
-      save: { placeholder: 'FILE', description: 'write the scenario of the smallest case to this new file too' },
-    }),
-    results: RESULTS_OPTION,
-  },
+const OPTIONS = {
+  ...grouped('Search', {
+    budget: {
+      short: 'b',
+      placeholder: 'D',
+      description: "how long to search: '10m', '2h'; the last try runs to its end",
+      defaultText: '10m',
+    },
+    faults: {
+      placeholder: 'KINDS',
+      description: "kinds of faults to draw, with commas; 'usual' is all that a sound system survives: usual,wipe",
+      defaultText: "those of the scenario's nemesis, or usual",
+    },
+    majorities: { description: 'also kill a majority of a service, or all members, at once' },
+    duration: {
+      short: 'd',
+      placeholder: 'D',
+      description: 'how long the load of a try lasts, at least 10s',
+      defaultText: "the scenario's, but from 30s to 1m",
+    },
+    seed: { placeholder: 'N', description: 'repeat the tries of the hunt that printed this seed', defaultText: 'a fresh one' },
+  }),
+  ...grouped('After a failure', {
+    shrink: { placeholder: 'D', description: "how long to shrink it; '0s' leaves it as it is", defaultText: 'as --budget' },
+    repeats: {
+      placeholder: 'N',
+      description: 'how often to run the smallest case, to tell how often it fails',
+      defaultText: String(DEFAULT_REPEATS),
+    },
+    save: { placeholder: 'FILE', description: 'write the scenario of the smallest case to this new file too' },
+  }),
+  results: RESULTS_OPTION,
+} satisfies OptionSpecs;
+
+type HuntInvocation = Invocation<typeof OPTIONS>;
+
+export const hunt: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `Exit codes: 95 a check failed, 99 a member did not survive, 0 nothing was found, 96 no try was valid.
 
 Examples:
@@ -80,7 +94,7 @@ Examples:
   },
 };
 
-function durationOf(invocation: Invocation, name: string, leastMs: number): number | undefined {
+function durationOf(invocation: HuntInvocation, name: OptionName<typeof OPTIONS, string>, leastMs: number): number | undefined {
   const value = text(invocation, name);
   const ms = value === undefined ? undefined : parseDuration(value);
   if (ms !== undefined && ms < leastMs)
@@ -89,7 +103,7 @@ function durationOf(invocation: Invocation, name: string, leastMs: number): numb
 }
 
 /** Validates the path of --save now, so that a bad path does not fail only after the hunt. */
-function newFileOf(invocation: Invocation): string | undefined {
+function newFileOf(invocation: HuntInvocation): string | undefined {
   const file = text(invocation, 'save');
   if (file === undefined) return undefined;
   scenarioNameOf(file, '--save');

@@ -13,28 +13,40 @@ import { systemClock } from '../../runtime/clock.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
-import { type CommandDefinition, type Invocation, text, UsageError } from '../command.ts';
+import {
+  type CommandDefinition,
+  type Invocation,
+  list,
+  type OptionName,
+  type OptionSpecs,
+  text,
+  UsageError,
+} from '../command.ts';
 import { packageFolder, shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 /** Matches an image name: [HOST[:PORT]/]PATH[:TAG]. */
 const IMAGE_NAME = /^([\w.-]+(:\d+)?\/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]{0,127})?$/;
 
-export const image: CommandDefinition = {
-  options: {
-    tag: { short: 't', placeholder: 'NAME', description: 'name of the image', defaultText: 'one made from its content' },
-    'base-image': {
-      placeholder: 'IMAGE',
-      description: 'image with Node to build on',
-      defaultText: 'WINDTUNNEL_BASE_IMAGE, or node:26-bookworm-slim',
-    },
-    platform: { placeholder: 'OS/CPU', description: "platform of the image: 'linux/amd64'", defaultText: "the engine's" },
-    package: {
-      multiple: true,
-      placeholder: 'NAME',
-      description: 'installed package to add, for an import whose name is computed; may be repeated',
-    },
+const OPTIONS = {
+  tag: { short: 't', placeholder: 'NAME', description: 'name of the image', defaultText: 'one made from its content' },
+  'base-image': {
+    placeholder: 'IMAGE',
+    description: 'image with Node to build on',
+    defaultText: 'WINDTUNNEL_BASE_IMAGE, or node:26-bookworm-slim',
   },
+  platform: { placeholder: 'OS/CPU', description: "platform of the image: 'linux/amd64'", defaultText: "the engine's" },
+  package: {
+    multiple: true,
+    placeholder: 'NAME',
+    description: 'installed package to add, for an import whose name is computed; may be repeated',
+  },
+} satisfies OptionSpecs;
+
+type ImageInvocation = Invocation<typeof OPTIONS>;
+
+export const image: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `The image has this Windtunnel, and the npm packages that the scenarios import, as they are installed here. It has no other file of the project: a run sends the scenario to its agents. --target docker builds its image automatically.
 
 Examples:
@@ -44,7 +56,7 @@ Examples:
     const tag = checked(invocation, 'tag', IMAGE_NAME, 'registry.example/agent:1');
     const base = checked(invocation, 'base-image', /^\w[\w.:/@-]*$/, 'node:26-bookworm-slim');
     const platform = checked(invocation, 'platform', /^\w+\/\w+(\/\w+)?$/, 'linux/amd64');
-    const named = ((invocation.options['package'] ?? []) as readonly string[]).map(namedPackage);
+    const named = list(invocation, 'package').map(namedPackage);
     const packages = [...(await importedBy(invocation.positionals)), ...named];
     const builder = await builderHere();
     const names = [...new Set(packages.map(({ name, version }) => `${name} ${version}`))].join(', ');
@@ -66,7 +78,12 @@ Examples:
   },
 };
 
-function checked(invocation: Invocation, name: string, form: RegExp, example: string): string | undefined {
+function checked(
+  invocation: ImageInvocation,
+  name: OptionName<typeof OPTIONS, string>,
+  form: RegExp,
+  example: string,
+): string | undefined {
   const value = text(invocation, name);
   if (value !== undefined && !form.test(value)) throw new UsageError(`--${name} takes a name such as ${example}, not '${value}'`);
   return value;

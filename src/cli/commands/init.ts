@@ -1,41 +1,17 @@
 // `windtunnel init`: writes a scenario to start from, with comments on its options.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
-import { grpcRequest } from './grpc.ts';
-import { httpRequest } from './http.ts';
-import { type Request, requestScenario, requestSource } from '../request-scenario.ts';
+import { type CommandDefinition, firstGiven, flag, optionNames, parseInvocation, text, UsageError } from '../command.ts';
+import { grpc, grpcRequest } from './grpc.ts';
+import { http, httpRequest } from './http.ts';
+import { LOAD_OPTIONS, type Request, requestScenario, requestSource } from '../request-scenario.ts';
+import { INIT_OPTIONS, type InitInvocation } from '../init/init-options.ts';
 import { asArgument, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../init/scenario-file.ts';
 import type { PlainScenario } from '../init/scenario-source.ts';
 import { referenceTemplate, serviceTemplate } from '../init/scenario-template.ts';
 
-export const init: CommandDefinition = {
-  options: {
-    example: { description: 'copy the example whose name follows to examples/NAME; without a name, list the examples' },
-    http: { placeholder: 'URL', description: 'load a running HTTP service' },
-    grpc: {
-      placeholder: 'HOST:PORT',
-      description: 'load a running gRPC service; the method follows: package.Service/Method',
-    },
-    har: { placeholder: 'FILE', description: "turn a browser's recording into a user flow" },
-    compose: {
-      placeholder: 'FILE',
-      multiple: true,
-      description: 'start, load and crash the services of a compose file, or of the project in a folder; may be repeated',
-    },
-    'compose-profile': {
-      aliases: ['profile'],
-      placeholder: 'NAME',
-      multiple: true,
-      description: 'with --compose: also the services of this profile; may be repeated',
-    },
-    reference: { description: "load on three nodes of Windtunnel's own store, with a crash of their leader" },
-    proto: {
-      placeholder: 'FILE',
-      description: 'with --grpc: the .proto file that describes the method',
-      defaultText: 'ask the server, by reflection',
-    },
-  },
+export const init: CommandDefinition<typeof INIT_OPTIONS> = {
+  options: INIT_OPTIONS,
   notes: `FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without a
 flag the scenario starts a server and its database, and breaks them: put your own programs there.
 
@@ -52,7 +28,10 @@ Examples:
   windtunnel run ./store.scenario.ts`,
   async run(invocation) {
     if (flag(invocation, 'example')) {
-      const other = Object.keys(init.options).find((name) => name !== 'example' && invocation.options[name] !== undefined);
+      const other = firstGiven(
+        invocation,
+        optionNames(INIT_OPTIONS).filter((name) => name !== 'example'),
+      );
       if (other !== undefined) throw new UsageError(`init takes --example or --${other}, not both`);
       const [name, ...others] = invocation.positionals;
       if (others.length > 0) throw new UsageError(`--example takes one name, not also '${others.join("', '")}'`);
@@ -88,19 +67,21 @@ interface Requested {
 }
 
 /** Reads --http or --grpc. @throws UsageError */
-async function requestOf(invocation: Invocation): Promise<Requested | undefined> {
+async function requestOf(invocation: InitInvocation): Promise<Requested | undefined> {
   const url = text(invocation, 'http');
   const address = text(invocation, 'grpc');
   if (url !== undefined && address !== undefined) throw new UsageError('init takes --http or --grpc, not both');
-  if (address === undefined && text(invocation, 'proto') !== undefined) throw new UsageError('--proto requires --grpc');
+  const proto = text(invocation, 'proto');
+  if (address === undefined && proto !== undefined) throw new UsageError('--proto requires --grpc');
   const of = (request: Request) => ({
     name: request.name,
-    scenario: (file: string) => requestScenario(request, { options: {}, positionals: [] }, file),
+    scenario: (file: string) => requestScenario(request, parseInvocation({ options: LOAD_OPTIONS }, []), file),
   });
-  if (url !== undefined) return of(await httpRequest(url, invocation));
+  if (url !== undefined) return of(await httpRequest(url, parseInvocation(http, [])));
   if (address === undefined) return undefined;
   const method = invocation.positionals.find((word) => /^[\w.]+[/.]\w+$/.test(word) && !/\.[cm]?[jt]s$/.test(word));
   if (method === undefined)
     throw new UsageError(`--grpc takes a method as well: windtunnel init --grpc ${address} package.Service/Method`);
-  return { ...of(await grpcRequest(address, method, invocation)), method };
+  const args = proto === undefined ? [] : [`--proto=${proto}`];
+  return { ...of(await grpcRequest(address, method, parseInvocation(grpc, args))), method };
 }

@@ -6,13 +6,15 @@ import { LinkTable } from '../../harness/systems/links/link-table.ts';
 import { serveLinks } from '../../harness/systems/links/serve-links.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
-import { type CommandDefinition, wholeNumber } from '../command.ts';
+import { type CommandDefinition, type OptionSpecs, wholeNumber } from '../command.ts';
 
-export const links: CommandDefinition = {
-  options: {
-    cluster: { placeholder: 'ID', description: 'name of the system, shown in the process list' },
-    seed: { placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },
-  },
+const OPTIONS = {
+  cluster: { placeholder: 'ID', description: 'name of the system, shown in the process list' },
+  seed: { placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },
+} satisfies OptionSpecs;
+
+export const links: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   async run(invocation) {
     const seed = wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed();
     const table = new LinkTable(systemClock, new Random(seed));

@@ -6,10 +6,12 @@ import { RaftNode, TICK_MS } from '../../maelstrom/raft-node.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { every, systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
-import type { CommandDefinition } from '../command.ts';
+import type { CommandDefinition, OptionSpecs } from '../command.ts';
 
-export const maelstromNode: CommandDefinition = {
-  options: {},
+const OPTIONS = {} satisfies OptionSpecs;
+
+export const maelstromNode: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   async run() {
     const node = new RaftNode(new Random(freshSeed()), (packet) => process.stdout.write(`${JSON.stringify(packet)}\n`));
     const cancel = every(systemClock, TICK_MS, () => node.tick());

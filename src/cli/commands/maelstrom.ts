@@ -12,41 +12,53 @@ import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { exitOf } from './check.ts';
-import { type CommandDefinition, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import {
+  type CommandDefinition,
+  type Invocation,
+  type OptionName,
+  type OptionSpecs,
+  text,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { formatCount } from '../../runtime/numbers.ts';
 
-export const maelstrom: CommandDefinition = {
-  options: {
-    nodes: {
-      short: 'n',
-      placeholder: 'N',
-      description: 'number of nodes, each a process of the program',
-      defaultText: '3',
-    },
-    duration: { short: 'd', placeholder: 'D', description: 'how long clients work', defaultText: '20s' },
-    rate: { placeholder: 'N', description: 'operations a second, of all clients', defaultText: '100' },
-    clients: { placeholder: 'N', description: 'number of clients', defaultText: '10' },
-    keys: { placeholder: 'N', description: 'how many keys they share', defaultText: '10' },
-    latency: { placeholder: 'D', description: 'mean delay of a message between nodes', defaultText: '5ms' },
-    loss: { placeholder: 'PERCENT', description: 'messages between nodes that are lost', defaultText: '0' },
-    'partition-every': {
-      placeholder: 'D',
-      description: 'how often the network breaks, each time for half as long; 0s: never',
-      defaultText: '4s',
-    },
-    seed: {
-      placeholder: 'N',
-      description: 'repeats operations, delays and partitions',
-      defaultText: 'a new one',
-    },
-    results: {
-      placeholder: 'DIR',
-      description: 'where history and logs go',
-      defaultText: 'results/maelstrom-TIME',
-    },
+const OPTIONS = {
+  nodes: {
+    short: 'n',
+    placeholder: 'N',
+    description: 'number of nodes, each a process of the program',
+    defaultText: '3',
   },
+  duration: { short: 'd', placeholder: 'D', description: 'how long clients work', defaultText: '20s' },
+  rate: { placeholder: 'N', description: 'operations a second, of all clients', defaultText: '100' },
+  clients: { placeholder: 'N', description: 'number of clients', defaultText: '10' },
+  keys: { placeholder: 'N', description: 'how many keys they share', defaultText: '10' },
+  latency: { placeholder: 'D', description: 'mean delay of a message between nodes', defaultText: '5ms' },
+  loss: { placeholder: 'PERCENT', description: 'messages between nodes that are lost', defaultText: '0' },
+  'partition-every': {
+    placeholder: 'D',
+    description: 'how often the network breaks, each time for half as long; 0s: never',
+    defaultText: '4s',
+  },
+  seed: {
+    placeholder: 'N',
+    description: 'repeats operations, delays and partitions',
+    defaultText: 'a new one',
+  },
+  results: {
+    placeholder: 'DIR',
+    description: 'where history and logs go',
+    defaultText: 'results/maelstrom-TIME',
+  },
+} satisfies OptionSpecs;
+
+type MaelstromInvocation = Invocation<typeof OPTIONS>;
+
+export const maelstrom: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   elsewhere: {
     '--node-count': '--nodes',
     '--time-limit': '--duration',
@@ -112,12 +124,15 @@ Exit codes: 0 valid, 95 violated, 96 could not be decided, 1 a node broke the pr
   },
 };
 
-const defaultOf = (flag: string): string => maelstrom.options[flag]?.defaultText ?? '';
+type TextOption = OptionName<typeof OPTIONS, string>;
+
+const defaultOf = (name: TextOption): string => OPTIONS[name].defaultText;
 
 /** @throws UsageError, DurationError */
-function loadOf(invocation: Invocation) {
-  const duration = (name: string) => parseDuration(text(invocation, name) ?? defaultOf(name));
-  const count = (name: string, low: number, high: number) => wholeNumber(invocation, name, low, high) ?? Number(defaultOf(name));
+function loadOf(invocation: MaelstromInvocation) {
+  const duration = (name: TextOption) => parseDuration(text(invocation, name) ?? defaultOf(name));
+  const count = (name: TextOption, low: number, high: number) =>
+    wholeNumber(invocation, name, low, high) ?? Number(defaultOf(name));
   const durationMs = duration('duration');
   if (durationMs === 0) throw new UsageError('--duration must be above 0');
   return {

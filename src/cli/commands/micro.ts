@@ -2,18 +2,20 @@
 
 import { parseDuration } from '../../runtime/duration.ts';
 import { requireValgrind } from '../../harness/benchmarks/micro/instructions/count.ts';
-import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
 import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../options/measure-options.ts';
 
 const TIME = '1s';
 
-export const micro: CommandDefinition = {
-  options: {
-    time: { short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: TIME },
-    benchmarks: BENCHMARKS_OPTION,
-    instructions: { description: 'also count the instructions of synchronous benchmarks with valgrind, for compare and history' },
-    ...OUTPUT_OPTIONS,
-  },
+const OPTIONS = {
+  time: { short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: TIME },
+  benchmarks: BENCHMARKS_OPTION,
+  instructions: { description: 'also count the instructions of synchronous benchmarks with valgrind, for compare and history' },
+  ...OUTPUT_OPTIONS,
+} satisfies OptionSpecs;
+
+export const micro: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `PATTERN is text that 'suite/name' contains. Benchmarks are those of the project in the current folder: files that export a suite, and
 files that use vitest's bench() or tinybench.
 

@@ -16,65 +16,80 @@ import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import { NODE_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
 import { parseTraceDestination } from '../../telemetry/trace-destination.ts';
 import { type TraceCounts, Tracing } from '../../telemetry/tracing.ts';
-import { type CommandDefinition, flag, type Invocation, readNamedFile, text, UsageError, wholeNumber } from '../command.ts';
+import {
+  type CommandDefinition,
+  flag,
+  type Invocation,
+  list,
+  type OptionName,
+  type OptionSpecs,
+  readNamedFile,
+  text,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../cluster/node-trace-receiver.ts';
 
-export const node: CommandDefinition = {
-  options: {
-    id: { placeholder: 'ID', description: 'name of this node' },
-    cluster: { placeholder: 'ID', description: 'name of the cluster; nodes of another one are refused' },
-    listen: { placeholder: 'HOST:PORT', description: 'where to serve gRPC' },
-    http: { placeholder: 'HOST:PORT', description: 'where to serve HTTP' },
-    data: { placeholder: 'DIR', description: 'data folder of this node' },
-    peer: { multiple: true, placeholder: 'ID=HOST:PORT', description: 'where another node is; once for each' },
-    founders: {
-      placeholder: 'LIST',
-      description:
-        'nodes that vote when the cluster is founded, separated by commas, the same for every node; others can be added later',
-      defaultText: 'this node and its peers',
-    },
-    advertise: {
-      multiple: true,
-      placeholder: 'ID=HOST:PORT,...',
-      description:
-        'where clients reach a node, when that is not where its peers do: an address for each network they come from, in the same order for every node',
-    },
-    'kept-log': {
-      placeholder: 'BYTES',
-      description: 'how much log to keep for lagging followers; one that is further behind gets a copy of the database',
-      defaultText: '8 MiB',
-    },
-    'lease-clock-ratio': {
-      placeholder: 'RATIO',
-      description:
-        'read under a lease, which is safe while no clock runs more than RATIO times as fast as another; the same for every node',
-      defaultText: 'a majority confirms every read',
-    },
-    'secret-file': {
-      placeholder: 'FILE',
-      description: 'secret that authenticates the nodes of a cluster, the same for all of them',
-      defaultText: "this user's local secret",
-    },
-    'tls-cert': { placeholder: 'FILE', description: 'certificate of this node (PEM); turns TLS on' },
-    'tls-key': { placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
-    'tls-ca': { placeholder: 'FILE', description: 'the authority that signed the certificates of all nodes' },
-    'token-file': { placeholder: 'FILE', description: 'token that clients must present' },
-    insecure: {
-      description: 'listen on any address without TLS, and trust every connection as a node; for closed networks',
-    },
-    'exit-with-parent': { description: 'stop when standard input ends' },
-    'keep-spans': { description: 'keep the spans of the last seconds for clients that ask for them' },
-    traces: {
-      placeholder: 'KIND=WHERE',
-      description: 'where the spans of sampled traces go; the others are kept as with --keep-spans',
-    },
-    'fault-control': { description: 'let faults be injected through standard input (with --exit-with-parent)' },
-    recovering: { description: 'deprecated: the disk of this node was lost; a node finds that out by itself' },
-    'trace-receiver': {
-      placeholder: 'URL',
-      description: 'deprecated, use --keep-spans: where the spans of traces go that are asked for through standard input',
-    },
+const OPTIONS = {
+  id: { placeholder: 'ID', description: 'name of this node' },
+  cluster: { placeholder: 'ID', description: 'name of the cluster; nodes of another one are refused' },
+  listen: { placeholder: 'HOST:PORT', description: 'where to serve gRPC' },
+  http: { placeholder: 'HOST:PORT', description: 'where to serve HTTP' },
+  data: { placeholder: 'DIR', description: 'data folder of this node' },
+  peer: { multiple: true, placeholder: 'ID=HOST:PORT', description: 'where another node is; once for each' },
+  founders: {
+    placeholder: 'LIST',
+    description:
+      'nodes that vote when the cluster is founded, separated by commas, the same for every node; others can be added later',
+    defaultText: 'this node and its peers',
   },
+  advertise: {
+    multiple: true,
+    placeholder: 'ID=HOST:PORT,...',
+    description:
+      'where clients reach a node, when that is not where its peers do: an address for each network they come from, in the same order for every node',
+  },
+  'kept-log': {
+    placeholder: 'BYTES',
+    description: 'how much log to keep for lagging followers; one that is further behind gets a copy of the database',
+    defaultText: '8 MiB',
+  },
+  'lease-clock-ratio': {
+    placeholder: 'RATIO',
+    description:
+      'read under a lease, which is safe while no clock runs more than RATIO times as fast as another; the same for every node',
+    defaultText: 'a majority confirms every read',
+  },
+  'secret-file': {
+    placeholder: 'FILE',
+    description: 'secret that authenticates the nodes of a cluster, the same for all of them',
+    defaultText: "this user's local secret",
+  },
+  'tls-cert': { placeholder: 'FILE', description: 'certificate of this node (PEM); turns TLS on' },
+  'tls-key': { placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
+  'tls-ca': { placeholder: 'FILE', description: 'the authority that signed the certificates of all nodes' },
+  'token-file': { placeholder: 'FILE', description: 'token that clients must present' },
+  insecure: {
+    description: 'listen on any address without TLS, and trust every connection as a node; for closed networks',
+  },
+  'exit-with-parent': { description: 'stop when standard input ends' },
+  'keep-spans': { description: 'keep the spans of the last seconds for clients that ask for them' },
+  traces: {
+    placeholder: 'KIND=WHERE',
+    description: 'where the spans of sampled traces go; the others are kept as with --keep-spans',
+  },
+  'fault-control': { description: 'let faults be injected through standard input (with --exit-with-parent)' },
+  recovering: { description: 'deprecated: the disk of this node was lost; a node finds that out by itself' },
+  'trace-receiver': {
+    placeholder: 'URL',
+    description: 'deprecated, use --keep-spans: where the spans of traces go that are asked for through standard input',
+  },
+} satisfies OptionSpecs;
+
+type NodeInvocation = Invocation<typeof OPTIONS>;
+
+export const node: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   async run(invocation) {
     const { promise: ended, resolve: end } = Promise.withResolvers<number>();
     const id = required(invocation, 'id');
@@ -143,7 +158,7 @@ export const node: CommandDefinition = {
 };
 
 /** Returns the node options that come directly from flags. */
-async function settingsOf(invocation: Invocation) {
+async function settingsOf(invocation: NodeInvocation) {
   return {
     clusterId: required(invocation, 'cluster'),
     listen: address(required(invocation, 'listen'), 'listen'),
@@ -158,12 +173,12 @@ async function settingsOf(invocation: Invocation) {
   } satisfies Partial<NodeOptions>;
 }
 
-async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secret' | 'tls' | 'token'>> {
-  const [cert, key, ca] = ['tls-cert', 'tls-key', 'tls-ca'].map((name) => text(invocation, name));
+async function accessOf(invocation: NodeInvocation): Promise<Pick<NodeOptions, 'secret' | 'tls' | 'token'>> {
+  const [cert, key, ca] = (['tls-cert', 'tls-key', 'tls-ca'] as const).map((name) => text(invocation, name));
   const isInsecure = flag(invocation, 'insecure');
   const [secretFile, tokenFile] = [text(invocation, 'secret-file'), text(invocation, 'token-file')];
   if (cert === undefined && !isInsecure) {
-    for (const name of ['listen', 'http'])
+    for (const name of ['listen', 'http'] as const)
       if (!isLoopback(required(invocation, name)))
         throw new UsageError(
           `--${name}=${required(invocation, name)} can be reached from other machines: give --tls-cert, --tls-key and --tls-ca, or --insecure for a closed network`,
@@ -181,7 +196,7 @@ async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secr
   };
 }
 
-function clockRatioOf(invocation: Invocation): number | undefined {
+function clockRatioOf(invocation: NodeInvocation): number | undefined {
   const given = text(invocation, 'lease-clock-ratio');
   if (given === undefined) return undefined;
   if (!(Number(given) >= 1)) throw new UsageError(`--lease-clock-ratio takes a number of at least 1, not '${given}'`);
@@ -200,7 +215,7 @@ interface NodeTracing {
   readonly options: Pick<NodeOptions, 'tracer' | 'traceCounts' | 'takeSpans'>;
 }
 
-async function tracingOf(invocation: Invocation, id: string): Promise<NodeTracing | undefined> {
+async function tracingOf(invocation: NodeInvocation, id: string): Promise<NodeTracing | undefined> {
   const [traces, receiver] = [text(invocation, 'traces'), text(invocation, 'trace-receiver')];
   if (traces === undefined && receiver === undefined && !flag(invocation, 'keep-spans')) return undefined;
   const resource = resourceFrom(process.env, NODE_SERVICE, { 'service.instance.id': id });
@@ -229,7 +244,7 @@ async function closeTracing({ tracing, receiver }: NodeTracing): Promise<TraceCo
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
 
-function required(invocation: Invocation, name: string): string {
+function required(invocation: NodeInvocation, name: OptionName<typeof OPTIONS, string>): string {
   const value = text(invocation, name);
   if (value === undefined || value === '') throw new UsageError(`node needs --${name}`);
   return value;
@@ -240,7 +255,7 @@ function address(value: string, name: string): string {
   return value;
 }
 
-function peersOf(invocation: Invocation): Map<string, string> {
+function peersOf(invocation: NodeInvocation): Map<string, string> {
   return new Map(
     addressesOf(invocation, 'peer').map(([id, [where = '', another]]) => {
       if (another !== undefined) throw new UsageError(`--peer takes one address of ${id}, not both ${where} and ${another}`);
@@ -249,8 +264,11 @@ function peersOf(invocation: Invocation): Map<string, string> {
   );
 }
 
-function addressesOf(invocation: Invocation, name: string): (readonly [id: string, addresses: readonly string[]])[] {
-  return ((invocation.options[name] ?? []) as readonly string[]).map((word) => {
+function addressesOf(
+  invocation: NodeInvocation,
+  name: OptionName<typeof OPTIONS, readonly string[]>,
+): (readonly [id: string, addresses: readonly string[]])[] {
+  return list(invocation, name).map((word) => {
     const [, id, list] = /^([^=]+)=(.+)$/.exec(word) ?? [];
     const addresses = list?.split(',') ?? [];
     if (id === undefined || addresses.length === 0 || addresses.some((where) => !/^.+:\d+$/.test(where)))

@@ -6,24 +6,26 @@ import { plural } from '../../runtime/numbers.ts';
 import { createClient } from '../../reference/rpc/client.ts';
 import type { SqlValue } from '../../reference/store/bytes.ts';
 import type { ResultSet } from '../../reference/store/outcome.ts';
-import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from '../cluster/running-cluster.ts';
 
 const TIMEOUT = '5s';
 const MIN_CONNECT_MS = 1_000;
 
-export const query: CommandDefinition = {
-  options: {
-    ...ACCESS_OPTIONS,
-    data: {
-      short: 'd',
-      placeholder: 'DIR',
-      description: 'the data folder of `cluster up`',
-      defaultText: DEFAULT_DATA_FOLDER,
-    },
-    json: { description: 'print JSON' },
-    timeout: { placeholder: 'D', description: 'how long to try', defaultText: TIMEOUT },
+const OPTIONS = {
+  ...ACCESS_OPTIONS,
+  data: {
+    short: 'd',
+    placeholder: 'DIR',
+    description: 'the data folder of `cluster up`',
+    defaultText: DEFAULT_DATA_FOLDER,
   },
+  json: { description: 'print JSON' },
+  timeout: { placeholder: 'D', description: 'how long to try', defaultText: TIMEOUT },
+} satisfies OptionSpecs;
+
+export const query: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `A parameter that looks like a number is sent as a number. All others are sent as text.
 
 Examples:

@@ -1,10 +1,10 @@
 // Lists all commands. A command's file is loaded on demand, so that the list prints quickly and node processes do not load the
 // harness.
 
-import type { CommandDefinition, Synopsis } from '../command.ts';
+import type { CommandDefinition, OptionSpecs, Synopsis } from '../command.ts';
 
 export interface Entry extends Synopsis {
-  readonly load: () => Promise<CommandDefinition>;
+  readonly load: () => Promise<CommandDefinition<OptionSpecs>>;
 }
 
 /** The commands, in the order of the help text. */

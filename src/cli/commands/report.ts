@@ -10,31 +10,35 @@ import { openMetrics } from '../../harness/report/formats/openmetrics.ts';
 import { text as summary } from '../../harness/report/formats/text.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
 import { isPrinted, makeReport, prepareFiles, type Report } from '../../harness/run/display/make-report.ts';
 import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 
-export const report: CommandDefinition = {
-  options: {
-    reporter: { ...REPORTER_OPTION, defaultText: 'text' },
-    html: {
-      placeholder: 'PATH',
-      valueIfMatches: /\.html?$/i,
-      description: 'write the page',
-      defaultText: `${html.defaultFile} beside the result`,
-    },
-    openmetrics: {
-      placeholder: 'PATH',
-      valueIfMatches: /\.(txt|om|prom)$/i,
-      description: 'write the metrics recorded during the run, for promtool tsdb create-blocks-from openmetrics',
-      defaultText: `${openMetrics.defaultFile} beside the result`,
-    },
-    open: { description: 'write the page and show it in a browser' },
-    json: { description: 'print the result itself' },
-    results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+const OPTIONS = {
+  reporter: { ...REPORTER_OPTION, defaultText: 'text' },
+  html: {
+    placeholder: 'PATH',
+    valueIfMatches: /\.html?$/i,
+    description: 'write the page',
+    defaultText: `${html.defaultFile} beside the result`,
   },
+  openmetrics: {
+    placeholder: 'PATH',
+    valueIfMatches: /\.(txt|om|prom)$/i,
+    description: 'write the metrics recorded during the run, for promtool tsdb create-blocks-from openmetrics',
+    defaultText: `${openMetrics.defaultFile} beside the result`,
+  },
+  open: { description: 'write the page and show it in a browser' },
+  json: { description: 'print the result itself' },
+  results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+} satisfies OptionSpecs;
+
+type ReportInvocation = Invocation<typeof OPTIONS>;
+
+export const report: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `RESULT is a path, a commit or ref (its newest result), 'latest' (the default) or 'baseline'.
 
 Examples:
@@ -61,7 +65,7 @@ Examples:
 };
 
 /** Returns the reports that --json, --openmetrics, --html and --open request. The HTML page comes last. */
-function shorthandsOf(invocation: Invocation): Report[] {
+function shorthandsOf(invocation: ReportInvocation): Report[] {
   const [metrics, page] = [text(invocation, 'openmetrics'), text(invocation, 'html')];
   return [
     ...(flag(invocation, 'json') ? [{ reporter: json }] : []),

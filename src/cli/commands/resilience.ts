@@ -2,7 +2,17 @@
 
 import { resolve } from 'node:path';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
-import { type CommandDefinition, grouped, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import {
+  type CommandDefinition,
+  grouped,
+  type Invocation,
+  list,
+  type OptionName,
+  type OptionSpecs,
+  text,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { prepareFiles } from '../../harness/run/display/make-report.ts';
@@ -11,61 +21,65 @@ import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 const MAX_RATE = 2_000;
 const LONGEST_MS = 5 * 60_000;
 
-export const resilience: CommandDefinition = {
-  options: {
-    ...grouped('Load', {
-      url: {
-        multiple: true,
-        placeholder: 'PATH',
-        description: 'with a compose file: a path to request with GET; may be repeated',
-      },
-      service: {
-        placeholder: 'NAME',
-        description: 'with a compose file: the service that gets the requests',
-        defaultText: 'the front',
-      },
-      rate: {
-        placeholder: 'N',
-        description: 'operations per second of each load',
-        defaultText: "an open loop's own, otherwise 10",
-      },
-    }),
-    ...grouped('Rows', {
-      only: {
-        multiple: true,
-        placeholder: 'ROWS',
-        description: 'run only these rows: db, silent or api:db:silent; may be repeated',
-      },
-    }),
-    ...grouped('Verdict', {
-      timeout: {
-        placeholder: 'D',
-        description: 'a request without a response in this time hangs',
-        defaultText: '10s, or a longer operationTimeout',
-      },
-      recovery: {
-        placeholder: 'D',
-        description: 'time in which operations must work again',
-        defaultText: "the scenario's, or 5s",
-      },
-      optional: {
-        multiple: true,
-        placeholder: 'DEPENDENCY',
-        description: "operations must succeed without it: cache, or 'cache=GET /price' for one; may be repeated",
-      },
-      accept: {
-        multiple: true,
-        placeholder: 'WEAKNESS',
-        description:
-          "a known weakness, which then gives no exit code 99: hangs, hangs:db or 'hangs:db=GET /orders'; may be repeated",
-      },
-    }),
-    results: RESULTS_OPTION,
-    reporter: {
-      ...REPORTER_OPTION,
-      description: 'make a report: text, json, html, junit or markdown; FILE - prints; may be repeated',
+const OPTIONS = {
+  ...grouped('Load', {
+    url: {
+      multiple: true,
+      placeholder: 'PATH',
+      description: 'with a compose file: a path to request with GET; may be repeated',
     },
+    service: {
+      placeholder: 'NAME',
+      description: 'with a compose file: the service that gets the requests',
+      defaultText: 'the front',
+    },
+    rate: {
+      placeholder: 'N',
+      description: 'operations per second of each load',
+      defaultText: "an open loop's own, otherwise 10",
+    },
+  }),
+  ...grouped('Rows', {
+    only: {
+      multiple: true,
+      placeholder: 'ROWS',
+      description: 'run only these rows: db, silent or api:db:silent; may be repeated',
+    },
+  }),
+  ...grouped('Verdict', {
+    timeout: {
+      placeholder: 'D',
+      description: 'a request without a response in this time hangs',
+      defaultText: '10s, or a longer operationTimeout',
+    },
+    recovery: {
+      placeholder: 'D',
+      description: 'time in which operations must work again',
+      defaultText: "the scenario's, or 5s",
+    },
+    optional: {
+      multiple: true,
+      placeholder: 'DEPENDENCY',
+      description: "operations must succeed without it: cache, or 'cache=GET /price' for one; may be repeated",
+    },
+    accept: {
+      multiple: true,
+      placeholder: 'WEAKNESS',
+      description:
+        "a known weakness, which then gives no exit code 99: hangs, hangs:db or 'hangs:db=GET /orders'; may be repeated",
+    },
+  }),
+  results: RESULTS_OPTION,
+  reporter: {
+    ...REPORTER_OPTION,
+    description: 'make a report: text, json, html, junit or markdown; FILE - prints; may be repeated',
   },
+} satisfies OptionSpecs;
+
+type ResilienceInvocation = Invocation<typeof OPTIONS>;
+
+export const resilience: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `SCENARIO is the path of a module, or of a compose file. The failures are slow, silent, restart, reset and deploy.
 
 Exit codes: 99 a weakness, 96 a row could not be tested, 0 neither.
@@ -79,16 +93,15 @@ Examples:
     const [scenario, ...others] = invocation.positionals;
     if (scenario === undefined || others.length > 0)
       throw new UsageError('resilience takes one scenario: the path of a module, or of a compose file');
-    const list = (name: string) => (invocation.options[name] ?? []) as readonly string[];
     const order = {
       scenario,
-      compose: composeOf(scenario, list('url'), text(invocation, 'service')),
+      compose: composeOf(scenario, list(invocation, 'url'), text(invocation, 'service')),
       rate: wholeNumber(invocation, 'rate', 1, MAX_RATE),
       timeoutMs: durationOf(invocation, 'timeout', 1_000),
       recoveryMs: durationOf(invocation, 'recovery', 0),
-      only: list('only').flatMap((rows) => rows.split(',')),
-      optional: list('optional'),
-      accept: list('accept'),
+      only: list(invocation, 'only').flatMap((rows) => rows.split(',')),
+      optional: list(invocation, 'optional'),
+      accept: list(invocation, 'accept'),
       results: resolve(text(invocation, 'results') ?? resultsFolder()),
       reports: reportsOf(invocation),
     };
@@ -114,7 +127,11 @@ function composeOf(scenario: string, urls: readonly string[], service: string | 
   return { urls: [...new Set(urls)], service };
 }
 
-function durationOf(invocation: Invocation, name: string, leastMs: number): number | undefined {
+function durationOf(
+  invocation: ResilienceInvocation,
+  name: OptionName<typeof OPTIONS, string>,
+  leastMs: number,
+): number | undefined {
   const value = text(invocation, name);
   const ms = value === undefined ? undefined : parseDuration(value);
   if (ms !== undefined && (ms < leastMs || ms > LONGEST_MS))

@@ -9,7 +9,17 @@ import { checkFiles, listScenarios, loadScenarios } from '../../harness/scenario
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { MAX_VIRTUAL_USERS } from '../../harness/workloads/executors/arrival-rate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
-import { choice, type CommandDefinition, flag, grouped, groupsFirst, text, UsageError, wholeNumber } from '../command.ts';
+import {
+  choice,
+  type CommandDefinition,
+  firstGiven,
+  flag,
+  grouped,
+  groupsFirst,
+  text,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 import { packageFolder } from '../../runtime/folders.ts';
 import { ENV_FILE_OPTION, loadEnvFiles } from '../options/env-file.ts';
 import { countOf, rateOf } from '../options/load-options.ts';
@@ -24,58 +34,60 @@ import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 /** The everyday flags come first in the help text. */
 const GROUPS = ['Options', 'Load', 'Result', 'Metrics and profiles', 'Traces', 'System'];
 
-export const run: CommandDefinition = {
-  options: groupsFirst(GROUPS, {
-    list: {
-      short: 'l',
-      description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
+const OPTIONS = groupsFirst(GROUPS, {
+  list: {
+    short: 'l',
+    description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
+  },
+  once: { description: 'run one iteration of each load, and print each request and response' },
+  'env-file': ENV_FILE_OPTION,
+  ...SYSTEM_OPTIONS,
+  ...grouped('System', {
+    nodes: {
+      short: 'n',
+      placeholder: 'N',
+      description: 'how many members, 1 to 9',
+      defaultText: "the scenario's",
     },
-    once: { description: 'run one iteration of each load, and print each request and response' },
-    'env-file': ENV_FILE_OPTION,
-    ...SYSTEM_OPTIONS,
-    ...grouped('System', {
-      nodes: {
-        short: 'n',
-        placeholder: 'N',
-        description: 'how many members, 1 to 9',
-        defaultText: "the scenario's",
-      },
-      links: {
-        placeholder: 'on|off',
-        description: 'whether traffic goes through links, which network faults need',
-        defaultText: "the scenario's",
-      },
-    }),
-    ...grouped('Load', {
-      load: { multiple: true, placeholder: 'NAME', description: 'run only this load; may be repeated', defaultText: 'all loads' },
-      vus: {
-        placeholder: 'N',
-        description: 'virtual users of every load, at the peak of a ramp; with --duration, they replace a number of iterations',
-        defaultText: "the scenario's",
-      },
-      rate: {
-        placeholder: 'R',
-        description: "iterations a second of every load, at the peak of a ramp: '200', '30/min'",
-        defaultText: "the scenario's",
-      },
-      duration: {
-        short: 'd',
-        placeholder: 'D',
-        description: "how long every load lasts: '30s', '5m'",
-        defaultText: "the scenario's",
-      },
-      warmup: {
-        placeholder: 'D',
-        description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
-        defaultText: "the scenario's",
-      },
-    }),
-    generators: GENERATORS_OPTION,
-    seed: SEED_OPTION,
-    ...AGENT_OPTIONS,
-    'cpu-profile': CPU_PROFILE_OPTION,
-    ...RECORDING_OPTIONS,
+    links: {
+      placeholder: 'on|off',
+      description: 'whether traffic goes through links, which network faults need',
+      defaultText: "the scenario's",
+    },
   }),
+  ...grouped('Load', {
+    load: { multiple: true, placeholder: 'NAME', description: 'run only this load; may be repeated', defaultText: 'all loads' },
+    vus: {
+      placeholder: 'N',
+      description: 'virtual users of every load, at the peak of a ramp; with --duration, they replace a number of iterations',
+      defaultText: "the scenario's",
+    },
+    rate: {
+      placeholder: 'R',
+      description: "iterations a second of every load, at the peak of a ramp: '200', '30/min'",
+      defaultText: "the scenario's",
+    },
+    duration: {
+      short: 'd',
+      placeholder: 'D',
+      description: "how long every load lasts: '30s', '5m'",
+      defaultText: "the scenario's",
+    },
+    warmup: {
+      placeholder: 'D',
+      description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
+      defaultText: "the scenario's",
+    },
+  }),
+  generators: GENERATORS_OPTION,
+  seed: SEED_OPTION,
+  ...AGENT_OPTIONS,
+  'cpu-profile': CPU_PROFILE_OPTION,
+  ...RECORDING_OPTIONS,
+});
+
+export const run: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   elsewhere: { '--users': '--vus', '--json': '--reporter json', '--out': '--reporter NAME=FILE, or --requests FILE' },
   notes: `A scenario is a name from --list, or the path of a module; windtunnel init writes one to begin with.
 
@@ -101,9 +113,9 @@ Examples:
       throw new UsageError(`run takes a scenario: the path of a module, or one of ${(await listScenarios(folder)).join(', ')}`);
     }
     await loadEnvFiles(invocation);
-    const [duration, warmup, rate] = ['duration', 'warmup', 'rate'].map((name) => text(invocation, name));
+    const [duration, warmup, rate] = (['duration', 'warmup', 'rate'] as const).map((name) => text(invocation, name));
     const overrides = {
-      loads: (invocation.options['load'] as readonly string[] | undefined)?.flatMap((names) => names.split(',')),
+      loads: invocation.options['load']?.flatMap((names) => names.split(',')),
       vus: countOf(invocation, 'vus', MAX_VIRTUAL_USERS),
       ratePerSecond: rate === undefined ? undefined : perSecondOf(rateOf(rate)),
       durationMs: duration === undefined ? undefined : parseDuration(duration),
@@ -125,7 +137,7 @@ Examples:
     }
     const seed = wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed();
     if (flag(invocation, 'once')) {
-      const other = ['agents', 'on', 'reporter', 'requests', 'ui'].find((name) => invocation.options[name] !== undefined);
+      const other = firstGiven(invocation, ['agents', 'on', 'reporter', 'requests', 'ui']);
       if (other !== undefined) throw new UsageError(`--once runs on this machine and measures nothing: leave out --${other}`);
       const [{ tryOnce }, { createTerminalDisplay }] = await Promise.all([
         import('../../harness/run/plan/try-once.ts'),

@@ -6,25 +6,29 @@ import { INVARIANTS } from '../../simulate/violation.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, UsageError, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 const DEFAULT_SEEDS = 300;
 const MAX_NODES = 9;
 
-export const simulate: CommandDefinition = {
-  options: {
-    seeds: { short: 'n', placeholder: 'N', description: 'how many seeds', defaultText: String(DEFAULT_SEEDS) },
-    from: {
-      placeholder: 'SEED',
-      description: "the first seed, or 'new' for a random one",
-      defaultText: '1',
-    },
-    nodes: { placeholder: 'N', description: 'size of the cluster', defaultText: '1 to 7, as the seed says' },
-    events: { description: 'print everything that happens' },
-    mutant: { placeholder: 'NAME', description: "plant a known defect, which must be found; 'all' tries each" },
-    'list-mutants': { description: 'list the defects' },
+const OPTIONS = {
+  seeds: { short: 'n', placeholder: 'N', description: 'how many seeds', defaultText: String(DEFAULT_SEEDS) },
+  from: {
+    placeholder: 'SEED',
+    description: "the first seed, or 'new' for a random one",
+    defaultText: '1',
   },
+  nodes: { placeholder: 'N', description: 'size of the cluster', defaultText: '1 to 7, as the seed says' },
+  events: { description: 'print everything that happens' },
+  mutant: { placeholder: 'NAME', description: "plant a known defect, which must be found; 'all' tries each" },
+  'list-mutants': { description: 'list the defects' },
+} satisfies OptionSpecs;
+
+type SimulateInvocation = Invocation<typeof OPTIONS>;
+
+export const simulate: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `Each seed is a small cluster of its own: the real consensus, log, database and sessions run on disks, networks and clocks that fail
 as the seed says. Every step is checked, and so is what the clients saw. When the faults have ended, the cluster must serve again.
 The same seed repeats the same events, and the seed that fails is printed as the command that repeats it.
@@ -54,7 +58,7 @@ interface Range {
   readonly nodes: number | undefined;
 }
 
-function rangeOf(invocation: Invocation): Range {
+function rangeOf(invocation: SimulateInvocation): Range {
   const from = text(invocation, 'from') === 'new' ? freshSeed() : (wholeNumber(invocation, 'from', 0, 2 ** 52) ?? 1);
   return {
     from,
@@ -63,12 +67,12 @@ function rangeOf(invocation: Invocation): Range {
   };
 }
 
-function find(invocation: Invocation, signal: AbortSignal, mutant?: string): Promise<SearchResult> {
+function find(invocation: SimulateInvocation, signal: AbortSignal, mutant?: string): Promise<SearchResult> {
   const onEvent = flag(invocation, 'events') ? (line: string) => void process.stdout.write(`${line}\n`) : undefined;
   return search({ ...rangeOf(invocation), mutant, onEvent, signal });
 }
 
-async function trust(invocation: Invocation, signal: AbortSignal): Promise<number> {
+async function trust(invocation: SimulateInvocation, signal: AbortSignal): Promise<number> {
   const { from, seeds, nodes } = rangeOf(invocation);
   const { failed, done, coverage } = await find(invocation, signal);
   if (failed !== undefined) {
@@ -80,7 +84,7 @@ async function trust(invocation: Invocation, signal: AbortSignal): Promise<numbe
   return done < seeds ? EXIT.interrupted : EXIT.passed;
 }
 
-async function hunt(invocation: Invocation, { name }: Mutant, signal: AbortSignal): Promise<number> {
+async function hunt(invocation: SimulateInvocation, { name }: Mutant, signal: AbortSignal): Promise<number> {
   const { failed, done } = await find(invocation, signal, name);
   if (signal.aborted) return EXIT.interrupted;
   if (failed !== undefined) process.stdout.write(`${describe(failed, rangeOf(invocation).nodes, name)}\n`);
@@ -88,7 +92,7 @@ async function hunt(invocation: Invocation, { name }: Mutant, signal: AbortSigna
   return failed === undefined ? EXIT.error : EXIT.passed;
 }
 
-async function huntAll(invocation: Invocation, signal: AbortSignal): Promise<number> {
+async function huntAll(invocation: SimulateInvocation, signal: AbortSignal): Promise<number> {
   const width = Math.max(...MUTANTS.map(({ name }) => name.length));
   let missed = 0;
   for (const { name } of MUTANTS) {

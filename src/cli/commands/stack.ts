@@ -20,7 +20,7 @@ import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { describeEnd, startProgram } from '../../runtime/program.ts';
 import { poll } from '../../runtime/wait.ts';
-import { type CommandDefinition, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, type OptionSpecs, UsageError, wholeNumber } from '../command.ts';
 import { shortPath } from '../../runtime/folders.ts';
 
 const ACTIONS = ['up', 'write', 'status', 'down'];
@@ -28,14 +28,16 @@ const ACTIONS = ['up', 'write', 'status', 'down'];
 const READY_TIMEOUT_MS = 90_000;
 const UP = 'npx --no-install windtunnel stack up';
 
-export const stack: CommandDefinition = {
-  options: {
-    port: {
-      placeholder: 'N',
-      description: "first of four ports on 127.0.0.1: Grafana, Prometheus, Jaeger's page, and OTLP for traces",
-      defaultText: `as before, or ${FIRST_PORT}`,
-    },
+const OPTIONS = {
+  port: {
+    placeholder: 'N',
+    description: "first of four ports on 127.0.0.1: Grafana, Prometheus, Jaeger's page, and OTLP for traces",
+    defaultText: `as before, or ${FIRST_PORT}`,
   },
+} satisfies OptionSpecs;
+
+export const stack: CommandDefinition<typeof OPTIONS> = {
+  options: OPTIONS,
   notes: `  up      writes the files, and starts them with Docker Compose
   write   only writes the files
   status  prints the addresses; exit code 1 unless all respond

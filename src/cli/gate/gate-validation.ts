@@ -15,18 +15,16 @@ import { git } from '../../harness/result/environment.ts';
 import { resultId } from '../../harness/result/storage/files.ts';
 import type { Validation } from '../../harness/result/documents/gate-validation.ts';
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
-import { flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { firstGiven, flag, text, UsageError, wholeNumber } from '../command.ts';
 import { runInstructionsValidation } from './instructions-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
+import { DEFAULT_GATES, type GateInvocation } from './gate-options.ts';
 
-export const DEFAULT_GATES = 10;
-
-export async function runValidation(invocation: Invocation): Promise<number> {
+export async function runValidation(invocation: GateInvocation): Promise<number> {
   const from = text(invocation, 'from');
-  for (const name of from === undefined ? ['base', 'head', 'inject', 'shard'] : [])
-    if (text(invocation, name) !== undefined)
-      throw new UsageError(`--validate measures HEAD against itself: it takes no --${name}`);
+  const stray = from === undefined ? firstGiven(invocation, ['base', 'head', 'inject', 'shard']) : undefined;
+  if (stray !== undefined) throw new UsageError(`--validate measures HEAD against itself: it takes no --${stray}`);
   if (flag(invocation, 'instructions')) return runInstructionsValidation(invocation);
   if (from !== undefined) {
     const recorded = await readValidations(from);

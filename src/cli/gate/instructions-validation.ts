@@ -18,17 +18,12 @@ import {
   instructionsValidationSchema,
 } from '../../harness/result/documents/instructions-validation.ts';
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
-import { type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
+import { DEFAULT_TURNS, type GateInvocation } from './gate-options.ts';
 
-/**
- * Default number of turns (repetitions over all benchmarks) of the validation. With ten benchmarks, two turns give 20 comparisons
- * with added work and 100 with unchanged work.
- */
-export const DEFAULT_TURNS = 2;
-
-export async function runInstructionsValidation(invocation: Invocation): Promise<number> {
+export async function runInstructionsValidation(invocation: GateInvocation): Promise<number> {
   const from = text(invocation, 'from');
   if (from !== undefined) {
     print(await readChecked(from, instructionsValidationSchema, 'recorded validation of counting'));

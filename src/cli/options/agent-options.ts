@@ -2,7 +2,16 @@
 
 import type { AgentsSource } from '../../harness/load/generators/agents/agents.ts';
 import { userSecret } from '../../runtime/shared-secret.ts';
-import { grouped, type Invocation, readNamedFile, text, UsageError } from '../command.ts';
+import {
+  firstGiven,
+  grouped,
+  type Invocation,
+  type OptionName,
+  optionNames,
+  readNamedFile,
+  text,
+  UsageError,
+} from '../command.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
 import { version } from '../../runtime/version.ts';
 
@@ -31,17 +40,16 @@ export const AGENT_OPTIONS = {
  * @param loadMs total duration of all scenarios' loads
  * @throws UsageError
  */
-export async function agentsOf(invocation: Invocation, loadMs: number): Promise<AgentsSource | undefined> {
-  const isGiven = (name: string) => invocation.options[name] !== undefined;
-  const refuse = (names: readonly string[], reason: string) => {
-    const stray = names.find(isGiven);
+export async function agentsOf(invocation: Invocation<typeof AGENT_OPTIONS>, loadMs: number): Promise<AgentsSource | undefined> {
+  const refuse = (names: readonly OptionName<typeof AGENT_OPTIONS>[], reason: string) => {
+    const stray = firstGiven(invocation, names);
     if (stray !== undefined) throw new UsageError(`--${stray} ${reason}`);
   };
-  if (isGiven('on')) {
+  if (text(invocation, 'on') !== undefined) {
     refuse(['agent-token-file', 'agent-ca'], 'cannot be used with --on, which gives its agents a token');
     return podsOf(invocation, loadMs);
   }
-  refuse(Object.keys(KUBERNETES_OPTIONS), 'requires --on kubernetes');
+  refuse(optionNames(KUBERNETES_OPTIONS), 'requires --on kubernetes');
   const list = text(invocation, 'agents');
   if (list === undefined) {
     refuse(['agent-token-file', 'agent-ca'], 'requires --agents');

@@ -20,13 +20,13 @@ export const CONNECTION_OPTIONS = grouped('Connection', {
 });
 
 /** @throws UsageError */
-export function connectionsOf(invocation: Invocation): number | undefined {
+export function connectionsOf(invocation: Invocation<typeof CONNECTION_OPTIONS>): number | undefined {
   return wholeNumber(invocation, 'connections', 1, 10_000);
 }
 
 /** Reads the TLS flags. Returns undefined if none is given. */
-export function tlsOf(invocation: Invocation): TlsOptions | undefined {
-  const [ca, cert, key, passphrase] = ['cacert', 'cert', 'key', 'pass'].map((name) => text(invocation, name));
+export function tlsOf(invocation: Invocation<typeof CONNECTION_OPTIONS>): TlsOptions | undefined {
+  const [ca, cert, key, passphrase] = (['cacert', 'cert', 'key', 'pass'] as const).map((name) => text(invocation, name));
   const tls: TlsOptions = {
     ...(ca !== undefined && { ca }),
     ...(cert !== undefined && (/\.(pfx|p12)$/i.test(cert) ? { pfx: cert } : { cert })),

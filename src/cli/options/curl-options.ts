@@ -7,7 +7,7 @@ import { grouped, type Invocation, type OptionSpecs, text, UsageError } from '..
 
 const IGNORED = 'changes nothing; for pasted commands';
 
-export const CURL_OPTIONS: OptionSpecs = {
+export const CURL_OPTIONS = {
   ...grouped('Request', {
     request: { short: 'X', placeholder: 'METHOD', description: 'any method', defaultText: 'GET, or POST with a body' },
     header: {
@@ -59,7 +59,7 @@ export const CURL_OPTIONS: OptionSpecs = {
     'http1.1': { description: IGNORED },
     'http2-prior-knowledge': { description: 'the same as --http2' },
   }),
-};
+} satisfies OptionSpecs;
 
 export const ROUTE_OPTIONS = grouped('Connection', {
   http2: { description: 'speak HTTP/2, without TLS as well' },
@@ -69,8 +69,8 @@ export const ROUTE_OPTIONS = grouped('Connection', {
 });
 
 /** Reads --resolve. `url` gives the host that '*' stands for. @throws UsageError */
-export function hostsOf(invocation: Invocation, url: URL): Record<string, string> | undefined {
-  const values = invocation.options['resolve'] as readonly string[] | undefined;
+export function hostsOf(invocation: Invocation<typeof ROUTE_OPTIONS>, url: URL): Record<string, string> | undefined {
+  const values = invocation.options['resolve'];
   const entries = values?.map((word) => {
     const [, host, port, address = ''] = /^\+?([^:]+):(\d+):\[?([^,\]]+)\]?$/.exec(word) ?? [];
     if (host === undefined || isIP(address) === 0)
@@ -81,7 +81,7 @@ export function hostsOf(invocation: Invocation, url: URL): Record<string, string
 }
 
 /** Reads --proxy. As in curl, the scheme may be missing, and the port is then 1080. @throws UsageError */
-export function proxyOf(invocation: Invocation): string | undefined {
+export function proxyOf(invocation: Invocation<typeof ROUTE_OPTIONS>): string | undefined {
   const word = text(invocation, 'proxy');
   if (word === undefined || word === '') return undefined;
   const url = URL.parse(word.includes('://') ? word : `http://${word}`);

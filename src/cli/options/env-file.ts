@@ -1,20 +1,23 @@
 // The flag --env-file, which sets the environment variables that a scenario reads.
 
 import { parseEnv } from 'node:util';
-import { type Invocation, type OptionSpec, readNamedFile, UsageError } from '../command.ts';
+import { type Invocation, list, type OptionSpec, readNamedFile, UsageError } from '../command.ts';
 
-export const ENV_FILE_OPTION: OptionSpec = {
+export const ENV_FILE_OPTION = {
   multiple: true,
   placeholder: 'FILE',
   description: 'set environment variables from lines of NAME=VALUE, unless they are set already; may be repeated',
-};
+} satisfies OptionSpec;
 
 /**
  * Adds the files' variables to the environment. As with Node's own flag, a later file overrides an earlier one.
  * @throws UsageError
  */
-export async function loadEnvFiles({ options }: Invocation, environment = process.env): Promise<void> {
-  const texts = await Promise.all(((options['env-file'] ?? []) as readonly string[]).map(readEnvFile));
+export async function loadEnvFiles(
+  invocation: Invocation<{ 'env-file': typeof ENV_FILE_OPTION }>,
+  environment = process.env,
+): Promise<void> {
+  const texts = await Promise.all(list(invocation, 'env-file').map(readEnvFile));
   for (const text of texts.toReversed()) for (const [name, value] of Object.entries(parseEnv(text))) environment[name] ??= value;
 }
 

@@ -1,7 +1,8 @@
 // Refuses flags of `windtunnel http` that mean one thing in curl and another in load generators. With curl's meaning, they could
 // send unintended requests. Long flag names are not ambiguous.
 
-import { type Invocation, UsageError } from '../command.ts';
+import { findUses, type Invocation, UsageError } from '../command.ts';
+import type { CURL_OPTIONS } from './curl-options.ts';
 
 /** Matches the durations that autocannon, wrk and k6 take after -d: '10', '1.5s', '1m30s', '2 minutes'. */
 const DURATION = /^\d+(\.\d+)?( ?(ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(\d+(ms|s|m))*)?$/i;
@@ -13,8 +14,8 @@ const DURATION = /^\d+(\.\d+)?( ?(ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|
 const REST_OF_A_FLAG = /^(isable-[a-z]+|ns-ttl)(=|$)/;
 
 /** @throws UsageError that says how to write either meaning */
-export function refuseAmbiguousFlags({ typed = [] }: Invocation): void {
-  for (const { rawName, value = '' } of typed) {
+export function refuseAmbiguousFlags(invocation: Invocation<typeof CURL_OPTIONS>): void {
+  for (const { rawName, value = '' } of findUses(invocation, ['data', 'user'])) {
     // Strip a leading '=', because load generators written in Go also accept -d=10.
     const bare = value.replace(/^=/, '').trim();
     if (rawName === '-d' && DURATION.test(bare)) {

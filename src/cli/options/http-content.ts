@@ -7,12 +7,15 @@ import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { decodeSavedText, encodingOf } from '../../runtime/saved-text.ts';
 import { withHeaders } from '../../harness/workloads/http/options.ts';
-import { flag, type Invocation, text, UsageError } from '../command.ts';
+import { findUses, flag, type Invocation, list, text, UsageError } from '../command.ts';
 import { cookieHeaderOf } from './http-cookies.ts';
 import { type FormField, formOf } from './http-form.ts';
+import type { CURL_OPTIONS } from './curl-options.ts';
 
 const FORM = 'application/x-www-form-urlencoded';
-const DATA_FLAGS: ReadonlySet<string> = new Set(['data', 'data-raw', 'data-binary', 'data-urlencode', 'json']);
+const DATA_FLAGS = ['data', 'data-raw', 'data-binary', 'data-urlencode', 'json'] as const;
+
+type CurlInvocation = Invocation<typeof CURL_OPTIONS>;
 
 export interface Content {
   readonly headers: Readonly<Record<string, string>>;
@@ -30,7 +33,7 @@ export interface Target {
 }
 
 /** @throws UsageError */
-export async function contentOf(invocation: Invocation, { url, user, http2 }: Target): Promise<Content> {
+export async function contentOf(invocation: CurlInvocation, { url, user, http2 }: Target): Promise<Content> {
   const { given, removed } = await headersOf(invocation);
   const implied = Object.entries(await impliedHeaders(invocation, url)).filter(([name]) => !removed.has(name));
   const login = user === undefined ? {} : { authorization: `Basic ${Buffer.from(user).toString('base64')}` };
@@ -61,19 +64,20 @@ function readable(bytes: Buffer): string | Buffer {
   return isUtf8(bytes) ? bytes.toString() : bytes;
 }
 
-function fieldsOf({ typed = [] }: Invocation): FormField[] {
-  return typed.flatMap(({ name, value = '' }) =>
-    name === 'form' || name === 'form-string' ? [{ text: value, isLiteral: name !== 'form' }] : [],
-  );
+function fieldsOf(invocation: CurlInvocation): FormField[] {
+  return findUses(invocation, ['form', 'form-string']).map(({ name, value = '' }) => ({
+    text: value,
+    isLiteral: name !== 'form',
+  }));
 }
 
 /** Returns the headers implied by flags such as --cookie and --json. -H overrides them. */
-async function impliedHeaders(invocation: Invocation, url: URL): Promise<Record<string, string>> {
+async function impliedHeaders(invocation: CurlInvocation, url: URL): Promise<Record<string, string>> {
   const json = invocation.options['json'] === undefined ? undefined : 'application/json';
   const all = {
     'user-agent': text(invocation, 'user-agent'),
     referer: text(invocation, 'referer'),
-    cookie: await cookieHeaderOf((invocation.options['cookie'] ?? []) as readonly string[], url),
+    cookie: await cookieHeaderOf(list(invocation, 'cookie'), url),
     'accept-encoding': flag(invocation, 'compressed') ? 'deflate, gzip, br, zstd' : undefined,
     'content-type': json,
     accept: json,
@@ -87,7 +91,7 @@ function asSent(value: string): string {
 }
 
 /** Parses the -H flags. `removed` has the lower-case names of headers that -H 'Name:' suppresses. */
-async function headersOf(invocation: Invocation): Promise<{ given: Record<string, string>; removed: Set<string> }> {
+async function headersOf(invocation: CurlInvocation): Promise<{ given: Record<string, string>; removed: Set<string> }> {
   const given: Record<string, string> = {};
   const removed = new Set<string>();
   for (const line of await headerLines(invocation)) {
@@ -111,9 +115,9 @@ function beginningOf(line: string): string {
   return line.replace(/^([a-z-]{0,20}).*/is, (whole, name: string) => (name === whole ? whole : `${name}...`));
 }
 
-async function headerLines(invocation: Invocation): Promise<string[]> {
+async function headerLines(invocation: CurlInvocation): Promise<string[]> {
   const lines: string[] = [];
-  for (const word of (invocation.options['header'] ?? []) as readonly string[]) {
+  for (const word of list(invocation, 'header')) {
     if (!word.startsWith('@')) lines.push(word);
     else lines.push(...(decodeSavedText(await read('header', word)).match(/\S.*/g) ?? []));
   }
@@ -124,9 +128,9 @@ async function headerLines(invocation: Invocation): Promise<string[]> {
  * Joins the values of the data flags with '&'; --json values get no separator.
  * @param type the user's Content-Type
  */
-async function bodyOf({ typed = [] }: Invocation, type: string | undefined): Promise<Buffer | undefined> {
+async function bodyOf(invocation: CurlInvocation, type: string | undefined): Promise<Buffer | undefined> {
   const pieces: Buffer[] = [];
-  for (const { name, value = '' } of typed.filter((option) => DATA_FLAGS.has(option.name))) {
+  for (const { name, value = '' } of findUses(invocation, DATA_FLAGS)) {
     if (pieces.length > 0 && name !== 'json') pieces.push(Buffer.from('&'));
     if (name === 'data-urlencode') pieces.push(await urlEncoded(value));
     else if (name === 'data-raw' || !value.startsWith('@')) pieces.push(Buffer.from(value));

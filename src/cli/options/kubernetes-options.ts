@@ -7,7 +7,16 @@ import type { AgentJob } from '../../harness/systems/kubernetes/api/manifests.ts
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
-import { type Invocation, type OptionSpec, text, UsageError, wholeNumber } from '../command.ts';
+import {
+  type Invocation,
+  list,
+  type OptionName,
+  type OptionSpecs,
+  text,
+  type TextSpec,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 import { version } from '../../runtime/version.ts';
 
 const [CPU, MEMORY, START_LIMIT] = ['1', '512Mi', '5m'];
@@ -59,7 +68,10 @@ export const KUBERNETES_OPTIONS = {
     defaultText: START_LIMIT,
   },
   'dry-run': { description: 'with --on: print the manifests as YAML, and run nothing' },
-} satisfies Record<string, OptionSpec>;
+} satisfies OptionSpecs;
+
+/** With --on, --agents is the number of agents. */
+type PodOptions = typeof KUBERNETES_OPTIONS & { agents: TextSpec };
 
 const MAX_AGENTS = 1_000;
 /** Seconds added to the deadline of the agents' Kubernetes job, to cover the run's warm-ups and checks. */
@@ -71,7 +83,7 @@ const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 const KEY = /^([a-z\d.-]+\/)?[a-z\d]([\w.-]*[a-z\d])?$/i;
 
 /** @param loadMs total duration of all scenarios' loads. @throws UsageError */
-export async function podsOf(invocation: Invocation, loadMs: number): Promise<AgentsSource> {
+export async function podsOf(invocation: Invocation<PodOptions>, loadMs: number): Promise<AgentsSource> {
   const job = jobOf(invocation, loadMs);
   const [, context] = /^kubernetes(?:=(.+))?$/.exec(text(invocation, 'on') ?? '') ?? [];
   const place = { context, namespace: text(invocation, 'namespace') };
@@ -88,7 +100,7 @@ export async function podsOf(invocation: Invocation, loadMs: number): Promise<Ag
 }
 
 /** Returns the output of `--dry-run`. @throws UsageError */
-export async function manifestsOf(invocation: Invocation, loadMs: number): Promise<string> {
+export async function manifestsOf(invocation: Invocation<PodOptions>, loadMs: number): Promise<string> {
   const job = jobOf(invocation, loadMs);
   const { agentManifests } = await agentPods();
   return agentManifests({ ...job, namespace: text(invocation, 'namespace'), token: '<made for each run>' });
@@ -102,7 +114,7 @@ function agentPods() {
   );
 }
 
-function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespace'> {
+function jobOf(invocation: Invocation<PodOptions>, loadMs: number): Omit<AgentJob, 'namespace'> {
   const on = text(invocation, 'on');
   if (on === undefined || !/^kubernetes(=.+)?$/.test(on))
     throw new UsageError(`--on takes 'kubernetes' or 'kubernetes=CONTEXT', not '${on}'`);
@@ -115,6 +127,7 @@ function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespac
   const startLimitMs = parseDuration(startLimit);
   if (startLimitMs <= 0 || startLimitMs > LONGEST_START_MS)
     throw new UsageError(`--agent-start-limit takes a duration above 0, up to 24h, not '${startLimit}'`);
+  const account = text(invocation, 'agent-service-account');
   return {
     name: `windtunnel-${randomBytes(4).toString('hex')}`,
     image,
@@ -123,27 +136,32 @@ function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespac
     cpu: quantity(invocation, 'agent-cpu', /^(\d+(\.\d+)?|\d+m)$/, CPU),
     memory: quantity(invocation, 'agent-memory', /^\d+(\.\d+)?([KMGT]i|[kMGT])?$/, MEMORY),
     nodeSelector: pairs(invocation, 'node-selector', 'LABEL=VALUE'),
-    tolerations: all(invocation, 'agent-toleration').map(tolerationOf),
-    pullSecrets: objectNames(invocation, 'agent-pull-secret'),
-    serviceAccount: objectNames(invocation, 'agent-service-account')[0],
+    tolerations: list(invocation, 'agent-toleration').map(tolerationOf),
+    pullSecrets: list(invocation, 'agent-pull-secret').map((name) => objectName('agent-pull-secret', name)),
+    serviceAccount: account === undefined ? undefined : objectName('agent-service-account', account),
     annotations: pairs(invocation, 'agent-annotation', 'KEY=VALUE'),
     startLimitMs,
     activeDeadlineSeconds: Math.ceil((2 * loadMs + startLimitMs) / 1_000) + SPARE_SECONDS,
   };
 }
 
-function quantity(invocation: Invocation, name: string, form: RegExp, otherwise: string): string {
+function quantity(
+  invocation: Invocation<PodOptions>,
+  name: OptionName<PodOptions, string>,
+  form: RegExp,
+  otherwise: string,
+): string {
   const value = text(invocation, name) ?? otherwise;
   if (!form.test(value)) throw new UsageError(`--${name} takes a quantity such as '${otherwise}', not '${value}'`);
   return value;
 }
 
-function all({ options }: Invocation, name: string): readonly string[] {
-  return [options[name] ?? []].flat() as readonly string[];
-}
-
-function pairs(invocation: Invocation, name: string, form: string): Record<string, string> {
-  const entries = all(invocation, name).map((pair) => {
+function pairs(
+  invocation: Invocation<PodOptions>,
+  name: OptionName<PodOptions, readonly string[]>,
+  form: string,
+): Record<string, string> {
+  const entries = list(invocation, name).map((pair) => {
     const [, key = '', value = ''] = /^([^=]+)=(.*)$/s.exec(pair) ?? [];
     if (!KEY.test(key)) throw new UsageError(`--${name} takes ${form}, not '${pair}'`);
     return [key, value] as const;
@@ -151,11 +169,10 @@ function pairs(invocation: Invocation, name: string, form: string): Record<strin
   return Object.fromEntries(entries);
 }
 
-function objectNames(invocation: Invocation, name: string): readonly string[] {
-  const wrong = all(invocation, name).find((each) => !/^[a-z\d]([a-z\d.-]*[a-z\d])?$/.test(each));
-  if (wrong !== undefined)
-    throw new UsageError(`--${name} takes a name of lower-case letters, digits, '-' and '.', not '${wrong}'`);
-  return all(invocation, name);
+function objectName(flagName: OptionName<PodOptions>, value: string): string {
+  if (!/^[a-z\d]([a-z\d.-]*[a-z\d])?$/.test(value))
+    throw new UsageError(`--${flagName} takes a name of lower-case letters, digits, '-' and '.', not '${value}'`);
+  return value;
 }
 
 /** Parses a taint in the syntax of `kubectl taint`. An omitted value or effect matches any. */

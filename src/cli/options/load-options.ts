@@ -5,13 +5,62 @@ import { attempt } from '../../runtime/attempt.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { plural } from '../../runtime/numbers.ts';
 import type { GrpcWorkload, HttpWorkload, Load } from '../../harness/scenario/scenario.ts';
-import { type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import {
+  firstGiven,
+  grouped,
+  type Invocation,
+  list,
+  type OptionName,
+  type OptionSpecs,
+  text,
+  UsageError,
+  wholeNumber,
+} from '../command.ts';
 
 export const DEFAULT_RATE = 100;
 export const DEFAULT_DURATION = '20s';
 export const DEFAULT_VUS = 10;
+export const DEFAULT_TIMEOUT = '10s';
 /** Limits concurrent requests for --rate without --vus, because each request may need a connection. */
 const MAX_VUS = 10_000;
+
+export const LOAD_SHAPE_OPTIONS = grouped('Load', {
+  rate: {
+    placeholder: 'N[/s|/min]',
+    description: "start N requests a second, however long responses take: '200', '1k', '100/min'",
+    defaultText: `${DEFAULT_RATE}, without --vus and --iterations`,
+  },
+  vus: {
+    short: 'c',
+    placeholder: 'N',
+    description: 'N users, who send the next request after the last response; with --rate, the limit on concurrent requests',
+  },
+  duration: {
+    placeholder: 'D',
+    description: "how long the load lasts: '30s', '5m'",
+    defaultText: DEFAULT_DURATION,
+  },
+  stage: {
+    multiple: true,
+    placeholder: 'D:N[/s]',
+    description: "go to N users, or N/s requests, within D: '30s:50', '1m:1k/s'; may be repeated; starts from --vus or --rate",
+  },
+  iterations: {
+    short: 'n',
+    placeholder: 'N',
+    description: `send N requests in all, by ${DEFAULT_VUS} users or --vus`,
+  },
+  timeout: {
+    placeholder: 'D',
+    description: 'a request without a response after D has failed',
+    defaultText: DEFAULT_TIMEOUT,
+  },
+  warmup: {
+    placeholder: 'D',
+    description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
+    defaultText: '2s or less, and longer while response times fall; none with --iterations',
+  },
+});
 
 export interface DescribedLoad {
   readonly load: Load;
@@ -20,7 +69,11 @@ export interface DescribedLoad {
 }
 
 /** Makes an open loop for --rate, a closed one for --vus or --iterations. @throws UsageError */
-export function loadOf(workload: HttpWorkload | GrpcWorkload, invocation: Invocation, timeout: string): DescribedLoad {
+export function loadOf(
+  workload: HttpWorkload | GrpcWorkload,
+  invocation: Invocation<typeof LOAD_SHAPE_OPTIONS>,
+  timeout: string,
+): DescribedLoad {
   const vus = countOf(invocation, 'vus', 100_000);
   const iterations = countOf(invocation, 'iterations', 1_000_000_000);
   const duration = durationOf(invocation, 'duration');
@@ -70,13 +123,15 @@ const TIME_WORDS: Readonly<Record<string, string>> = { '1s': 'a second', '1m': '
  * target has a unit, or if --rate is given.
  */
 function rampOf(
-  invocation: Invocation,
+  invocation: Invocation<typeof LOAD_SHAPE_OPTIONS>,
   vus: number | undefined,
   rest: Pick<Load, 'workload'> & { gracefulStop: string },
 ): DescribedLoad {
-  const other = ['duration', 'iterations'].find((name) => invocation.options[name] !== undefined);
+  const other = firstGiven(invocation, ['duration', 'iterations']);
   if (other !== undefined) throw new UsageError(`--${other} cannot be used with --stage: the stages say how long the load lasts`);
-  const given = (invocation.options['stage'] as readonly string[]).flatMap((word) => word.split(',')).map(stageOf);
+  const given = list(invocation, 'stage')
+    .flatMap((word) => word.split(','))
+    .map(stageOf);
   const start = text(invocation, 'rate');
   const isRate = start !== undefined || given.some(({ target }) => target.per !== undefined);
   const stages = given.map(({ duration, target }) => ({ duration, target: perSecondOf(target) }));
@@ -107,7 +162,11 @@ function usersFor(perSecond: number, timeout: string): number {
 }
 
 /** Parses a count such as '500' or '10k'. */
-export function countOf(invocation: Invocation, name: string, most: number): number | undefined {
+export function countOf<Specs extends OptionSpecs>(
+  invocation: Invocation<Specs>,
+  name: OptionName<Specs, string>,
+  most: number,
+): number | undefined {
   const amount = readAmount(text(invocation, name) ?? '');
   const isValid = amount !== undefined && Number.isInteger(amount) && amount >= 1 && amount <= most;
   return isValid ? amount : wholeNumber(invocation, name, 1, most);
@@ -123,7 +182,10 @@ export function rateOf(word: string): Rate {
  * Validates a duration flag and returns it as typed, for the generated scenario.
  * @throws UsageError
  */
-export function durationOf(invocation: Invocation, name: string): string | undefined {
+export function durationOf(
+  invocation: Invocation<typeof LOAD_SHAPE_OPTIONS>,
+  name: OptionName<typeof LOAD_SHAPE_OPTIONS, string>,
+): string | undefined {
   const word = text(invocation, name)?.trim();
   if (word === undefined) return undefined;
   try {

@@ -9,44 +9,44 @@ import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 import { METRICS_OPTION, metricsAddressOf, PUSH_OPTION, pushAddressOf } from './metrics-option.ts';
 import { TRACE_OPTIONS, tracesOf } from './trace-options.ts';
 
-export const SEED_OPTION: OptionSpec = {
+export const SEED_OPTION = {
   group: 'Load',
   placeholder: 'N',
   description: 'repeats arrivals, keys and fault schedule of the run that printed it',
   defaultText: 'a fresh one',
-};
-export const GENERATORS_OPTION: OptionSpec = {
+} satisfies OptionSpec;
+export const GENERATORS_OPTION = {
   group: 'Load',
   placeholder: 'N',
   description: `how many threads issue the load, 1 to ${MAX_GENERATORS}`,
   defaultText: "the scenario's",
-};
-export const RESULTS_OPTION: OptionSpec = {
+} satisfies OptionSpec;
+export const RESULTS_OPTION = {
   group: 'Result',
   placeholder: 'DIR',
   description: 'where to create the result folder',
   defaultText: 'results',
-};
-const VERBOSE_OPTION: OptionSpec = {
+} satisfies OptionSpec;
+const VERBOSE_OPTION = {
   group: 'Result',
   short: 'v',
   description: 'print every step, and the whole summary instead of one screen',
-};
-const REQUESTS_OPTION: OptionSpec = {
+} satisfies OptionSpec;
+const REQUESTS_OPTION = {
   group: 'Result',
   placeholder: 'FILE',
   description: 'write every request, with its times and outcome, to a file that ends in .csv or .jsonl',
-};
-const UI_OPTION: OptionSpec = {
+} satisfies OptionSpec;
+const UI_OPTION = {
   group: 'Result',
   placeholder: 'PORT',
   valueIfMatches: /^\d+$/,
   description: 'serve a live page of the run, on this machine only',
   defaultText: 'not shown; without PORT, a free port',
-};
+} satisfies OptionSpec;
 
 /** @throws UsageError */
-export function generatorsOf(invocation: Invocation): number | undefined {
+export function generatorsOf(invocation: Invocation<{ generators: typeof GENERATORS_OPTION }>): number | undefined {
   return wholeNumber(invocation, 'generators', 1, MAX_GENERATORS);
 }
 
@@ -59,7 +59,9 @@ export const OUTPUT_OPTIONS = {
 };
 
 /** Reads OUTPUT_OPTIONS. @throws UsageError */
-export function outputsOf(invocation: Invocation): Pick<CommandPlan, 'results' | 'reports' | 'uiPort' | 'isVerbose'> {
+export function outputsOf(
+  invocation: Invocation<typeof OUTPUT_OPTIONS>,
+): Pick<CommandPlan, 'results' | 'reports' | 'uiPort' | 'isVerbose'> {
   return {
     isVerbose: flag(invocation, 'verbose') || !['', '0', 'false'].includes(process.env['WINDTUNNEL_VERBOSE'] ?? ''),
     results: text(invocation, 'results') ?? resultsFolder(),
@@ -78,7 +80,7 @@ export const RECORDING_OPTIONS = {
 };
 
 /** Reads RECORDING_OPTIONS. @throws UsageError, TraceDestinationError */
-export function recordingOf(invocation: Invocation): Omit<CommandPlan, 'seed' | 'scenarios'> {
+export function recordingOf(invocation: Invocation<typeof RECORDING_OPTIONS>): Omit<CommandPlan, 'seed' | 'scenarios'> {
   return {
     traces: tracesOf(invocation, process.env),
     metricsAddress: metricsAddressOf(invocation),
@@ -88,13 +90,13 @@ export function recordingOf(invocation: Invocation): Omit<CommandPlan, 'seed' | 
   };
 }
 
-export const BENCHMARKS_OPTION: OptionSpec = {
+export const BENCHMARKS_OPTION = {
   multiple: true,
   placeholder: 'GLOB',
   description: "files or folders of benchmarks, such as 'packages/*/bench'; may be repeated",
   defaultText: 'bench/* and *.bench.*',
-};
+} satisfies OptionSpec;
 
-export function patternsOf(invocation: Invocation): readonly string[] | undefined {
-  return invocation.options['benchmarks'] as readonly string[] | undefined;
+export function patternsOf(invocation: Invocation<{ benchmarks: typeof BENCHMARKS_OPTION }>): readonly string[] | undefined {
+  return invocation.options['benchmarks'];
 }

@@ -6,22 +6,22 @@ import { type Invocation, type OptionSpec, text, UsageError } from '../command.t
 
 const LOOPBACK = '127.0.0.1';
 
-export const METRICS_OPTION: OptionSpec = {
+export const METRICS_OPTION = {
   group: 'Metrics and profiles',
   placeholder: '[HOST:]PORT',
   description: `serve the harness's own metrics at http://HOST:PORT/metrics while it runs; port 0 picks a free one, and HOST is ${LOOPBACK} by default`,
   defaultText: 'not served, only recorded',
-};
+} satisfies OptionSpec;
 
-export const PUSH_OPTION: OptionSpec = {
+export const PUSH_OPTION = {
   group: 'Metrics and profiles',
   placeholder: 'URL',
   description: 'push the metrics of the run every second to a Prometheus or collector, as OTLP over HTTP',
   defaultText: "to that of 'windtunnel stack', if it runs",
-};
+} satisfies OptionSpec;
 
 /** @throws UsageError */
-export function pushAddressOf(invocation: Invocation): string | undefined {
+export function pushAddressOf(invocation: Invocation<{ 'push-metrics': typeof PUSH_OPTION }>): string | undefined {
   const word = text(invocation, 'push-metrics');
   if (word !== undefined && !(/^https?:\/\//i.test(word) && URL.canParse(word)))
     throw new UsageError(`--push-metrics takes an address such as http://127.0.0.1:9090, not '${shownUrl(word)}'`);
@@ -29,7 +29,7 @@ export function pushAddressOf(invocation: Invocation): string | undefined {
 }
 
 /** Returns undefined if the metrics are not to be served. @throws UsageError */
-export function metricsAddressOf(invocation: Invocation): ListenAddress | undefined {
+export function metricsAddressOf(invocation: Invocation<{ 'metrics-port': typeof METRICS_OPTION }>): ListenAddress | undefined {
   const word = text(invocation, 'metrics-port');
   return word === undefined ? undefined : listenAddressOf('metrics-port', word, 0);
 }

@@ -1,11 +1,11 @@
 // Flags that replace the scenario's system.
 
 import { etcd, external, reference, type System } from '../../harness/scenario/scenario.ts';
-import { choice, flag, type Invocation, text, UsageError, grouped } from '../command.ts';
+import { choice, firstGiven, flag, grouped, type Invocation, list, type OptionName, text, UsageError } from '../command.ts';
 
 const KINDS = ['process', 'docker', 'compose', 'etcd', 'external'] as const;
 /** For each value of --target, the flags that are valid only with that value. */
-const BELONGS: Readonly<Record<string, readonly string[]>> = {
+const BELONGS: Readonly<Record<string, readonly OptionName<typeof SYSTEM_OPTIONS>[]>> = {
   external: ['endpoint', 'http-endpoint', 'protocol', 'ca', 'token-file'],
   docker: ['image', 'cpus', 'memory', 'net-admin'],
 };
@@ -63,13 +63,13 @@ export const SYSTEM_OPTIONS = {
 };
 
 /** Returns undefined if the scenario's own system is to be used. @throws UsageError */
-export function systemOf(invocation: Invocation): System | undefined {
+export function systemOf(invocation: Invocation<typeof SYSTEM_OPTIONS>): System | undefined {
   const word = text(invocation, 'target');
   const [kind, detail] = word?.split(/=(.*)/s) ?? [];
   if (kind !== undefined && !KINDS.some((known) => known === kind))
     throw new UsageError(`--target takes one of ${KINDS.join(', ')}, not '${kind}'`);
   for (const [owner, names] of Object.entries(BELONGS)) {
-    const stray = owner === kind ? undefined : names.find((name) => invocation.options[name] !== undefined);
+    const stray = owner === kind ? undefined : firstGiven(invocation, names);
     if (stray !== undefined)
       throw new UsageError(`--${stray} requires --target ${owner}${kind === undefined ? '' : `, not ${kind}`}`);
   }
@@ -79,7 +79,7 @@ export function systemOf(invocation: Invocation): System | undefined {
     case 'process':
       return reference();
     case 'docker': {
-      const [image, cpus, memory] = ['image', 'cpus', 'memory'].map((name) => text(invocation, name));
+      const [image, cpus, memory] = (['image', 'cpus', 'memory'] as const).map((name) => text(invocation, name));
       const containers = {
         ...(image !== undefined && { image }),
         // A malformed --cpus is not checked here. The scenario's validation reports it.
@@ -94,12 +94,12 @@ export function systemOf(invocation: Invocation): System | undefined {
     case 'compose':
       return reference({ compose: detail ?? true });
     case 'external': {
-      const [ca, tokenFile] = ['ca', 'token-file'].map((name) => text(invocation, name));
+      const [ca, tokenFile] = (['ca', 'token-file'] as const).map((name) => text(invocation, name));
       return external({
         ...(ca !== undefined && { ca }),
         ...(tokenFile !== undefined && { tokenFile }),
-        endpoints: all(invocation, 'endpoint'),
-        httpEndpoints: all(invocation, 'http-endpoint'),
+        endpoints: list(invocation, 'endpoint'),
+        httpEndpoints: list(invocation, 'http-endpoint'),
         ...(invocation.options['protocol'] !== undefined && {
           protocol: choice(invocation, 'protocol', ['windtunnel', 'etcd'], 'windtunnel'),
         }),
@@ -108,8 +108,4 @@ export function systemOf(invocation: Invocation): System | undefined {
     default:
       return undefined;
   }
-}
-
-function all(invocation: Invocation, name: string): readonly string[] {
-  return (invocation.options[name] ?? []) as readonly string[];
 }

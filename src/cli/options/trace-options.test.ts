@@ -1,12 +1,14 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { UsageError } from '../command.ts';
-import { tracesOf } from './trace-options.ts';
+import { parseInvocation, UsageError } from '../command.ts';
+import { TRACE_OPTIONS, tracesOf } from './trace-options.ts';
 
 let warnings: string[] = [];
 beforeEach(() => void (warnings = []));
 
-const of = (options: Record<string, string>, environment: Record<string, string> = {}) =>
-  tracesOf({ options, positionals: [] }, environment, (warning) => warnings.push(warning));
+function of(options: Record<string, string>, environment: Record<string, string> = {}) {
+  const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
+  return tracesOf(parseInvocation({ options: TRACE_OPTIONS }, args), environment, (warning) => warnings.push(warning));
+}
 const OTLP = 'otlp=http://127.0.0.1:4318';
 
 describe('what becomes of traces', () => {

@@ -43,7 +43,7 @@ export const TRACE_OPTIONS = grouped('Traces', {
  * @throws UsageError, TraceDestinationError
  */
 export function tracesOf(
-  invocation: Invocation,
+  invocation: Invocation<typeof TRACE_OPTIONS>,
   environment: NodeJS.ProcessEnv,
   warn: Warn = warnOnStandardError,
 ): TraceOptions | undefined {
@@ -71,7 +71,10 @@ export function tracesOf(
 }
 
 /** Reads --receive and --read-traces, which get the spans of a service that already runs. @throws UsageError */
-function serviceSpansOf(invocation: Invocation, isOff: boolean): Pick<TraceOptions, 'receive' | 'readFrom'> {
+function serviceSpansOf(
+  invocation: Invocation<typeof TRACE_OPTIONS>,
+  isOff: boolean,
+): Pick<TraceOptions, 'receive' | 'readFrom'> {
   const [ports, readFrom] = [text(invocation, 'receive'), text(invocation, 'read-traces')];
   if (isOff && (ports ?? readFrom) !== undefined)
     throw new UsageError(

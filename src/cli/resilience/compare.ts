@@ -10,17 +10,21 @@ import { renderForTerminal } from '../../harness/report/text/layout/terminal-ren
 import { readChecked } from '../../harness/result/storage/checked-json.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
 import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../../harness/result/documents/resilience.ts';
-import { flag, type Invocation, text, UsageError } from '../command.ts';
+import { flag, type Invocation, type OptionSpec, text, type TextSpec, UsageError } from '../command.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
-export function asksForResilience(invocation: Invocation): boolean {
+export const RESILIENCE_OPTION = {
+  description: 'compare the matrices of windtunnel resilience; exit code 99 for a new weakness',
+} satisfies OptionSpec;
+
+export function asksForResilience(invocation: Invocation<{ resilience: typeof RESILIENCE_OPTION }>): boolean {
   const isResult = (path: string) => basename(path) === RESILIENCE_FILE || existsSync(join(path, RESILIENCE_FILE));
   return flag(invocation, 'resilience') || invocation.positionals.some(isResult);
 }
 
 /** Prints the comparison, and resolves with the exit code. @throws UsageError, ResultError */
 export async function compareMatrices(
-  invocation: Invocation,
+  invocation: Invocation<{ html: TextSpec }>,
   root: string,
   format: 'text' | 'json' | 'markdown',
 ): Promise<number> {

@@ -4,20 +4,20 @@ import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path
 import { longRunning, outlineOf } from '../../../harness/systems/compose/outline.ts';
 import { readProject, unusedOverride } from '../../../harness/systems/compose/read-model.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { type Invocation, UsageError } from '../../command.ts';
+import { firstGiven, list, UsageError } from '../../command.ts';
 import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
 import { composeSource } from './compose-source.ts';
+import type { InitInvocation } from '../init-options.ts';
 
 /**
  * Runs `init --compose`, which needs Docker Compose, but no running Docker engine. Resolves with the exit code.
  * @throws UsageError, LaunchError
  */
-export async function initFromCompose({ options, positionals }: Invocation): Promise<number> {
-  const other = ['http', 'grpc', 'har', 'reference', 'proto'].find((name) => options[name] !== undefined);
+export async function initFromCompose(invocation: InitInvocation): Promise<number> {
+  const { positionals } = invocation;
+  const other = firstGiven(invocation, ['http', 'grpc', 'har', 'reference', 'proto']);
   if (other !== undefined) throw new UsageError(`init takes --compose or --${other}, not both`);
-  const [files = [], profiles = []] = [options['compose'], options['compose-profile']].map((given) =>
-    [given ?? []].flat().map(String),
-  );
+  const [files, profiles] = [[...list(invocation, 'compose')], [...list(invocation, 'compose-profile')]];
   const [given, ...more] = positionals;
   if (more.length > 0 || /\.ya?ml$/.test(given ?? ''))
     throw new UsageError(

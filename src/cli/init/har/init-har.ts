@@ -5,21 +5,22 @@ import { basename } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { decodeSavedText } from '../../../runtime/saved-text.ts';
-import { type Invocation, UsageError } from '../../command.ts';
+import { firstGiven, UsageError } from '../../command.ts';
 import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
 import { flowSource } from './flow-source.ts';
 import { readRecording } from './recording.ts';
+import type { InitInvocation } from '../init-options.ts';
 
 const MAX_BYTES = 256 * 2 ** 20;
 const NO_BODIES =
   'warning: the recording has no response bodies, so tokens and password fields were not found; save it with content';
 
 /** Resolves with the exit code. @throws UsageError */
-export async function initFromHar(har: string, { options, positionals }: Invocation): Promise<number> {
-  const other = ['http', 'grpc', 'reference', 'proto'].find((name) => options[name] !== undefined);
+export async function initFromHar(har: string, invocation: InitInvocation): Promise<number> {
+  const other = firstGiven(invocation, ['http', 'grpc', 'reference', 'proto']);
   if (other !== undefined) throw new UsageError(`init takes --har or --${other}, not both`);
   const [file = `${asScenarioName(basename(har).replace(/\.(har|json)$/i, '')) || 'recorded'}.scenario.ts`, ...more] =
-    positionals;
+    invocation.positionals;
   if (more.length > 0) throw new UsageError(`init takes one file, not also '${more.join("', '")}'`);
   const name = scenarioNameOf(file, 'init');
   const recording = readRecording(await contentOf(har), har);

@@ -1,0 +1,109 @@
+// The flags of `windtunnel gate`.
+
+import { FORMATS as RUNNERS } from '../../harness/benchmarks/formats/registry.ts';
+import { INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
+import type { Invocation, OptionSpecs } from '../command.ts';
+import { BENCHMARKS_OPTION, RESULTS_OPTION } from '../options/measure-options.ts';
+
+export const FORMATS = ['text', 'json', 'markdown'] as const;
+
+export const DEFAULT_GATES = 10;
+/**
+ * Default number of turns (repetitions over all benchmarks) of the validation. With ten benchmarks, two turns give 20 comparisons
+ * with added work and 100 with unchanged work.
+ */
+export const DEFAULT_TURNS = 2;
+
+export const GATE_OPTIONS = {
+  base: { placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
+  head: {
+    placeholder: 'REF',
+    description: 'the commit, branch or tag to judge',
+    defaultText: 'the working tree, uncommitted changes included',
+  },
+  filter: { placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
+  all: { description: 'also measure the benchmarks that use no changed file, and so are not affected' },
+  benchmarks: {
+    ...BENCHMARKS_OPTION,
+    description: `${BENCHMARKS_OPTION.description}; 'off': none`,
+  },
+  suites: {
+    placeholder: 'own|head',
+    description: "whose benchmarks BASE runs; 'head': those of HEAD, also where BASE has none",
+    defaultText: 'own',
+  },
+  'cpu-profile': {
+    aliases: ['profile'],
+    description: 'profile the benchmarks that got slower, and name the functions that take more time',
+  },
+  instructions: {
+    description:
+      'count the instructions of synchronous benchmarks with valgrind instead of timing them: finds 1% on a busy machine',
+  },
+  shard: {
+    placeholder: 'I/N',
+    description: 'measure only the I-th of N parts of the benchmarks and scenarios, split by their names: 2/4',
+    defaultText: 'all',
+  },
+  prepare: {
+    placeholder: 'COMMAND',
+    description: "run in both trees before anything is measured: 'npm run build'",
+    defaultText: 'none',
+  },
+  command: {
+    placeholder: 'COMMAND',
+    multiple: true,
+    description: `run in both trees in turns, and judge the figures that it prints, or writes to {output}: ${RUNNERS.map(({ name }) => name).join(', ')}`,
+    defaultText: 'none',
+  },
+  scenarios: {
+    placeholder: 'NAMES',
+    description: "scenarios to measure on the systems of both: 'steady,leader-crash,closed-loop', paths work too",
+    defaultText: 'none',
+  },
+  window: {
+    placeholder: 'DURATION',
+    description: 'how long the load of a scenario lasts, for each side in each round',
+    defaultText: "the scenario's",
+  },
+  budget: {
+    placeholder: 'DURATION',
+    description: 'time limit for measuring, without the set-up; the gate ends earlier when everything is decided',
+    defaultText: 'as long as the measurements need, at least 10m; with --validate 10m, unless it counts instructions',
+  },
+  format: {
+    placeholder: 'FORMAT',
+    description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
+    defaultText: 'text',
+  },
+  strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
+  seed: {
+    placeholder: 'N',
+    description: 'seed for the order of rounds and samples',
+    defaultText: 'a fresh one',
+  },
+  accepted: {
+    placeholder: 'FILE',
+    description: 'file that lists accepted slowdowns; it must exist',
+    defaultText: 'results/accepted.json of the working tree',
+  },
+  inject: {
+    placeholder: '[KIND:]SHARE',
+    description: `make HEAD slower on purpose, to test the gate: 20%, or ${INJECTION_KINDS.join(', ')}:20%`,
+  },
+  validate: {
+    description: 'measure how often the gate is right: compare HEAD with itself, and with a slowed copy',
+  },
+  gates: {
+    placeholder: 'N',
+    description: 'with --validate: number of gates for each condition',
+    defaultText: `${DEFAULT_GATES}; with --instructions ${DEFAULT_TURNS}`,
+  },
+  from: {
+    placeholder: 'PATH',
+    description: 'with --validate: judge recorded validations again, from a file or a whole folder',
+  },
+  results: RESULTS_OPTION,
+} satisfies OptionSpecs;
+
+export type GateInvocation = Invocation<typeof GATE_OPTIONS>;
