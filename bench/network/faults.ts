@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { restartAs } from '../../src/harness/run/process/restart.ts';
+import { restartAs } from '../../src/runtime/restart.ts';
 import { CLIENT, type LinkRule } from '../../src/harness/systems/links/rule.ts';
 import { inNamespaces, isInside, tool } from '../../src/harness/systems/namespaces/namespaces.ts';
 import { runTool } from '../../src/harness/systems/namespaces/run-tool.ts';

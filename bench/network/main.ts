@@ -7,7 +7,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { restartAs } from '../../src/harness/run/process/restart.ts';
+import { restartAs } from '../../src/runtime/restart.ts';
 import { inNamespaces, isInside, tool } from '../../src/harness/systems/namespaces/namespaces.ts';
 import { runTool } from '../../src/harness/systems/namespaces/run-tool.ts';
 import { launchSystem } from '../../src/harness/systems/processes/launch.ts';

@@ -8,7 +8,7 @@ import { COMMANDS } from './commands/registry.ts';
 import { endProcess } from './end-process.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
-import { allowRestart } from '../harness/run/process/restart.ts';
+import { allowRestart } from '../runtime/restart.ts';
 import { guardTerminal } from '../runtime/terminal-guard.ts';
 import { widthOf } from '../runtime/terminal.ts';
 import { version } from '../runtime/version.ts';

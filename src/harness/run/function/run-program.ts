@@ -17,7 +17,7 @@ import { traceDestinationOf } from '../../../telemetry/trace-destination.ts';
 import { runPlan } from '../plan/run-plan.ts';
 import { createTerminalDisplay } from '../display/terminal-display.ts';
 import { resolveTraceOptions } from '../plan/trace-settings.ts';
-import { allowRestart } from '../process/restart.ts';
+import { allowRestart } from '../../../runtime/restart.ts';
 import { RESULT_COPY, type RunOrder } from './run-order.ts';
 import { guardTerminal } from '../../../runtime/terminal-guard.ts';
 

@@ -9,7 +9,7 @@ import { Relay, startRelay } from '../../systems/namespaces/relay.ts';
 import { checkDestination } from '../../../telemetry/destination-check.ts';
 import { JAEGER_PAGE_PORT } from '../../../telemetry/jaeger-page.ts';
 import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
-import { ownCommand, restartAs } from './restart.ts';
+import { ownCommand, restartAs } from '../../../runtime/restart.ts';
 
 export interface Entering {
   readonly scenarios: readonly ValidScenario[];

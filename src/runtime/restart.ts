@@ -1,7 +1,7 @@
 // Replaces this process with another command (execve). The process id, terminal and parent stay the same, so signals and the exit
 // code need no forwarding.
 
-import { ConfigurationError } from '../../../runtime/exit-code.ts';
+import { ConfigurationError } from './exit-code.ts';
 
 let isAllowed = false;
 
