@@ -212,7 +212,7 @@ describe('systems', () => {
 
   test('nothing generic imports Raft, our RPC, our nodes or their store', () => {
     const mayImport =
-      /^src\/(harness\/(systems\/reference|workloads\/sql)\/|cli\/(commands\/(node|cluster|query)|running-cluster|cluster-access)\.ts)/;
+      /^src\/(harness\/(systems\/reference|workloads\/sql)\/|cli\/(commands\/(node|cluster|query)|cluster\/(running-cluster|cluster-access))\.ts)/;
     expect(
       importsWhere((file, imported) => /^src\/reference\/(raft|rpc|node|store)\//.test(imported) && !mayImport.test(file)),
     ).toEqual([]);
