@@ -14,9 +14,12 @@ import { listGates, readGate } from './harness/gate/gate-files.ts';
 import { readRenamings } from './harness/gate/pairing.ts';
 import { readThresholds } from './harness/gate/thresholds.ts';
 import { readValidations } from './harness/gate/validation.ts';
+import { readChecked } from './harness/result/checked-json.ts';
+import { detailsSchema } from './harness/result/details.ts';
 import { readRun } from './harness/result/files.ts';
 import { huntSchema } from './harness/result/hunt.ts';
 import { instructionsValidationSchema } from './harness/result/instructions-validation.ts';
+import { resilienceSchema } from './harness/result/resilience.ts';
 import type { ScenarioResult } from './harness/result/schema.ts';
 import { loadScenarios } from './harness/scenario/discover.ts';
 import { validateScenario } from './harness/scenario/validate.ts';
@@ -147,7 +150,8 @@ describe.each(RELEASES)('the release %s', (release) => {
   });
 
   test('its validations of the gate are judged again', async () => {
-    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(1);
+    // 8624b903 has none, because it writes them as the earlier releases do.
+    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(release === '8624b903' ? 0 : 1);
     for (const path of globSync(join(results, 'gate-validation', '*'))) {
       expect(await readValidations(path)).toEqual(readJson(path));
       expect(await windtunnelHere('gate', '--validate', '--from', path)).toMatchObject({ code: 0 });
@@ -175,4 +179,30 @@ test.each([
   const path = join(ROOT, 'releases', '9e08637b', 'verdicts', `${name}.json`);
   expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
   expect(await printed('report', path)).toContain(verdict);
+});
+
+describe('the matrices of 8624b903', () => {
+  const kept = join(ROOT, 'releases', '8624b903');
+  const results = join(kept, 'results');
+  const [sound = 'no matrix', weak = 'no matrix'] = globSync(join(results, 'resilience', '*', 'resilience.json')).sort();
+  const run = join(dirname(weak), 'api--store--restart', 'run-1');
+
+  test('both open whole', async () => {
+    for (const path of [sound, weak]) expect(await readChecked(path, resilienceSchema, 'matrix')).toEqual(readJson(path));
+  });
+
+  test('the run of a row and its details.json open whole', async () => {
+    expect(JSON.parse(await printed('report', run, '--json'))).toEqual(readJson(join(run, 'run.json')));
+    const path = join(run, 'stock', 'details.json');
+    expect(await readChecked(path, detailsSchema, 'record of requests')).toEqual(readJson(path));
+  });
+
+  test.each([
+    ['paths', [sound, weak]],
+    ['path and as the latest', [sound, 'latest', '--resilience', '--results', results]],
+  ])('compare finds them by %s, and prints what it printed', async (_, args) => {
+    const { code, out, err } = await windtunnelHere('compare', ...args, '--format', 'json');
+    expect([code, err]).toEqual([99, '']);
+    expect(JSON.parse(out)).toMatchObject(readJson(join(kept, 'printed', 'compare-resilience.json')) as object);
+  });
 });
