@@ -21,21 +21,21 @@ import {
   describeRepeats,
   tryNumbered,
 } from '../harness/explore/hunt/text.ts';
-import { commandLine } from '../harness/report/text/next-steps.ts';
-import { wrap } from '../harness/report/text/text.ts';
+import { commandLine } from '../harness/report/text/verdict/next-steps.ts';
+import { wrap } from '../harness/report/text/layout/text.ts';
 import { plain } from '../runtime/plain-text.ts';
 import { html } from '../harness/report/formats/html.ts';
-import { createResultFolder, resultId } from '../harness/result/files.ts';
-import { type Hunt, huntSchema } from '../harness/result/hunt.ts';
-import { rememberSecretsOf } from '../harness/result/secrets.ts';
-import { writeWhole } from '../harness/result/whole-file.ts';
+import { createResultFolder, resultId } from '../harness/result/storage/files.ts';
+import { type Hunt, huntSchema } from '../harness/result/documents/hunt.ts';
+import { rememberSecretsOf } from '../harness/result/storage/secrets.ts';
+import { writeWhole } from '../harness/result/storage/whole-file.ts';
 import { loadScenarios, scenarioIn } from '../harness/scenario/discover.ts';
 import { secretOptions } from '../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../harness/scenario/variables.ts';
 import { packageFolder, shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { attempt } from './run-record.ts';
-import { asArgument, createFile } from './scenario-file.ts';
+import { asArgument, createFile } from './init/scenario-file.ts';
 import { wantsColour, widthOf } from './terminal.ts';
 
 export interface HuntOrder extends Wishes {

@@ -11,7 +11,7 @@ export interface Area {
 }
 
 export const AREAS: Readonly<Record<string, Area>> = {
-  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/text/exit.test.ts'] },
+  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/text/verdict/exit.test.ts'] },
   thresholds: {
     sources: ['scenario/thresholds.ts', 'load/statistics/{threshold-verdicts,operation-figures,flow-figures}.ts'],
     tests: ['scenario/thresholds.test.ts', 'load/statistics/{threshold-verdicts,operation-figures,flow-figures}.test.ts'],
@@ -21,21 +21,23 @@ export const AREAS: Readonly<Record<string, Area>> = {
     tests: ['check/**/*.test.ts'],
     exclude: [
       // These files describe a verdict that is already decided.
-      'check/{anomaly,explanation,operation-line,render,report,stored-pictures,violation-files,violation-page}.ts',
+      'check/linearizability/{anomaly,explanation}.ts',
+      'check/output/{operation-line,render,report,stored-pictures,violation-files,violation-page}.ts',
       // These files start threads or programs, in which no mutant is active.
-      'check/{check-histories,judge-files,judge-worker,share-worker,shares}.ts',
-      'check/{reading-limits,scale,shares}.test.ts',
+      'check/{check-histories,judge-files,judge-worker}.ts',
+      'check/linearizability/{share-worker,shares,shares.test}.ts',
+      'check/{reading-limits,scale}.test.ts',
     ],
   },
   proofs: {
-    sources: ['faults/*.ts'],
-    tests: ['faults/*.test.ts'],
+    sources: ['faults/**/*.ts'],
+    tests: ['faults/**/*.test.ts'],
     exclude: [
       // These files choose the time, the targets and the options of a fault, or judge the system.
-      'faults/{casualties,fault-kind,fault-options,giving-up,leaders,old-names,on-packets,partition-shape}.ts',
-      'faults/{presence,registry,selector,traffic-options}.ts',
+      'faults/**/{member-failures,fault-kind,fault-options,giving-up,leaders,old-names,on-packets,partition-shape}.ts',
+      'faults/**/{presence,registry,selector,traffic-options}.ts',
       // These files damage real files.
-      'faults/{corrupt-file,damaged-files,damaged-files.test}.ts',
+      'faults/**/{corrupt-file,damaged-files,damaged-files.test}.ts',
     ],
   },
 };

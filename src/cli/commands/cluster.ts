@@ -1,6 +1,6 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
-import { writeWhole } from '../../harness/result/whole-file.ts';
+import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { formatBytes } from '../../runtime/numbers.ts';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -14,11 +14,17 @@ import type { ClusterEvent } from '../../harness/systems/reference/node-process.
 import type { AccessFiles } from '../../reference/rpc/access-files.ts';
 import type { MemberChange } from '../../reference/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
-import { prepareTls } from '../cluster-access.ts';
-import { bringBack } from '../cluster-restart.ts';
+import { prepareTls } from '../cluster/cluster-access.ts';
+import { bringBack } from '../cluster/cluster-restart.ts';
 import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
-import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER, ENDPOINTS_FILE, type RunningCluster } from '../running-cluster.ts';
+import {
+  ACCESS_OPTIONS,
+  clusterOf,
+  DEFAULT_DATA_FOLDER,
+  ENDPOINTS_FILE,
+  type RunningCluster,
+} from '../cluster/running-cluster.ts';
 
 const DEFAULT_NODES = 3;
 const DEFAULT_PORT = 7_401;

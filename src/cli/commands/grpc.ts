@@ -3,13 +3,13 @@
 import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { decodeSavedText, readSavedText } from '../../runtime/saved-text.ts';
-import { byteSize } from '../../harness/result/options/options.ts';
+import { byteSize } from '../../harness/options/options.ts';
 import { external } from '../../harness/systems/external/options.ts';
 import type { GrpcMessage, GrpcWorkload } from '../../harness/scenario/scenario.ts';
 import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
-import { asScenarioName } from '../scenario-file.ts';
+import { asScenarioName } from '../init/scenario-file.ts';
 
 export const grpc: CommandDefinition = {
   options: groupsFirst(REQUEST_GROUPS, {

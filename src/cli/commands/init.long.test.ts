@@ -1,11 +1,11 @@
-// `windtunnel init` in a checkout. src/package.long.test.ts tests the installed package.
+// `windtunnel init` in a checkout. test/repository/package.long.test.ts tests the installed package.
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readRun } from '../../harness/result/files.ts';
+import { readRun } from '../../harness/result/storage/files.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { uncomment } from '../testing/uncomment.ts';
 import { start } from '../testing/windtunnel.ts';

@@ -16,12 +16,17 @@ import { variantSource } from '../../harness/explore/variant-source.ts';
 import { html } from '../../harness/report/formats/html.ts';
 import { RESILIENCE_FORMATS } from '../../harness/report/formats/resilience.ts';
 import type { ReportContext } from '../../harness/report/formats/reporter.ts';
-import { commandLine } from '../../harness/report/text/next-steps.ts';
-import { wrap } from '../../harness/report/text/text.ts';
+import { commandLine } from '../../harness/report/text/verdict/next-steps.ts';
+import { wrap } from '../../harness/report/text/layout/text.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
-import { createResultFolder, resultId } from '../../harness/result/files.ts';
-import { type Resilience, RESILIENCE_FILE, RESILIENCE_FOLDER, RESILIENCE_VERSION } from '../../harness/result/resilience.ts';
-import { writeWhole } from '../../harness/result/whole-file.ts';
+import { createResultFolder, resultId } from '../../harness/result/storage/files.ts';
+import {
+  type Resilience,
+  RESILIENCE_FILE,
+  RESILIENCE_FOLDER,
+  RESILIENCE_VERSION,
+} from '../../harness/result/documents/resilience.ts';
+import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { shortPath } from '../folders.ts';
@@ -29,7 +34,7 @@ import { catchInterrupts } from '../interrupt.ts';
 import { appendToJobSummary } from '../job-summary.ts';
 import { isPrinted, type Report } from '../reports.ts';
 import { attempt } from '../run-record.ts';
-import { asArgument } from '../scenario-file.ts';
+import { asArgument } from '../init/scenario-file.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder } from './target.ts';
 

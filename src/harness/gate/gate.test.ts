@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { GateSubject } from '../result/gate.ts';
-import type { Contest } from './contest.ts';
+import type { GateSubject } from '../result/documents/gate.ts';
+import type { Experiment } from './rounds/experiment.ts';
 import { budgetFor, doubtIfDiluted, gateExit, subjectsOf } from './gate.ts';
-import type { Series } from './play-rounds.ts';
+import type { Series } from './rounds/play-rounds.ts';
 
 /** Ten rounds, all close to a ratio of HEAD to BASE. */
 const rounds = (ratio: number) => Array.from({ length: 10 }, (_, at) => Math.log(ratio) + (at - 4.5) / 1_000);
 
 function seriesOf(better: GateSubject['better'], ratio: number, over: Partial<Series> = {}): Series {
   const metric = { id: 'closed-loop throughput', measure: 'time', unit: 'per second', better } as const;
-  const contest: Contest = { kind: 'scenario', id: 'closed-loop', metrics: [metric], play: () => Promise.resolve([]) };
+  const experiment: Experiment = { kind: 'scenario', id: 'closed-loop', metrics: [metric], play: () => Promise.resolve([]) };
   return {
-    contest,
+    experiment,
     metric,
     first: rounds(ratio),
     rerun: rounds(ratio),

@@ -4,8 +4,8 @@ import { known } from '../../runtime/assert.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { sum } from '../../runtime/sum.ts';
 import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
-import type { FaultRecord } from '../faults/schedule.ts';
-import { withUnseenLoad } from '../faults/unseen-load.ts';
+import type { FaultRecord } from '../faults/scheduling/schedule.ts';
+import { withUnseenLoad } from '../faults/proofs/unseen-load.ts';
 import type { LoadSummary } from '../load/users/running-load.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../load/statistics/fault-figures.ts';
@@ -19,10 +19,10 @@ import { evaluateThresholds, type Knee, type LiveThresholds } from '../load/stat
 import { memberMetrics } from '../observe/metrics/member-charts.ts';
 import { figuresOf, type MemberSeries } from '../observe/metrics/member-metrics.ts';
 import { resourceFiguresOf } from '../observe/resources/resource-figures.ts';
-import type { MemberResources } from '../result/members.ts';
+import type { MemberResources } from '../result/parts/members.ts';
 import { isAboutFailures } from '../result/evidence.ts';
 import type {
-  Casualty,
+  MemberFailure,
   CheckedOperations,
   CheckResult,
   FaultWindow,
@@ -36,8 +36,8 @@ import type {
   ThresholdResult,
   WarmUp,
 } from '../result/schema.ts';
-import { withoutSecrets } from '../result/secrets.ts';
-import type { Subject } from '../result/subjects.ts';
+import { withoutSecrets } from '../result/storage/secrets.ts';
+import type { Subject } from '../result/parts/subjects.ts';
 import { saturationProblems } from '../load/generators/saturation.ts';
 import { type ResponseMedians, steadinessOf } from '../load/generators/steadiness.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
@@ -87,7 +87,7 @@ export interface ResultParts extends Measured {
   readonly members: readonly string[];
   readonly watch: SystemWatch;
   readonly checks: CheckResult[];
-  readonly casualties: readonly Casualty[];
+  readonly casualties: readonly MemberFailure[];
   readonly interrupted: boolean;
   /** The kept traces. Absent if nothing was traced. */
   readonly traces?: ScenarioTraces;

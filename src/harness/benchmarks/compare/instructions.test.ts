@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { renderComparison } from '../../report/text/comparison-text.ts';
-import { renderTrends } from '../../report/text/trends-text.ts';
-import { comparisonSchema } from '../../result/comparison.ts';
+import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
+import { renderTrends } from '../../report/text/comparison/trends-text.ts';
+import { comparisonSchema } from '../../result/documents/comparison.ts';
 import type { Environment } from '../../result/schema.ts';
-import { trendsSchema } from '../../result/trends.ts';
+import { trendsSchema } from '../../result/documents/trends.ts';
 import { compareRuns } from './compare.ts';
 import { judgeInstructions } from './instructions.ts';
 import { emptyRun, normal, recorded } from './testing/recordings.ts';

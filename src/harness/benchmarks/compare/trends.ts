@@ -5,10 +5,10 @@ import { medianOf } from '../../../runtime/median.ts';
 import { Random } from '../../../runtime/random.ts';
 import { makeCommonNames } from '../formats/names.ts';
 import type { Recording } from '../formats/recording.ts';
-import type { Gate } from '../../result/gate.ts';
-import { failingCasualties } from '../../result/evidence.ts';
+import type { Gate } from '../../result/documents/gate.ts';
+import { unexcusedMemberFailures } from '../../result/evidence.ts';
 import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
-import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../../result/trends.ts';
+import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../../result/documents/trends.ts';
 import { changePoints, FALSE_RATE, MIN_POINTS } from './change-points.ts';
 import { loadOf } from './configurations.ts';
 import { countingFingerprintOf, fingerprintOf } from './environments.ts';
@@ -172,7 +172,9 @@ function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
   );
   const usable = run.scenarios.filter(
     (each) =>
-      each.status === 'complete' && each.lateness === undefined && each.invalid.length + failingCasualties(each).length === 0,
+      each.status === 'complete' &&
+      each.lateness === undefined &&
+      each.invalid.length + unexcusedMemberFailures(each).length === 0,
   );
   return [...ofBenchmarks, ...counted, ...usable.flatMap(ofScenario)];
 }

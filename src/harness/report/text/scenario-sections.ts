@@ -5,33 +5,33 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { CheckResult, FaultWindow, GeneratorInstrument, ScenarioResult, SkippedFault } from '../../result/schema.ts';
 import { boundOfLosses, loadsWithoutSuccess, nameOfCheck, promiseWords } from '../../result/evidence.ts';
 import { workloadKind, workloadKinds } from '../../workloads/registry.ts';
-import { casualtyLines, diskTable } from './disks.ts';
-import { failureRows, mostFrequentFailure, phasesOfFailures } from './failures.ts';
-import { describeCosts } from './fault-cost.ts';
-import { findingLines } from './finding-lines.ts';
-import { loadsTable, noSuccessWords } from './loads-table.ts';
-import { latencyTable } from './latency-table.ts';
+import { memberFailureLines, diskTable } from './causes/disks.ts';
+import { failureRows, mostFrequentFailure, phasesOfFailures } from './figures/failures.ts';
+import { describeCosts } from './figures/fault-cost.ts';
+import { findingLines } from './causes/finding-lines.ts';
+import { loadsTable, noSuccessWords } from './figures/loads-table.ts';
+import { latencyTable } from './figures/latency-table.ts';
 import { formatCount, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
-import { hottestLines, logLines, resourceTable } from './member-sections.ts';
-import { networkTable } from './network-table.ts';
-import { ownMetricSection } from './own-metric-lines.ts';
-import { pathTable } from './path-table.ts';
-import { describeWarnings } from './reason-sentences.ts';
-import { targetWords, unavailableWords } from './reasons.ts';
-import { redirectedLoads } from './redirects.ts';
-import { otherNamesHint } from './request-remarks.ts';
-import { saturationTable } from './saturation-table.ts';
-import { unsteadyLoads, warmUpWords } from './steadiness.ts';
-import { type Cell, fold, hang, rule, type Style, table, wrap, wrapFacts } from './text.ts';
+import { hottestLines, logLines, resourceTable } from './causes/member-sections.ts';
+import { networkTable } from './figures/network-table.ts';
+import { ownMetricSection } from './figures/own-metric-lines.ts';
+import { pathTable } from './causes/path-table.ts';
+import { describeWarnings } from './verdict/reason-sentences.ts';
+import { targetWords, unavailableWords } from './verdict/reasons.ts';
+import { redirectedLoads } from './figures/redirects.ts';
+import { otherNamesHint } from './figures/request-remarks.ts';
+import { saturationTable } from './figures/saturation-table.ts';
+import { unsteadyLoads, warmUpWords } from './figures/steadiness.ts';
+import { type Cell, fold, hang, rule, type Style, table, wrap, wrapFacts } from './layout/text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { thresholdTable } from './threshold-table.ts';
-import { timelineChart } from './timeline-chart.ts';
+import { thresholdTable } from './verdict/threshold-table.ts';
+import { timelineChart } from './figures/timeline-chart.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
   const sections = [
-    casualtyLines(scenario, style, width),
+    memberFailureLines(scenario, style, width),
     alarms(scenario, style, width),
     notes(scenario, style, width),
     findings(scenario, style, width),

@@ -2,14 +2,14 @@
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
-import type { Acceptance, Gate, GateSubject } from '../../../result/gate.ts';
-import { countsText, quantityText } from '../comparison-format.ts';
-import { fixedLines } from '../fit-screen.ts';
+import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { countsText, quantityText } from '../comparison/comparison-format.ts';
+import { fixedLines } from '../layout/fit-screen.ts';
 import {
   adviceText,
   bySeriousness,
   changeText,
-  contestOf,
+  experimentOf,
   gateCounts,
   injectionText,
   intervalText,
@@ -19,9 +19,9 @@ import {
   treeText,
   unaffectedTexts,
   wordText,
-} from '../gate-format.ts';
-import { growthPhrase } from '../growth-format.ts';
-import { plainDeep, rule } from '../text.ts';
+} from '../gate/gate-format.ts';
+import { growthPhrase } from '../comparison/growth-format.ts';
+import { plainDeep, rule } from '../layout/text.ts';
 import {
   type Block,
   drawing,
@@ -78,8 +78,8 @@ function subjectsTable(subjects: readonly GateSubject[]): Table {
     rows: bySeriousness(subjects).map((each) => ({
       cells: [
         // The metric has its own column, so that the figures of one benchmark are easy to tell apart.
-        quote(contestOf(each)),
-        quote(each.id.slice(contestOf(each).length).trim()),
+        quote(experimentOf(each)),
+        quote(each.id.slice(experimentOf(each).length).trim()),
         quantityText(each, each.base),
         quantityText(each, each.head),
         changeText(each.first.ratio),

@@ -1,0 +1,66 @@
+// `windtunnel gate --validate`: measures how often the gate is right, or judges a recorded
+// validation.
+
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { systemClock } from '../../runtime/clock.ts';
+import { parseDuration } from '../../runtime/duration.ts';
+import { freshSeed } from '../../runtime/random.ts';
+import { RULE, summariseValidation } from '../../harness/benchmarks/compare/gate-validation.ts';
+import { readValidations, validateGate } from '../../harness/gate/validation/validation.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { renderValidation } from '../../harness/report/text/gate/validation-text.ts';
+import { git } from '../../harness/result/environment.ts';
+import { resultId } from '../../harness/result/storage/files.ts';
+import type { Validation } from '../../harness/result/documents/gate-validation.ts';
+import { writeWhole } from '../../harness/result/storage/whole-file.ts';
+import { flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { runInstructionsValidation } from './instructions-validation.ts';
+import { catchInterrupts } from '../interrupt.ts';
+import { resultsFolder, shortPath } from '../folders.ts';
+
+export const DEFAULT_GATES = 10;
+
+export async function runValidation(invocation: Invocation): Promise<number> {
+  const from = text(invocation, 'from');
+  for (const name of from === undefined ? ['base', 'head', 'inject', 'shard'] : [])
+    if (text(invocation, name) !== undefined)
+      throw new UsageError(`--validate measures HEAD against itself: it takes no --${name}`);
+  if (flag(invocation, 'instructions')) return runInstructionsValidation(invocation);
+  if (from !== undefined) {
+    const recorded = await readValidations(from);
+    if (!isDeepStrictEqual(recorded.rule, RULE))
+      process.stderr.write(`windtunnel: ${from} was recorded under another rule; the current rule judges it\n`);
+    process.stdout.write(renderValidation(summariseValidation(recorded)));
+    return EXIT.passed;
+  }
+  const note = (line: string) => process.stderr.write(`${line}\n`);
+  using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the gates that have ended'));
+  const folder = join(text(invocation, 'results') ?? resultsFolder(), 'gate-validation');
+  await mkdir(folder, { recursive: true });
+  const commit = (await git(process.cwd(), systemClock, 'rev-parse', 'HEAD')) ?? '';
+  const path = join(folder, `${resultId(systemClock.wallTime(), { commit, dirty: false })}.json`);
+  const validation = await validateGate({
+    checkout: process.cwd(),
+    filter: text(invocation, 'filter'),
+    gates: wholeNumber(invocation, 'gates', 1, 10_000) ?? DEFAULT_GATES,
+    budgetMs: parseDuration(text(invocation, 'budget') ?? '10m'),
+    seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
+    clock: systemClock,
+    signal: interruption.signal,
+    onStep: note,
+    onGate: (soFar) => writeWhole(path, (file) => file.writeFile(layOutValidation(soFar))),
+  });
+  process.stdout.write(`${renderValidation(summariseValidation(validation))}\n${shortPath(path)}\n`);
+  if (interruption.signal.aborted) return EXIT.interrupted;
+  if (validation.gates.length > 0) return EXIT.passed;
+  note('no gate ended within its time, and what was cut short does not count: give it a longer --budget, or a narrower --filter');
+  return EXIT.invalid;
+}
+
+/** Formats a validation as JSON with one gate run per line, because each run has many numbers. */
+function layOutValidation({ gates, ...head }: Validation): string {
+  const opening = JSON.stringify(head, null, 2).replace(/\n\}$/, ',\n  "gates": [');
+  return `${opening}\n${gates.map((gate) => JSON.stringify(gate)).join(',\n')}\n]}\n`;
+}

@@ -1,0 +1,80 @@
+// Writes new scenario modules: chooses names and imports, and overwrites nothing.
+
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { UsageError } from '../command.ts';
+import { packageFolder } from '../folders.ts';
+
+/** Import path for projects that have installed the package. */
+export const PACKAGE = '@windtunnel/harness/scenario';
+
+const PACKAGE_FOLDER = packageFolder('scenarios').replace(/[\\/]scenarios$/, '');
+
+/**
+ * Returns the name of a file's scenario: 'my-first' for 'My first.scenario.ts'.
+ * @param command named in error messages
+ * @throws UsageError if the file is not a module
+ */
+export function scenarioNameOf(file: string, command: string): string {
+  const match = /^(.+?)(\.scenario)?\.[cm]?[jt]s$/.exec(basename(file));
+  if (match === null || /\.d\.[cm]?ts$/.test(file))
+    throw new UsageError(`${command} writes a module such as my.scenario.ts, not '${file}'`);
+  const name = asScenarioName(match[1] ?? '');
+  if (name === '') throw new UsageError(`'${file}' must have a letter or digit in its name: the scenario is named after it`);
+  return name;
+}
+
+/** Keeps lower-case letters, digits and '-', as scenario names require. May return ''. */
+export function asScenarioName(text: string): string {
+  return text
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .replaceAll(/^-+|-+$/g, '');
+}
+
+/** Formats a path for `windtunnel run`, which treats a bare name as a built-in scenario. */
+export function asArgument(file: string): string {
+  return file.includes('/') ? file : `./${file}`;
+}
+
+/** Returns the path from which a new module at `file` can import `defineScenario`. */
+export function moduleFor(file: string): string {
+  const path = resolve(file);
+  const own = ownModule();
+  // A module inside Windtunnel's own checkout imports the sources by path, whether or not they have been built.
+  const isCheckout = own.endsWith('.ts') && !relative(PACKAGE_FOLDER, path).startsWith('..');
+  if (!isCheckout && isInstalledFor(path)) return PACKAGE;
+  const way = relative(dirname(path), own).split(sep).join('/');
+  return way.startsWith('.') ? way : `./${way}`;
+}
+
+/** Returns the path of this Windtunnel's module that exports `defineScenario`, in the sources or the build. */
+function ownModule(): string {
+  const built = fileURLToPath(new URL('../../harness/scenario/scenario.js', import.meta.url));
+  return existsSync(built) ? built : built.replace(/\.js$/, '.ts');
+}
+
+/**
+ * Whether Windtunnel is installed in a node_modules folder above this file. It looks for the folder instead of resolving the
+ * import, because in modules that Windtunnel itself loads, the import works without an installation.
+ */
+function isInstalledFor(path: string): boolean {
+  const folders = createRequire(path).resolve.paths(PACKAGE) ?? [];
+  return folders.some((folder) => existsSync(join(folder, dirname(PACKAGE), 'package.json')));
+}
+
+/** @throws UsageError if the file exists or cannot be written */
+export async function createFile(file: string, text: string): Promise<void> {
+  try {
+    await writeFile(resolve(file), text, { flag: 'wx' });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'EEXIST') throw new UsageError(`${file} exists already; nothing is overwritten: choose another name`);
+    if (code === 'ENOENT' || code === 'ENOTDIR')
+      throw new UsageError(`there is no folder ${dirname(file)} to write ${basename(file)} into`);
+    throw new UsageError(`cannot write ${file}: ${message}`);
+  }
+}
