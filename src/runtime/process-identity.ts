@@ -1,29 +1,84 @@
+// Tells a process from a later one with the same id, by its start time. Linux has that time in /proc. Other systems are asked
+// with `ps`, which blocks the thread for some milliseconds.
+
 import { readFileSync, statSync } from 'node:fs';
 import { attempt } from './attempt.ts';
+import { ProgramError, runProgramSync } from './program.ts';
+
+/** 'unknown' means that `ps` failed, so the process may still run. */
+type ProcessStart = number | 'ended' | 'unknown';
+
+/** Linux reports start times in hundredths of a second. */
+const TICK_MS = 10;
+
+/** Whether some process has this id. It may be a zombie, or a later process. This check starts no program. */
+export function isPidInUse(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    // EPERM means that the process exists and belongs to another user.
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}
 
 /** Whether `pid` is still the process that started at `startTime`. A `startTime` of 0 means that it is unknown. */
 export function isRunning(pid: number, startTime: number): boolean {
-  try {
-    process.kill(pid, 0);
-  } catch (error) {
-    // EPERM means that the process exists and belongs to another user.
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
-  }
-  if (process.platform !== 'linux') return true;
-  const actual = startTimeOf(pid);
-  return actual !== undefined && (startTime === 0 || actual === startTime);
+  if (!isPidInUse(pid)) return false;
+  const actual = readStart(pid);
+  // In doubt the process runs, so that nobody takes its lock or removes its folder.
+  return actual === 'unknown' || (actual !== 'ended' && (startTime === 0 || actual === startTime));
 }
 
-/** Clock ticks from boot to a process's start. Undefined if it has ended, or not on Linux. */
+/**
+ * The start of a process: clock ticks since boot on Linux, and seconds since 1970 elsewhere. Undefined if the process has ended,
+ * or if `ps` fails.
+ */
 export function startTimeOf(pid: number): number | undefined {
+  const start = readStart(pid);
+  return typeof start === 'number' ? start : undefined;
+}
+
+/**
+ * The start of a process in milliseconds since 1970, exact to a second. Undefined where `startTimeOf` is.
+ * @param nowWallMs the present time in that unit
+ */
+export function startWallTimeOf(pid: number, nowWallMs: number): number | undefined {
+  const theirs = startTimeOf(pid);
+  if (theirs === undefined) return undefined;
+  if (process.platform !== 'linux') return theirs * 1_000;
+  const ours = startTimeOf(process.pid);
+  return ours === undefined ? undefined : nowWallMs - process.uptime() * 1_000 + (theirs - ours) * TICK_MS;
+}
+
+function readStart(pid: number): ProcessStart {
+  return process.platform === 'linux' ? readStartFromProc(pid) : readStartWithPs(pid);
+}
+
+function readStartFromProc(pid: number): ProcessStart {
+  const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  if (stat === undefined) return 'ended';
+  // See proc(5). The second field is a name in parentheses, and may contain any character.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return fields[0] === 'Z' || fields[0] === 'X' ? 'ended' : Number(fields[19]);
+}
+
+function readStartWithPs(pid: number): ProcessStart {
+  // ps(1) of macOS prints `lstart` in strftime's format %c, which depends on the locale and the time zone.
+  const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC0' };
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // See proc(5). The second field is a name in parentheses, and may contain any character.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' || fields[0] === 'X' ? undefined : Number(fields[19]);
-  } catch {
-    return undefined;
+    return parseStart(runProgramSync(['ps', '-o', 'state=', '-o', 'lstart=', '-p', String(pid)], { env }));
+  } catch (error) {
+    // If there is no such process, `ps` exits with 1 and gives no reason.
+    return error instanceof ProgramError && error.end.code === 1 && error.stderr === '' ? 'ended' : 'unknown';
   }
+}
+
+/** Parses a state and a time in UTC, such as 'Ss   Tue Dec  1 04:55:06 2026'. */
+export function parseStart(line: string): ProcessStart {
+  if (line.trimStart().startsWith('Z')) return 'ended';
+  const [, month, day, time, year] = /(\w{3}) +(\d+) (\d\d:\d\d:\d\d) (\d{4})\s*$/.exec(line) ?? [];
+  return year === undefined ? 'unknown' : Date.parse(`${day} ${month} ${year} ${time} GMT`) / 1_000 || 'unknown';
 }
 
 /**

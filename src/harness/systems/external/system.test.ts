@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { external, type ExternalOptions, externalSchema } from './options.ts';
 import { attachExternal } from './system.ts';
@@ -98,6 +99,26 @@ test('a PID file may have a byte order mark, but must not be older than its proc
     `is stale: the process ${pid} started after this PID file was written`,
   );
 });
+
+test.for([...new Set([process.platform, 'darwin'] as const)])(
+  'on %s, a fault does not signal a process that has the id of a stale PID file',
+  async (platform) => {
+    const unrelated = await startService();
+    const hourBefore = systemClock.wallTime() / 1_000 - 3_600;
+    using _platform = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
+    await (await attach({ processes: { api: pidFile } })).stop();
+
+    utimesSync(pidFile, hourBefore, hourBefore);
+    using kill = vi.spyOn(process, 'kill');
+    const refusal = await attach({ processes: { api: pidFile }, start: { api: start() } })
+      .then((system) => system.processes.crash('api').finally(() => system.stop()))
+      .catch(errorMessage);
+    await serves();
+    // The signal 0 only asks whether a process exists.
+    expect(kill.mock.calls.filter(([, signal]) => signal !== 0)).toEqual([]);
+    expect(refusal).toContain(`is stale: the process ${unrelated} started after this PID file was written`);
+  },
+);
 
 test('what cannot be found, or had started the run, is refused', async () => {
   await expect(attach({ processes: { api: pidFile } })).rejects.toThrow(`there is no process id in ${pidFile}`);

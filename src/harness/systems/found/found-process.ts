@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream';
 import { attempt } from '../../../runtime/attempt.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
+import { isPidInUse, isRunning, startTimeOf, startWallTimeOf } from '../../../runtime/process-identity.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
 import { poll } from '../../../runtime/wait.ts';
@@ -74,10 +74,15 @@ export class FoundProcess implements ProcessHandle {
     return isRunning(this.#pid, this.#startTime);
   }
 
+  /** Without /proc, `#isThere` starts `ps`. That is too costly for every poll, until a signal may have left a zombie. */
+  get #hasEnded(): boolean {
+    return process.platform === 'linux' || this.#signal !== null ? !this.#isThere : !isPidInUse(this.#pid);
+  }
+
   async #end(): Promise<ProcessEnd> {
     const { signal } = this.#left;
     // `poll` rejects only after `leave`, and then `ended` must never settle.
-    await poll(this.#clock, { intervalMs: POLL_INTERVAL_MS, signal }, () => !this.#isThere).catch(
+    await poll(this.#clock, { intervalMs: POLL_INTERVAL_MS, signal }, () => this.#hasEnded).catch(
       () => new Promise<never>(() => {}),
     );
     this.stdout.end();
@@ -94,18 +99,13 @@ export function pidIn(file: string): number | undefined {
 
 /** Tolerance when comparing a PID file's time with a process's start. File times are coarse, and the clock may step. */
 const SLACK_MS = 5_000;
-/** Linux reports start times in hundredths of a second. */
-const TICK_MS = 10;
 
 /**
  * Whether a process began after its PID file was written. If so, the PID was reused, and the file refers to an earlier process.
- * Linux only.
  */
 export function isNewerThan(file: string, pid: number, clock: Clock): boolean {
-  const [theirs, ours] = [startTimeOf(pid), startTimeOf(process.pid)];
-  if (theirs === undefined || ours === undefined) return false;
-  const startedWallMs = clock.wallTime() - process.uptime() * 1_000 + (theirs - ours) * TICK_MS;
-  return startedWallMs > statSync(file).mtimeMs + SLACK_MS;
+  const startedWallMs = startWallTimeOf(pid, clock.wallTime());
+  return startedWallMs !== undefined && startedWallMs > statSync(file).mtimeMs + SLACK_MS;
 }
 
 export interface StartedForGood {
