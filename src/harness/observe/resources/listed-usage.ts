@@ -12,7 +12,8 @@ export class ListedUsage {
 
   /** Returns the family's total use, or undefined if it has no process. A process that lives between two listings is missed. */
   read(family: Family | undefined, all: readonly ListedProcess[]): Usage | undefined {
-    const pids = new Set(family === undefined ? [] : membersOfFamily(family, all));
+    // The mark is left out, because looking for it would start `ps` twice more for each member and reading.
+    const pids = new Set(membersOfFamily({ root: family?.root }, all));
     const own = all.filter(({ pid }) => pids.has(pid));
     this.#cpuSeconds += sum(own, ({ pid, cpuSeconds }) => Math.max(0, cpuSeconds - (this.#lastSeconds.get(pid) ?? 0)));
     this.#lastSeconds = new Map(own.map(({ pid, cpuSeconds }) => [pid, cpuSeconds]));

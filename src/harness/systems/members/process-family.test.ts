@@ -2,6 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test, vi } from 'vitest';
 import { isRunning } from '../../../runtime/process-identity.ts';
+import { onLinux } from '../../../runtime/testing/loud-skips.ts';
+import { START_DAEMON } from '../testing/processes.ts';
 import { freeze, killFamily, MARK, membersOfFamily } from './process-family.ts';
 import { isStopped } from './process-pause.ts';
 
@@ -32,7 +34,7 @@ async function familyOf(script: string, children: number): Promise<{ process: Ch
 const sorted = (pids: readonly number[]) => pids.toSorted((a, b) => a - b);
 
 test('a process in a session of its own belongs to the family of its parent', async () => {
-  const { pids } = await familyOf('setsid sh -c "echo \\$\\$; exec sleep 600" & wait', 1);
+  const { pids } = await familyOf(`${START_DAEMON} --wait`, 1);
   const [root] = pids as [number];
   await vi.waitFor(() => expect(membersOfFamily({ root })).toEqual(expect.arrayContaining(pids)), PATIENCE);
   killFamily({ root });
@@ -40,7 +42,7 @@ test('a process in a session of its own belongs to the family of its parent', as
 });
 
 test('a process that went into the background is known by its mark, after its parent has ended', async () => {
-  const { process: shell, pids, mark } = await familyOf('setsid sh -c "echo \\$\\$; exec sleep 600 >/dev/null" & exit 0', 1);
+  const { process: shell, pids, mark } = await familyOf(START_DAEMON, 1);
   const [root, child] = pids as [number, number];
   await vi.waitFor(() => expect(shell.exitCode).toBe(0), PATIENCE);
   expect(membersOfFamily({ root })).toEqual([]);
@@ -49,7 +51,15 @@ test('a process that went into the background is known by its mark, after its pa
   await vi.waitFor(() => expect(isRunning(child, 0)).toBe(false), PATIENCE);
 });
 
-test('a process is known by its mark while it changes its program', async () => {
+test('a process with the mark among its arguments, or with a longer mark, is not of the family', async () => {
+  const mark = `test-${process.pid}-other`;
+  const idle = `'${process.execPath}' --eval 'console.log(process.pid); setTimeout(() => {}, 600_000)'`;
+  await familyOf(`${idle} ${MARK}=${mark} & ${MARK}=${mark}-2 ${idle} & wait`, 2);
+  expect(membersOfFamily({ mark })).toEqual([]);
+});
+
+// Only /proc tells that a process is inside execve(2), so that its environment must be read again.
+test.skipIf(!onLinux('reading a mark during execve'))('a process is known by its mark while it changes its program', async () => {
   const again = `export AGAIN='exec sh -c "$AGAIN"'; echo $$; exec sh -c "$AGAIN"`;
   const { pids, mark } = await familyOf(again, 1);
   for (let round = 0; round < 100; round++) expect(membersOfFamily({ mark })).toEqual([pids[0]]);

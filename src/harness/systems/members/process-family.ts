@@ -3,7 +3,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
-import { listWithPs } from './ps.ts';
+import { findByEnvironment, listWithPs } from './ps.ts';
 
 /** Environment variable that marks a member's processes, even those that left their parents. */
 export const MARK = 'WINDTUNNEL_MEMBER';
@@ -37,9 +37,17 @@ export function membersOfFamily({ root, mark }: Family, all: readonly Process[] 
   // A root PID of 0 would match too many processes. Kernel processes have process group 0, and inside a container, so do
   // processes started from outside.
   assert(root === undefined || root > 1, `a family begins with a process of ours, not with ${root}`);
-  for (const { pid, group } of all)
-    if (pid === root || group === root || (mark !== undefined && !found.has(pid) && carries(pid, mark))) add(pid);
+  const isMarked = matchMark(mark);
+  for (const { pid, group } of all) if (pid === root || group === root || (!found.has(pid) && isMarked(pid))) add(pid);
   return [...found];
+}
+
+/** Returns a function that says whether a process has the mark. */
+function matchMark(mark: string | undefined): (pid: number) => boolean {
+  if (mark === undefined) return () => false;
+  if (process.platform === 'linux') return (pid) => carries(pid, mark);
+  const marked = findByEnvironment(`${MARK}=${mark}`);
+  return (pid) => marked.has(pid);
 }
 
 export function childrenOf(parent: number): number[] {
@@ -101,7 +109,7 @@ function statOf(pid: number): string[] {
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
-/** Whether a process has `MARK` set to `mark`. Always false outside Linux, because only Linux exposes a process's environment. */
+/** Whether a process has `MARK` set to `mark`. Always false outside Linux, because it reads /proc. */
 export function carries(pid: number, mark: string): boolean {
   try {
     for (let attempt = 0; attempt < MAX_READS; attempt++) {

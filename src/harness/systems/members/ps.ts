@@ -1,4 +1,4 @@
-// Reads processes with the program `ps`, for systems without /proc, such as macOS. The same columns exist on Linux.
+// Reads processes with the program `ps`, for systems without /proc, such as macOS. The same columns exist on Linux, but -E does not.
 
 import { runProgramSync } from '../../../runtime/program.ts';
 
@@ -18,7 +18,34 @@ const COLUMNS = ['pid', 'ppid', 'pgid', 'state', 'rss', 'time'].flatMap((name) =
 
 /** Returns all processes except zombies, which have ended. */
 export function listWithPs(): ListedProcess[] {
-  return parsePs(runProgramSync(['ps', '-A', ...COLUMNS], { env: { ...process.env, LC_ALL: 'C' } }));
+  return parsePs(listAll(COLUMNS));
+}
+
+/**
+ * Returns the processes that were started with `entry`, such as 'NAME=value', in their environment. macOS hides the environment
+ * of other users' processes and of its protected programs, so these are not found.
+ */
+export function findByEnvironment(entry: string): Set<number> {
+  const hasEntry = (text: string): boolean => `${text} `.includes(` ${entry} `);
+  const candidates = [...listCommands('-E')].filter(([, text]) => hasEntry(text));
+  if (candidates.length === 0) return new Set();
+  // -E appends the environment to the arguments. A process that only has the entry as an argument, as `grep` may, must not match.
+  const commands = listCommands();
+  const found = candidates.filter(([pid, text]) => {
+    const command = commands.get(pid);
+    return command !== undefined && text.startsWith(command) && hasEntry(text.slice(command.length));
+  });
+  return new Set(found.map(([pid]) => pid));
+}
+
+/** Returns the whole command line of each process, by its id. */
+export function listCommands(...flags: readonly string[]): Map<number, string> {
+  const lines = listAll([...flags, '-ww', '-o', 'pid=', '-o', 'command=']).matchAll(/^ *(\d+) (.*)$/gm);
+  return new Map(Array.from(lines, ([, pid, command = '']) => [Number(pid), command.trim()]));
+}
+
+function listAll(args: readonly string[]): string {
+  return runProgramSync(['ps', '-A', ...args], { env: { ...process.env, LC_ALL: 'C' } });
 }
 
 export function parsePs(output: string): ListedProcess[] {

@@ -9,6 +9,7 @@ import { processes, processesSchema, type Service } from './options.ts';
 import type { RunningSystem } from '../running-system.ts';
 import { membersOfFamily } from '../members/process-family.ts';
 import { launchSystem } from './launch.ts';
+import { START_DAEMON } from '../testing/processes.ts';
 import { systemContract } from '../testing/system-contract.ts';
 
 const PATIENCE = { timeout: 30_000, interval: 20 };
@@ -91,14 +92,14 @@ describe('a system of programs', () => {
   });
 
   test('one that ends early is told with its last lines, and nothing is left', async () => {
-    const message = await problem({ command: ['sh', '-c', 'setsid sleep 600 & echo no license; exit 3'] });
+    const message = await problem({ command: ['sh', '-c', `${START_DAEMON}; echo no license; exit 3`] });
     expect(message).toContain('api ended before it was ready (exit code 3)');
     expect(message).toContain('  no license');
     expect(left('programs', ['api'])).toEqual([]);
   });
 
   test('its end is noticed even if a process that we cannot find keeps its output open', async () => {
-    const hidden = `env -i setsid sh -c 'echo $$ >pid; exec sleep 60' & until [ -s pid ]; do sleep 0.01; done; exit 3`;
+    const hidden = `${START_DAEMON} --unmarked --keep-output >pid; exit 3`;
     const message = await problem({ command: ['sh', '-c', hidden] });
     process.kill(Number(readFileSync(join(folder, 'pid'), 'utf8')));
     expect(message).toContain('api ended before it was ready (exit code 3)');
@@ -149,7 +150,7 @@ describe('a system of programs', () => {
       const { systemClock } = await import(${JSON.stringify(join(import.meta.dirname, '../../../runtime/clock.ts'))});
       const { Random } = await import(${JSON.stringify(join(import.meta.dirname, '../../../runtime/random.ts'))});
       const folder = ${JSON.stringify(folder)};
-      const command = ['sh', '-c', 'setsid sleep 600 & exec sleep 600'];
+      const command = ['sh', '-c', ${JSON.stringify(`exec ${START_DAEMON} --wait`)}];
       const system = processesSchema.parse({ kind: 'processes', services: { api: { command, ready: 'started' } } });
       await launchSystem({ system, systemId: 'killed', folder, dataFolder: folder, logFolder: folder, clock: systemClock, random: new Random(${freshSeed()}) });
       process.stdout.write('started');`;
