@@ -1,6 +1,16 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -10,7 +20,7 @@ import type { DataFolder } from './data-folder.ts';
 let base: string;
 const opened: DataFolder[] = [];
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), 'windtunnel-folder-'));
+  base = realpathSync(mkdtempSync(join(tmpdir(), 'windtunnel-folder-')));
 });
 afterEach(async () => {
   for (const folder of opened.splice(0)) await folder.release();
