@@ -5,6 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { pathFromModule, realPath } from '../../runtime/real-path.ts';
 import { UsageError } from '../command.ts';
 import { packageFolder } from '../folders.ts';
 
@@ -42,12 +43,12 @@ export function asArgument(file: string): string {
 
 /** Returns the path from which a new module at `file` can import `defineScenario`. */
 export function moduleFor(file: string): string {
-  const path = resolve(file);
+  const path = realPath(resolve(file));
   const own = ownModule();
   // A module inside Windtunnel's own checkout imports the sources by path, whether or not they have been built.
   const isCheckout = own.endsWith('.ts') && !relative(PACKAGE_FOLDER, path).startsWith('..');
   if (!isCheckout && isInstalledFor(path)) return PACKAGE;
-  const way = relative(dirname(path), own).split(sep).join('/');
+  const way = pathFromModule(path, own).split(sep).join('/');
   return way.startsWith('.') ? way : `./${way}`;
 }
 

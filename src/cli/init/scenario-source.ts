@@ -1,7 +1,8 @@
 // Writes a scenario as the commented source of a module.
 
-import { dirname, isAbsolute, relative } from 'node:path';
+import { isAbsolute } from 'node:path';
 import type { External, Scenario } from '../../harness/scenario/scenario.ts';
+import { pathFromModule } from '../../runtime/real-path.ts';
 
 const LINE = 100;
 
@@ -75,7 +76,7 @@ export function scenarioSource(scenario: PlainScenario, { file, module, heading,
  */
 function besideModule(path: string, file: string): string {
   if (isAbsolute(path)) return quote(path);
-  const fromModule = relative(dirname(file), path).replaceAll('\\', '/');
+  const fromModule = pathFromModule(file, path).replaceAll('\\', '/');
   return `\`\${import.meta.dirname}/${fromModule.replaceAll(/[`$]/g, '\\$&')}\``;
 }
 

@@ -1,12 +1,13 @@
 // Copies the files and folders that containers may write to, so that the originals stay unchanged. If the engine does not see
 // this machine's files, read-only mounts are copied too.
 
-import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { runProgram } from '../../../runtime/program.ts';
+import { realPath } from '../../../runtime/real-path.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { LaunchError } from '../running-system.ts';
 import type { EngineFiles } from './engine-files.ts';
@@ -196,11 +197,6 @@ function whyNotCopyable(folder: string): string | undefined {
 function isData(path: string): boolean {
   const facts = statSync(path);
   return !NOT_DATA.test(path) && (facts.isFile() || facts.isDirectory());
-}
-
-/** Like `realpath`, but the end of the path may be missing. */
-function realPath(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
 }
 
 function whyTooLarge(source: string): string | undefined {
