@@ -53,7 +53,7 @@ test('a process that went into the background is known by its mark, after its pa
 
 test('a process with the mark among its arguments, or with a longer mark, is not of the family', async () => {
   const mark = `test-${process.pid}-other`;
-  const idle = `'${process.execPath}' --eval 'console.log(process.pid); setTimeout(() => {}, 600_000)'`;
+  const idle = `'${process.execPath}' --eval 'console.log(process.pid); net.createServer().listen(0, "127.0.0.1")'`;
   await familyOf(`${idle} ${MARK}=${mark} & ${MARK}=${mark}-2 ${idle} & wait`, 2);
   expect(membersOfFamily({ mark })).toEqual([]);
 });

@@ -8,9 +8,12 @@
 import { spawn } from 'node:child_process';
 import { MARK } from '../members/process-family.ts';
 
+/** Idles for ten minutes at most, in case a test fails to end it. */
+const IDLE = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600_000)';
+
 const has = (flag: string): boolean => process.argv.includes(flag);
 const output = has('--keep-output') ? 'inherit' : 'ignore';
-const daemon = spawn(process.execPath, ['--eval', 'setTimeout(() => {}, 600_000)'], {
+const daemon = spawn(process.execPath, ['--eval', IDLE], {
   detached: true,
   stdio: ['ignore', output, output],
   env: { ...process.env, ...(has('--unmarked') && { [MARK]: undefined }) },
