@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -260,6 +260,7 @@ test('a port in use is named, and nothing is left running', async () => {
 });
 
 test('a data folder that is not one of ours is refused', async () => {
+  writeFileSync(join(folder, 'notes.txt'), '');
   const { code, err } = await windtunnelHere(
     'node',
     '--id',
@@ -273,7 +274,7 @@ test('a data folder that is not one of ours is refused', async () => {
     '--data',
     folder,
   );
-  expect(err).toContain(folder);
+  expect(err).toContain(realpathSync(folder));
   expect(code).toBe(1);
 });
 

@@ -3,12 +3,15 @@ import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { onLinux } from '../../../runtime/testing/loud-skips.ts';
 import { errnoOf, Refusal } from './refusal.ts';
 import { contentsOf, drawOperation, type Operation, Witness } from './testing/random-operations.ts';
 import { type DiskModel, NO_DISK_FAULTS } from './vocabulary.ts';
 import { type OpenFile, Volume } from './volume.ts';
 
 const SEEDS = Number(process.env['DISK_SEEDS'] ?? 12);
+/** Simulated disks exist only on Linux. The model 'strict' restores a removed file through /proc. */
+const canRestore = onLinux("the disk model 'strict'");
 const parent = makeTemporaryFolder('volume');
 const volumes: Volume[] = [];
 let folders = 0;
@@ -179,7 +182,7 @@ describe('a power failure', () => {
     expect(read('b')).toBe('old');
   });
 
-  test('with strict, undoes names until a folder is synced, and brings removed files back', () => {
+  test.skipIf(!canRestore)('with strict, undoes names until a folder is synced, and brings removed files back', () => {
     const { folder, volume, at, create, open, write, fsync, synced, read } = setUp('strict');
     create('script', constants.S_IFREG | 0o700);
     volume.release(synced('script', 'old'));
@@ -293,7 +296,8 @@ test("an error of the real disk is never the program's", () => {
 });
 
 describe.each(['ext4', 'strict'] as const)('random operations with %s', (model) => {
-  test.each([false, true])('equal a plain folder, and a power failure keeps all that was synced (torn: %s)', (torn) => {
+  const testModel = test.skipIf(model === 'strict' && !canRestore);
+  testModel.each([false, true])('equal a plain folder, and a power failure keeps all that was synced (torn: %s)', (torn) => {
     let lostBytes = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
       const random = new Random(seed).fork(`${model} ${torn}`);
