@@ -296,23 +296,25 @@ test("an error of the real disk is never the program's", () => {
 });
 
 describe.each(['ext4', 'strict'] as const)('random operations with %s', (model) => {
-  const testModel = test.skipIf(model === 'strict' && !canRestore);
-  testModel.each([false, true])('equal a plain folder, and a power failure keeps all that was synced (torn: %s)', (torn) => {
-    let lostBytes = 0;
-    for (let seed = 0; seed < SEEDS; seed++) {
-      const random = new Random(seed).fork(`${model} ${torn}`);
-      const { folder, volume, apply } = setUp(model);
-      const witness = new Witness(`${folder}-plain`);
-      for (let step = 0; step < 120; step++) {
-        const operation = drawOperation(random);
-        // The kernel refuses what is wrong before it reaches a file system.
-        if (witness.apply(operation) === undefined) apply(operation);
+  test.skipIf(model === 'strict' && !canRestore).each([false, true])(
+    'equal a plain folder, and a power failure keeps all that was synced (torn: %s)',
+    (torn) => {
+      let lostBytes = 0;
+      for (let seed = 0; seed < SEEDS; seed++) {
+        const random = new Random(seed).fork(`${model} ${torn}`);
+        const { folder, volume, apply } = setUp(model);
+        const witness = new Witness(`${folder}-plain`);
+        for (let step = 0; step < 120; step++) {
+          const operation = drawOperation(random);
+          // The kernel refuses what is wrong before it reaches a file system.
+          if (witness.apply(operation) === undefined) apply(operation);
+        }
+        expect([...contentsOf(folder)].map(String), `seed ${seed}`).toEqual([...contentsOf(witness.folder)].map(String));
+        lostBytes += volume.lose(torn ? seed : undefined).bytes;
+        expect(() => witness.checkSurvivors(contentsOf(folder), model), `seed ${seed}`).not.toThrow();
+        expect(volume.dirtyPages).toBe(0);
       }
-      expect([...contentsOf(folder)].map(String), `seed ${seed}`).toEqual([...contentsOf(witness.folder)].map(String));
-      lostBytes += volume.lose(torn ? seed : undefined).bytes;
-      expect(() => witness.checkSurvivors(contentsOf(folder), model), `seed ${seed}`).not.toThrow();
-      expect(volume.dirtyPages).toBe(0);
-    }
-    expect(lostBytes).toBeGreaterThan(0);
-  });
+      expect(lostBytes).toBeGreaterThan(0);
+    },
+  );
 });

@@ -111,7 +111,10 @@ test.for([...new Set([process.platform, 'darwin'] as const)])(
     utimesSync(pidFile, hourBefore, hourBefore);
     using kill = vi.spyOn(process, 'kill');
     const refusal = await attach({ processes: { api: pidFile }, start: { api: start() } })
-      .then((system) => system.processes.crash('api').finally(() => system.stop()))
+      .then(async (system) => {
+        await system.processes.crash('api');
+        await system.stop();
+      })
       .catch(errorMessage);
     await serves();
     // The signal 0 only asks whether a process exists.
