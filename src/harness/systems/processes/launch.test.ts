@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { processes, processesSchema, type Service } from './options.ts';
@@ -155,6 +155,7 @@ describe('a system of programs', () => {
       await launchSystem({ system, systemId: 'killed', folder, dataFolder: folder, logFolder: folder, clock: systemClock, random: new Random(${freshSeed()}) });
       process.stdout.write('started');`;
     const harness = spawn(process.execPath, ['--input-type=module', '--eval', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+    onTestFinished(() => void harness.kill('SIGKILL'));
     await new Promise((resolve) => {
       harness.stdout.once('data', resolve);
     });
