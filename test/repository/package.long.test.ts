@@ -260,11 +260,12 @@ describe.each(['22.19.0', ...nightly(...VERSIONS.slice(1))])('on Node %s', (vers
   }, 120_000);
 
   test('gate measures benchmarks with enums and imports of ./x.js, on that Node', async () => {
-    const { code, out, err } = await windtunnel(version, 'gate', '--base', 'HEAD', '--inject', '100%', '--format', 'json');
+    put('src/order.ts', PROJECT['src/order.ts'].replace('this.orders.reduce', 'structuredClone(this.orders).reduce'));
+    const { code, out, err } = await windtunnel(version, 'gate', '--base', 'HEAD', '--format', 'json');
     expect(code, err).toBe(94);
     const { environment, subjects, broken } = gateSchema.parse(JSON.parse(out));
     expect([environment.nodeVersion, broken]).toEqual([`v${version}`, []]);
-    expect(subjects.map(({ id }) => id)).toEqual(['shop/total']);
+    expect(subjects[0]).toMatchObject({ id: 'shop/total', verdict: 'slower' });
     expect(subjects[0]?.first?.rounds.length).toBeGreaterThan(0);
   }, 120_000);
 });

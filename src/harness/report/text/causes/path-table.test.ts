@@ -22,7 +22,7 @@ describe('where the time went', () => {
   test('is a table of parts by phase and percentile', async () => {
     for (const width of [80, 100]) {
       const lines = linesOf(scenario, width);
-      await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot(`testing/where-the-time-went-${width}.txt`);
+      await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot(`../testing/where-the-time-went-${width}.txt`);
       for (const line of lines) expect(line.length).toBeLessThanOrEqual(width);
     }
   });
