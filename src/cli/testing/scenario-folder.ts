@@ -16,7 +16,7 @@ export interface ScenarioFolder {
   /** A new path for each test. */
   readonly path: string;
   readonly scenario: string;
-  /** Writes a short scenario with registers and elements on three nodes. Returns its path. */
+  /** Writes a short scenario with registers and elements on the reference cluster. Returns its path. */
   write(options: ScenarioText): string;
   /**
    * Writes another scenario and returns its path. @param text options without name and description
@@ -33,6 +33,10 @@ interface ScenarioText {
   readonly duration?: string;
   /** Default '500ms'. */
   readonly warmup?: string;
+  /** Default 3. */
+  readonly nodes?: number;
+  /** Time limit of an operation, also after the load has ended. Default '10s'. */
+  readonly timeout?: string;
   /** Further options of the scenario, as text. */
   readonly more?: string;
 }
@@ -43,6 +47,26 @@ interface ScenarioText {
  */
 export function light(duration: string, workload: object, users = 4): object {
   return { executor: 'constant-arrival-rate', rate: 40, duration, preAllocatedVUs: 4, maxVUs: users, workload };
+}
+
+/** A time limit that no operation reaches on an overloaded machine. It also lets a generator be 15 s late. */
+export const LONG_TIMEOUT = '10m';
+
+/** Waits until a run that is under way has saved a result that meets the condition, and returns that result. */
+export function waitUntilSaved(results: string, isReached: (run: Run) => boolean): Promise<Run> {
+  return vi.waitFor(
+    async () => {
+      const run = await readRun(join(results, readdirSync(results)[0] ?? 'no result'));
+      expect(isReached(run), 'the saved result meets the condition').toBe(true);
+      return run;
+    },
+    { timeout: 100_000, interval: 200 },
+  );
+}
+
+/** Whether an operation of the first scenario has succeeded. */
+export function isUnderLoad({ scenarios }: Run): boolean {
+  return (scenarios[0]?.totals.ok ?? 0) > 0;
 }
 
 /** Call once per file. It sets up and cleans up around each test. */
@@ -78,12 +102,13 @@ export function scenarioFolder(prefix: string): ScenarioFolder {
     get scenario() {
       return scenario;
     },
-    write: ({ duration = '4s', warmup = '500ms', more = '' }) =>
+    write: ({ duration = '4s', warmup = '500ms', nodes, timeout = '10s', more = '' }) =>
       writeOwn(
-        `warmup: '${warmup}', warmupLimit: '1s', recovery: '1s', operationTimeout: '10s',
+        `warmup: '${warmup}', warmupLimit: '1s', recovery: '1s', operationTimeout: '${timeout}',
+          ${nodes === undefined ? '' : `system: { kind: 'reference', nodes: ${nodes} },`}
           loads: {
-            registers: { executor: 'constant-arrival-rate', rate: 60, duration: '${duration}', preAllocatedVUs: 10, maxVUs: 600, workload: { kind: 'registers', keys: 3 } },
-            elements: ${JSON.stringify(light(duration, { kind: 'set' }, 600))},
+            registers: { executor: 'constant-arrival-rate', rate: 60, duration: '${duration}', preAllocatedVUs: 10, maxVUs: 600, gracefulStop: '${timeout}', workload: { kind: 'registers', keys: 3 } },
+            elements: ${JSON.stringify({ ...light(duration, { kind: 'set' }, 600), gracefulStop: timeout })},
           },
           ${more}`,
       ),

@@ -95,6 +95,23 @@ export async function windtunnelHere(...args: string[]): Promise<Finished> {
   }
 }
 
+/** Like `windtunnelHere`, in another working directory and with further variables. Run one at a time. */
+export async function windtunnelHereIn(
+  cwd: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<Finished> {
+  const before = process.cwd();
+  process.chdir(cwd);
+  // `windtunnelHere` restores the variables.
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  try {
+    return await windtunnelHere(...seeded(args));
+  } finally {
+    process.chdir(before);
+  }
+}
+
 /** Runs a command until it ends. */
 export async function windtunnel(...args: string[]): Promise<Finished> {
   const running = start(args);
