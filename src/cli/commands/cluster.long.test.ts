@@ -161,46 +161,36 @@ test('a cluster grows by a node that lost its data, and shrinks by its leader, u
   expect(await rows('select count(*) from t')).toEqual([[written]]);
 }, 240_000);
 
-test('SQL that would differ between replicas or reaches outside is refused with advice', async () => {
-  await up('--nodes', '1');
-  await query('create table t (a)');
-  const refused = async (sql: string, message: RegExp) => {
-    const { code, err } = await query(sql);
-    expect(err).toMatch(message);
-    expect(code).toBe(1);
-  };
-  await refused('insert into t values (random())', /random\(\).*parameter/s);
-  await refused("attach 'x' as y", /attach/i);
-  await refused('insert into missing values (1)', /no such table: missing/);
-  await refused('selec 1', /syntax error/);
-}, 120_000);
+test(
+  'one damaged node does not stop the others; when its folder is deleted, it catches up before it votes',
+  { tags: 'nightly' },
+  async () => {
+    const first = await up();
+    await query('create table t (a)');
+    await query('insert into t values (1)');
+    first.child.kill('SIGINT');
+    await first.ended;
+    const log = join(folder, 'n2', 'log', 'log-0000000001.wal');
+    const bytes = readFileSync(log);
+    bytes.writeUInt8(bytes.readUInt8(60) ^ 1, 60);
+    writeFileSync(log, bytes);
 
-test('one damaged node does not stop the others; when its folder is deleted, it catches up before it votes', async () => {
-  const first = await up();
-  await query('create table t (a)');
-  await query('insert into t values (1)');
-  first.child.kill('SIGINT');
-  await first.ended;
-  const log = join(folder, 'n2', 'log', 'log-0000000001.wal');
-  const bytes = readFileSync(log);
-  bytes.writeUInt8(bytes.readUInt8(60) ^ 1, 60);
-  writeFileSync(log, bytes);
+    const without = await up();
+    expect(without.out()).toMatch(/^n2 +down/m);
+    expect(without.out()).toContain(`delete ${join(folder, 'n2')} while the other nodes run`);
+    expect(await rows('select * from t')).toEqual([[1]]);
+    without.child.kill('SIGINT');
+    await without.ended;
 
-  const without = await up();
-  expect(without.out()).toMatch(/^n2 +down/m);
-  expect(without.out()).toContain(`delete ${join(folder, 'n2')} while the other nodes run`);
-  expect(await rows('select * from t')).toEqual([[1]]);
-  without.child.kill('SIGINT');
-  await without.ended;
+    rmSync(join(folder, 'n2'), { recursive: true });
+    const repaired = await up();
+    await repaired.printed(/^n2 has lost its data/m);
+    await repaired.printed(/^n2 has all data again/m);
+    expect(await rows('select * from t')).toEqual([[1]]);
+  },
+);
 
-  rmSync(join(folder, 'n2'), { recursive: true });
-  const repaired = await up();
-  await repaired.printed(/^n2 has lost its data/m);
-  await repaired.printed(/^n2 has all data again/m);
-  expect(await rows('select * from t')).toEqual([[1]]);
-}, 120_000);
-
-test('with --tls everything is encrypted, and only clients with the token get in', async () => {
+test('with --tls everything is encrypted, only clients with the token get in, and unsafe SQL is refused', async () => {
   const { out, port } = await up('--tls');
   expect(out()).toContain(`clients need the authority in ${join(folder, 'tls', 'ca.pem')}`);
   await query('create table t (a)');
@@ -211,6 +201,17 @@ test('with --tls everything is encrypted, and only clients with the token get in
   const ca = ['--ca', join(folder, 'tls', 'ca.pem')];
   expect((await windtunnelHere('query', ...endpoint, ...ca, 'select * from t')).err).toContain('asks for a token');
   await expect(fetch(`http://127.0.0.1:${port + 3}/healthz`)).rejects.toThrow('fetch failed');
+
+  // SQL that would differ between replicas, or that reaches outside, is refused with advice.
+  const refused = async (sql: string, message: RegExp) => {
+    const { code, err } = await query(sql);
+    expect(err).toMatch(message);
+    expect(code).toBe(1);
+  };
+  await refused('insert into t values (random())', /random\(\).*parameter/s);
+  await refused("attach 'x' as y", /attach/i);
+  await refused('insert into missing values (1)', /no such table: missing/);
+  await refused('selec 1', /syntax error/);
 }, 120_000);
 
 test('a node that others can reach refuses to start without TLS', async () => {

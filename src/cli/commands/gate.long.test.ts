@@ -1,6 +1,6 @@
 // The gate as users see it: a repository, two commits, a verdict, files, and nothing left behind.
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -10,7 +10,6 @@ import { GatedRepository, type GatedSuite } from '../../harness/gate/testing/gat
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
 import { type Gate, gateSchema } from '../../harness/result/documents/gate.ts';
 import { start } from '../testing/windtunnel.ts';
-import { atNight } from '../../runtime/testing/loud-skips.ts';
 
 // Other tests remove what killed runs left in the machine's temporary folder.
 const temporary = mkdtempSync(join(tmpdir(), 'gates-'));
@@ -174,8 +173,9 @@ describe('scenarios', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test.runIf(atNight('the gate of two clusters'))(
+  test(
     'clusters of both take turns at the same load; what the budget cuts short is undecided, and nothing is left',
+    { tags: 'nightly' },
     async () => {
       const there = leftovers();
       const running = here(['--scenarios', 'closed-loop', '--budget', '25s', '--strict']);
@@ -192,42 +192,46 @@ describe('scenarios', () => {
       expect(running.err()).not.toContain('installing the dependencies');
       expect(leftovers()).toEqual(there);
     },
-    120_000,
   );
 
-  test('of a project start its own service from both commits', async ({ skip }) => {
+  test('of a project start its own service from both commits', { timeout: 300_000 }, async () => {
     using repository = new GatedRepository();
+    const starts = join(repository.folder, '.git', 'starts');
     const write = (delayMs: number) => {
       writeFileSync(
         join(repository.folder, 'server.cjs'),
-        `const asleep = new Int32Array(new SharedArrayBuffer(4));
-         const answer = (_, response) => response.end(Atomics.wait(asleep, 0, 0, ${delayMs}));
-         require('node:http').createServer(answer).listen(process.env.PORT);`,
+        `const { scheduler } = require('node:timers/promises');
+         require('node:fs').appendFileSync(${JSON.stringify(starts)}, '.');
+         const answer = (_, response) => scheduler.wait(${delayMs}).then(() => response.end());
+         require('node:http').createServer(answer).listen(process.env.PORT, '127.0.0.1');`,
       );
       return repository.commit(before);
     };
     const load = { executor: 'constant-arrival-rate', rate: 20, duration: '4s', workload: { kind: 'http', url: '/' } };
     const system = { kind: 'processes', services: { api: { command: ['node', 'server.cjs'] } } };
-    const scenario = { name: 'shop', description: 'x', system, loads: { shop: { ...load, preAllocatedVUs: 20 } } };
+    const loads = { shop: { ...load, preAllocatedVUs: 200, gracefulStop: '1m' } };
+    // With this timeout, no generator counts as late.
+    const scenario = { name: 'shop', description: 'x', system, operationTimeout: '10m', loads };
     writeFileSync(join(repository.folder, 'shop.cjs'), `module.exports = ${JSON.stringify(scenario)};`);
     write(1);
     // Far more than a busy machine adds to both sides.
-    write(30);
-    const args = ['--base', 'HEAD~1', '--benchmarks', 'off', '--scenarios', './shop.cjs', '--budget', '30s'];
-    const { result } = await gate(repository, ...args);
-    const { base, head, first, reason = '' } = known(result.subjects[0], 'p50 is judged');
-    if (first.rounds.length === 0 && /cut short by the budget|the generator|the instrument/.test(reason)) {
-      process.stderr.write(`\n!!! SKIPPED: the gate of a project's service was NOT judged: ${reason}\n\n`);
-      skip();
-    }
+    write(500);
+    const args = ['--base', 'HEAD~1', '--benchmarks', 'off', '--scenarios', './shop.cjs', '--budget', '10m'];
+    const running = start(['gate', '--format', 'json', ...args], { cwd: repository.folder });
+    // A round starts the service once for each side, so the third start shows that the first round is over.
+    await vi
+      .waitUntil(() => existsSync(starts) && readFileSync(starts).length >= 3, { timeout: 240_000, interval: 100 })
+      .finally(() => running.child.kill('SIGINT'));
+    expect((await running.ended).code, running.err()).toBe(105);
+    const { base, head } = known(gateSchema.parse(JSON.parse(running.out())).subjects[0], 'p50 is judged');
     expect(known(head, 'of a round')).toBeGreaterThan(2 * known(base, 'of a round'));
-  }, 120_000);
+  });
 
-  test('a HEAD whose answers are wrong fails, however fast: exit 95', async () => {
+  test('a HEAD whose answers are wrong fails, however fast: exit 95', { tags: 'nightly', timeout: 300_000 }, async () => {
     const running = here(['--scenarios', 'steady', '--budget', '3m'], { WINDTUNNEL_CANARY_NODE: '*=stale-reads' });
     expect((await running.ended).code).toBe(95);
     const { subjects, exit } = gateSchema.parse(JSON.parse(running.out()));
     for (const subject of subjects) expect(subject).toMatchObject({ verdict: 'failed', violated: true });
     expect(exit.reasons[0]).toMatch(/steady p50 failed HEAD gave wrong responses: linearizability of registers is violated/);
-  }, 300_000);
+  });
 });

@@ -40,17 +40,20 @@ async function windtunnel(
   return { code, out: running.out(), err: running.err(), scenario };
 }
 
-test('with -L, it says that the requests ended on a login page', async () => {
+test('-n sends exactly so many requests, all of them count, and with -L it says that they ended on a login page', async () => {
+  let count = 0;
   const url = await serve((request, response) => {
-    if (request.url?.startsWith('/login')) response.end('<form>');
-    else response.writeHead(302, { location: '/login?state=k3j4h5g6f7d8' }).end();
+    if (request.url?.startsWith('/login')) return void response.end('<form>');
+    count++;
+    response.writeHead(302, { location: '/login?state=k3j4h5g6f7d8' }).end();
   });
-  const { code, out, err, scenario } = await windtunnel('http', `${url}account`, '-L', '--rate', '10', '--duration', '1s');
-  // A busy machine may make the run INVALID.
-  expect([0, 96], out + err).toContain(code);
-  const { ok } = scenario.totals;
-  expect(scenario.network?.[0]?.redirects).toEqual({ followed: ok, requests: ok, endings: [{ place: '/login', count: ok }] });
-  expect(out).toContain(`all ${ok} requests ended at /login,`);
+  const { code, out, err, scenario } = await windtunnel('http', `${url}account`, '-L', '-n', '200', '-c', '5', '--timeout', '1m');
+  expect(code, out + err).toBe(0);
+  expect(count).toBe(200);
+  expect(scenario.totals).toMatchObject({ ok: 200, fail: 0 });
+  expect(scenario.statistics).toMatchObject([{ phase: 'baseline', count: 200 }]);
+  expect(scenario.network?.[0]?.redirects).toEqual({ followed: 200, requests: 200, endings: [{ place: '/login', count: 200 }] });
+  expect(out).toContain('all 200 requests ended at /login,');
 });
 
 test(
@@ -63,32 +66,18 @@ test(
       request.on('end', () => response.end('ok'));
     });
     const args = ['http', url, '-d', '{"name": "tea"}', '--rate', '20', '--duration', '3s', '--write', 'tea.scenario.ts'];
-    const first = await windtunnel(...args);
+    const first = await windtunnel(...args, '--timeout', '1m');
+    expect(first.code, first.out + first.err).toBe(0);
     expect(first.err).toContain(`POST ${url}: 20 requests a second for 3s.`);
     expect(first.err).toContain('wrote tea.scenario.ts; run it again: npx --no-install windtunnel run ./tea.scenario.ts');
     expect(seen).toEqual(Array.from({ length: 60 }, () => 'POST application/json {"name": "tea"}'));
 
     const again = await windtunnel('run', './tea.scenario.ts');
+    expect(again.code, again.out + again.err).toBe(0);
     expect(seen).toHaveLength(120);
     const { module: _, ...configuration } = again.scenario.configuration;
     expect(first.scenario.configuration).toEqual(configuration);
     expect(again.scenario.totals).toMatchObject({ scheduled: 60, ok: 60 });
-  },
-  PATIENCE_MS,
-);
-
-test(
-  '-n sends exactly so many requests, and all of them count',
-  async () => {
-    let count = 0;
-    const url = await serve((_, response) => {
-      count++;
-      response.end('ok');
-    });
-    const { scenario } = await windtunnel('http', url, '-n', '200', '-c', '5');
-    expect(count).toBe(200);
-    expect(scenario.totals).toMatchObject({ ok: 200, fail: 0 });
-    expect(scenario.statistics).toMatchObject([{ phase: 'baseline', count: 200 }]);
   },
   PATIENCE_MS,
 );
@@ -108,11 +97,10 @@ test(
     expect(halfway).toMatchObject({ code: 99, scenario: { totals: { scheduled: 350 } } });
     expect(halfway.out).toContain('ECONNREFUSED');
 
-    const gone = await windtunnel('http', url, '--duration', '30s');
+    // The run must not wait for the end of its load to learn that nothing is there.
+    const gone = await windtunnel('http', url, '--duration', '10m');
     expect(gone).toMatchObject({ code: 99, scenario: { status: 'aborted', totals: { ok: 0 } } });
     expect(gone.out).toContain('ECONNREFUSED');
-    // The run must not wait 30 seconds to learn that.
-    expect(gone.scenario.durationMs).toBeLessThan(20_000);
   },
   PATIENCE_MS,
 );

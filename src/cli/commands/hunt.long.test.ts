@@ -55,7 +55,7 @@ test('a hunt finds a planted bug, shrinks it to its fault, and leaves a file tha
   expect((await again.ended).code, again.out()).toBe(95);
 });
 
-test('a member that does not start again is found, and Ctrl-C keeps it with its last lines', async () => {
+test('a member that does not start again is found, and Ctrl-C keeps it with its last lines', { tags: 'nightly' }, async () => {
   const scenario = write('refuses', "faults: [{ kind: 'crash', target: 'db', at: '3s', duration: '500ms' }],");
   const hunting = folder.start(['hunt', scenario], { cwd: folder.path });
   await hunting.printed(/try 2, shrinking/);

@@ -12,7 +12,7 @@ import { packageIn, SEEN, WORKSPACE, writeTree } from '../../harness/systems/pac
 import { baseImage } from '../../harness/systems/testing/base-image.ts';
 import { listen } from '../../runtime/listen.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
-import { start } from '../testing/windtunnel.ts';
+import { start, windtunnelHereIn } from '../testing/windtunnel.ts';
 
 const { problem } = await baseImage();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: ${problem}, so windtunnel image was NOT tested\n\n`);
@@ -43,7 +43,7 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
     const running = start(args, { cwd: root });
     return { code: (await running.ended).code, out: running.out(), all: running.out() + running.err() };
   }
-  const run = (file: string) => windtunnel('run', file, '--agents', agent, '--agent-token-file', 'token');
+  const run = (...args: string[]) => windtunnel('run', ...args, '--agents', agent, '--agent-token-file', 'token');
 
   beforeAll(async () => {
     root = cleanup.adopt(makeTemporaryFolder('test'), (path) => rmSync(path, { recursive: true }));
@@ -70,7 +70,7 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
 
   test('every import gets on the agent what it gets here', async () => {
     const { code, all } = await run('load/shop.ts');
-    expect([0, 96], all).toContain(code);
+    expect(code, all).toBe(0);
     expect(heard.splice(0)).toEqual([SEEN, SEEN]);
   });
 
@@ -92,10 +92,12 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
       `the agent ${agent} has no package unused, which the scenario imports: build the agents' image with npx --no-install windtunnel image load/more.ts`,
     );
     expect(heard).toEqual([]);
-    expect((await run('newer/shop.mts')).all).toContain('has version 1.0.0 of the package late, and this machine 2.0.0');
+    const newer = await run('newer/shop.mts', '--reporter', 'json');
+    expect(newer.code, newer.all).toBe(0);
+    expect(newer.out).toContain('has version 1.0.0 of the package late, and this machine 2.0.0');
   });
 
-  test('Ctrl-C ends a build, which leaves no image', async () => {
+  test('Ctrl-C ends a build, which leaves no image', { tags: 'nightly' }, async () => {
     const name = `slow-${randomUUID()}`;
     writeTree(root, {
       // The build imports a package that is bound to a platform.
@@ -112,28 +114,32 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
     expect(await nameless(name)).toEqual([]);
   });
 
-  test('an addon of another platform fails the build, which leaves no image; one that fits is taken', async () => {
-    const name = `native-${randomUUID()}`;
-    writeTree(root, {
-      ...packageIn(`node_modules/${name}`, `${name} 1.0.0`),
-      // As on macOS.
-      [`node_modules/${name}/build/darwin.node`]: Buffer.concat([Buffer.from('cffaedfe', 'hex'), Buffer.alloc(1_000)]),
-      'load/native.ts': scenario(`import native from '${name}';`, 'native'),
-    });
-    const before = await docker('image', 'inspect', '--format={{.Id}}', TAG);
-    const refused = await windtunnel('image', 'load/native.ts', '--tag', TAG);
-    expect(refused.code).toBe(1);
-    expect(refused.all).toMatch(/the package native-\S+ has native code that does not load in the image.*invalid ELF header/);
-    expect(await nameless(name)).toEqual([]);
+  test(
+    'an addon of another platform fails the build, which leaves no image; one that fits is taken',
+    { tags: 'nightly' },
+    async () => {
+      const name = `native-${randomUUID()}`;
+      writeTree(root, {
+        ...packageIn(`node_modules/${name}`, `${name} 1.0.0`),
+        // As on macOS.
+        [`node_modules/${name}/build/darwin.node`]: Buffer.concat([Buffer.from('cffaedfe', 'hex'), Buffer.alloc(1_000)]),
+        'load/native.ts': scenario(`import native from '${name}';`, 'native'),
+      });
+      const before = await docker('image', 'inspect', '--format={{.Id}}', TAG);
+      const refused = await windtunnel('image', 'load/native.ts', '--tag', TAG);
+      expect(refused.code).toBe(1);
+      expect(refused.all).toMatch(/the package native-\S+ has native code that does not load in the image.*invalid ELF header/);
+      expect(await nameless(name)).toEqual([]);
 
-    const [real = ''] = globSync(join(import.meta.dirname, '../../../node_modules/@oxfmt/binding-linux-*-gnu/*.node'));
-    writeTree(root, { [`node_modules/${name}/build/linux.node`]: readFileSync(real) });
-    await docker('rm', '--force', container);
-    const taken = await windtunnel('image', 'load/native.ts', '--tag', TAG);
-    expect(taken.code, taken.all).toBe(0);
-    // It has lost its name to the new one.
-    await expect(docker('image', 'inspect', before)).rejects.toThrow(/no such image/i);
-  });
+      const [real = ''] = globSync(join(import.meta.dirname, '../../../node_modules/@oxfmt/binding-linux-*-gnu/*.node'));
+      writeTree(root, { [`node_modules/${name}/build/linux.node`]: readFileSync(real) });
+      await docker('rm', '--force', container);
+      const taken = await windtunnel('image', 'load/native.ts', '--tag', TAG);
+      expect(taken.code, taken.all).toBe(0);
+      // It has lost its name to the new one.
+      await expect(docker('image', 'inspect', before)).rejects.toThrow(/no such image/i);
+    },
+  );
 
   test.each([
     [['gone.ts'], 104, 'gone.ts: cannot be loaded: there is no such file'],
@@ -142,7 +148,7 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
     [['--tag', 'My Agent'], 1, "--tag takes a name such as registry.example/agent:1, not 'My Agent'"],
   ])('%j is refused', async (args, code, message) => {
     writeTree(root, { 'load/pg.ts': `import 'pg';` });
-    expect(await windtunnel('image', ...args)).toMatchObject({ code, all: expect.stringContaining(message) });
+    expect(await windtunnelHereIn(root, ['image', ...args])).toMatchObject({ code, err: expect.stringContaining(message) });
   });
 });
 

@@ -8,8 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { uncomment } from '../testing/uncomment.ts';
-import { start } from '../testing/windtunnel.ts';
-import { atNight } from '../../runtime/testing/loud-skips.ts';
+import { start, windtunnelHereIn } from '../testing/windtunnel.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 
@@ -26,15 +25,22 @@ function typeCheck(path: string): void {
   execFileSync(join(ROOT, 'node_modules/.bin/tsc'), [...options, ...types, path], { cwd: folder, stdio: 'pipe' });
 }
 
-async function windtunnelIn(cwd: string, ...args: string[]) {
-  const running = start(args, { cwd });
-  const { code } = await running.ended;
-  return { code, out: running.out(), err: running.err() };
-}
+const windtunnelIn = (cwd: string, ...args: string[]) => windtunnelHereIn(cwd, args);
+
+/** Changes to the written scenario that let it pass at any speed. A fault must last until a new leader is elected. */
+const PATIENT = [
+  ["operationTimeout: '5s'", "operationTimeout: '10m'"],
+  ['p(99)<5000', 'p(99)<600000'],
+  ["duration: '15s'", "duration: '30s', gracefulStop: '1m'"],
+  ["duration: '1s'", "duration: '3s'"],
+  ["every: ['2s', '3s']", "every: ['5s', '6s']"],
+  ["lasts: ['500ms', '1s']", "lasts: ['3s', '4s']"],
+] as const;
 
 // The package's test runs the same file for a shorter time.
-test.runIf(atNight("a run of init's scenario"))(
+test(
   'writes one file that type-checks, is a valid scenario with a fault, and runs with its commented faults',
+  { tags: 'nightly' },
   async () => {
     const written = await windtunnelIn(folder, 'init', '--reference', 'My first.scenario.ts');
     expect(written).toEqual({
@@ -46,18 +52,20 @@ test.runIf(atNight("a run of init's scenario"))(
     const path = join(folder, 'My first.scenario.ts');
     typeCheck(path);
     uncomment(path);
+    writeFileSync(
+      path,
+      PATIENT.reduce((text, [from, to]) => text.replaceAll(from, to), readFileSync(path, 'utf8')),
+    );
 
     const results = join(folder, 'results');
-    const { code, out, err } = await windtunnelIn(folder, 'run', './My first.scenario.ts', '--results', results);
-    // The machine may be too busy to measure. What matters here is that the run had correct answers.
-    expect([0, 96, 99], out + err).toContain(code);
+    const running = start(['run', './My first.scenario.ts', '--results', results], { cwd: folder });
+    expect((await running.ended).code, running.out() + running.err()).toBe(0);
     const [only = 'no result'] = readdirSync(results);
     const [result] = (await readRun(join(results, only))).scenarios;
     expect(result).toMatchObject({ name: 'my-first', status: 'complete', verdicts: { correct: 'valid' } });
     expect(result?.faults).toContainEqual(expect.objectContaining({ kind: 'crash', target: 'leader' }));
     expect(result?.faults.length).toBeGreaterThan(1);
   },
-  120_000,
 );
 
 test('overwrites nothing', async () => {

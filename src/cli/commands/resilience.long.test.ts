@@ -36,6 +36,7 @@ test.for([hasPackets ? 'private' : 'links', ...nightly('links')])(
   { timeout: 600_000 },
   async (network) => {
     writeFileSync(join(folder.path, 'server.cjs'), SERVER);
+    // A late generator would leave the row untested. The long timeout allows it to be 3 s late.
     const file = join(folder.path, 'api.scenario.ts');
     writeFileSync(
       file,
@@ -44,6 +45,7 @@ test.for([hasPackets ? 'private' : 'links', ...nightly('links')])(
     export default {
       name: '${folder.scenario}',
       description: 'An API without a handler for errors.',
+      operationTimeout: '2m',
       system: processes({ store: { command }, api: { command, env: ({ address }) => ({ STORE: address('store') }) } }, { network: '${network}' }),
       loads: { users: { executor: 'constant-vus', vus: 2, duration: '1m', workload: { kind: 'function', async run({ http }) {
         await http.get('/about');

@@ -28,9 +28,9 @@ test('one file serves several uses, and its summary shows the requests beyond th
   const flags = ['--env-file', 'first.env', '--env-file', 'second.env', '--load', 'readers', '--vus', '2'];
   const run = folder.start(['run', './shop.scenario.mjs', ...flags], {
     cwd: folder.path,
-    env: { SHOP_SIZE: 'set', WINDTUNNEL_VERBOSE: '0' },
+    env: { SHOP_SIZE: 'set' },
   });
-  await run.ended;
+  expect((await run.ended).code, run.out() + run.err()).toBe(0);
   expect(seen, run.err()).toEqual(Array.from({ length: 220 }, () => 'second set'));
   expect(run.out()).toMatch(/\(other\) +20 /);
   expect(run.out()).toContain('(other) counts 20 requests beyond the limit of names');

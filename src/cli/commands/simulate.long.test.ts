@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { nightly } from '../../runtime/testing/nightly.ts';
 import { MUTANTS } from '../../simulate/mutants.ts';
 import { search } from '../../simulate/search.ts';
 import { start } from '../testing/windtunnel.ts';
@@ -55,7 +56,10 @@ const SEEDS: Readonly<Record<string, number>> = {
 
 const { signal } = new AbortController();
 
-test.for(MUTANTS)('the simulation finds the defect $name', { timeout: 1_200_000 }, async ({ name: mutant }) => {
+const isSampled = (_: unknown, at: number) => at % 4 === 0;
+const TRIED = [...MUTANTS.filter(isSampled), ...nightly(...MUTANTS.filter((each, at) => !isSampled(each, at)))];
+
+test.for(TRIED)('the simulation finds the defect $name', { timeout: 1_200_000 }, async ({ name: mutant }) => {
   const recorded = await search({ from: SEEDS[mutant] ?? 1, seeds: 1, mutant, signal });
   // After a change of the cluster or the simulation, a seed may take another course.
   const { failed } = recorded.failed ? recorded : await search({ from: 1, seeds: 300, mutant, signal });

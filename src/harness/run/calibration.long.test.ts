@@ -62,10 +62,13 @@ function kindsThatAre(verdict: string, { checks }: ScenarioResult): string[] {
 const failuresOf = (result: ScenarioResult) => decide(result).filter((reason) => !isWarning(reason));
 const sentencesOf = (result: ScenarioResult) => failuresOf(result).map((reason) => describeReason(reason, result));
 
+const DAILY_HABITS: readonly Habit[] = ['slow-to-show', 'dropping-sessions'];
+
 describe.concurrent('a sound server', () => {
   test.for([
-    ...HABITS.map((habit) => ({ habit, generators: 1 })),
+    ...DAILY_HABITS.map((habit) => ({ habit, generators: 1 })),
     { habit: 'not-empty', generators: 2 } as const,
+    ...nightly(...HABITS.filter((habit) => !DAILY_HABITS.includes(habit)).map((habit) => ({ habit, generators: 1 }))),
     ...nightly(...HABITS.map((habit) => ({ habit, generators: 3 }))),
   ])('that is $habit passes with $generators generators', async ({ habit, generators }) => {
     const changes = habit === 'slow-to-show' ? WEAK : everyKind();
@@ -85,7 +88,7 @@ describe.concurrent('a sound server', () => {
 });
 
 describe.concurrent('a planted bug', () => {
-  test.for<Habit>(['plain', 'not-empty', ...nightly(...HABITS.filter((habit) => habit !== 'plain' && habit !== 'not-empty'))])(
+  test.for<Habit>(['not-empty', ...nightly(...HABITS.filter((habit) => habit !== 'not-empty'))])(
     'that forgets changes is found once by every workload, on a server that is %s',
     { timeout: 300_000 },
     async (habit) => {

@@ -74,7 +74,8 @@ function wishesFor({ shape, hasFault }: Trial): Wish[] {
   const named = (metric: string, threshold: string, allows: Wish['allows']): Wish[] =>
     (['common', 'rare'] as const).map((route) => ({ metric: metric.replace('ROUTE', route), threshold, allows, route }));
   return [
-    { metric: 'response_time', threshold: 'max<60s' },
+    // A busy generator can limit a closed loop, and then no time is judged. Only trials with a fault have an open loop.
+    ...(hasFault === true ? [{ metric: 'response_time', threshold: 'max<600s' }] : []),
     { metric: 'operations', threshold: 'count>0' },
     { metric: 'errors{code:418}', threshold: 'count==0' },
     { metric: 'operations_failed', threshold: 'rate<0.999', allows: 'failed' },
@@ -136,35 +137,26 @@ const trials = Array.from({ length: ROUNDS }, () => Object.entries(KINDS))
   .flat()
   .map(([kind, draw], at) => ({ kind, at, trial: draw(new Random(SEED).fork(String(at))) }));
 
-test.for(trials)(
-  `the exit code agrees with the server: $kind, $trial.shape (VERDICT_SEED=${SEED})`,
-  async ({ at, trial }, { skip }) => {
-    await using server = await misbehavingServer(trial.misbehaviour);
-    const wishes = wishesFor(trial);
-    const thresholds = Object.fromEntries(
-      [...Map.groupBy(wishes, ({ metric }) => metric)].map(([metric, all]) => [metric, all.map(({ threshold }) => threshold)]),
-    );
-    const draw = { shape: trial.shape, address: server.address, hasFault: trial.hasFault === true, thresholds };
-    const result = await run(`trial-${at}`, draw, SEED + at);
-    expect(result.status, result.statusReason).toBe('complete');
-    expect(withOnly(result, wishes).thresholds).toEqual(result.thresholds);
+test.for(trials)(`the exit code agrees with the server: $kind, $trial.shape (VERDICT_SEED=${SEED})`, async ({ at, trial }) => {
+  await using server = await misbehavingServer(trial.misbehaviour);
+  const wishes = wishesFor(trial);
+  const thresholds = Object.fromEntries(
+    [...Map.groupBy(wishes, ({ metric }) => metric)].map(([metric, all]) => [metric, all.map(({ threshold }) => threshold)]),
+  );
+  const draw = { shape: trial.shape, address: server.address, hasFault: trial.hasFault === true, thresholds };
+  const result = await run(`trial-${at}`, draw, SEED + at);
+  expect(result.status, result.statusReason).toBe('complete');
+  expect(withOnly(result, wishes).thresholds).toEqual(result.thresholds);
 
-    // A stalled machine may have moved the fault to the end of the load.
-    skip(
-      result.faults.some(({ endMs }) => endMs > 1_000),
-      'the machine was too busy to keep the time of the fault',
-    );
-    const pairs = wishes.flatMap((first, index) => wishes.slice(index).map((second) => [first, second]));
-    const wrong = [[], ...pairs].flatMap((some) => {
-      const judged = withOnly(result, some);
-      const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [judged] });
-      // A threshold on a check that was never made does not hold.
-      const expected =
-        judged.thresholds.some(({ passed, isDefault }) => !passed && isDefault !== true) || mustFail(trial, server, some);
-      // 96 says that the machine was too busy.
-      const isRight = expected === undefined || (expected ? code === 99 : code === 0 || code === 96);
-      return isRight ? [] : [{ thresholds: some.map(({ metric }) => metric), code, reasons, counts: server.counts }];
-    });
-    expect(wrong.slice(0, 3)).toEqual([]);
-  },
-);
+  const pairs = wishes.flatMap((first, index) => wishes.slice(index).map((second) => [first, second]));
+  const wrong = [[], ...pairs].flatMap((some) => {
+    const judged = withOnly(result, some);
+    const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [judged] });
+    // A threshold on a check that was never made does not hold.
+    const expected =
+      judged.thresholds.some(({ passed, isDefault }) => !passed && isDefault !== true) || mustFail(trial, server, some);
+    const isRight = expected === undefined || code === (expected ? 99 : 0);
+    return isRight ? [] : [{ thresholds: some.map(({ metric }) => metric), code, reasons, counts: server.counts }];
+  });
+  expect(wrong.slice(0, 3)).toEqual([]);
+});

@@ -19,7 +19,6 @@ test.each([
     await fetch('http://' + endpoint);
     return 'leader';
   }`;
-  // A generator may be late by 1/40 of operationTimeout. The default allows 50 ms, too little for a busy machine.
   const file = folder.writeOwn(`
     operationTimeout: '2m',
     system: { kind: 'processes', services: { api: { command: [process.execPath, 'server.cjs'], ready: ${keeping('ready')}, role: ${keeping('role')} } } },

@@ -12,14 +12,14 @@ import { httpServer } from '../../../src/harness/workloads/testing/servers.ts';
 import { makeTemporaryFolder } from '../../../src/runtime/temporary-folder.ts';
 import { needing } from '../../../src/runtime/testing/loud-skips.ts';
 import { uncomment } from '../../../src/cli/testing/uncomment.ts';
-import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
 
 async function uncommented(args: string[], services?: object) {
   const folder = makeTemporaryFolder('test');
   onTestFinished(() => rmSync(folder, { recursive: true }));
   if (services !== undefined) writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services }));
-  const running = start(['init', 'my.scenario.ts', ...args], { cwd: folder });
-  expect((await running.ended).code, running.err()).toBe(0);
+  const { code, err } = await windtunnelHereIn(folder, ['init', 'my.scenario.ts', ...args]);
+  expect(code, err).toBe(0);
   const path = join(folder, 'my.scenario.ts');
   const lines = uncomment(path);
   const [scenario] = await loadScenarios([path], folder);
@@ -39,7 +39,7 @@ test('init --http sends the suggested requests, and checks their responses', asy
   onTestFinished(() => server.close());
   const { folder } = await uncommented(['--http', `http://${server.address}/items`]);
   const running = start(['run', './my.scenario.ts', '--duration', '2s', '--rate', '5'], { cwd: folder });
-  expect((await running.ended).code, running.err()).not.toBe(0);
+  expect((await running.ended).code, running.err()).toBe(99);
   expect(running.out()).toContain('it has no id');
   expect(paths).toContainEqual(expect.stringMatching(/^\/items\/\d+$/));
 });

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { LiveEvent } from '../../../src/harness/report/page/client/chart-data.ts';
-import { type Running, start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { type Running, start, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };
 
@@ -32,8 +32,8 @@ function scenarioFile(duration: string, faultAt = '2s'): string {
   writeFileSync(
     path,
     `export default {
-      name: 'seen', description: 'a short one', system: { kind: 'reference', nodes: 1 }, warmup: '500ms', warmupLimit: '1s', operationTimeout: '10s',
-      loads: { elements: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 100, workload: { kind: 'set' } } },
+      name: 'seen', description: 'a short one', system: { kind: 'reference', nodes: 1 }, warmup: '500ms', warmupLimit: '1s', operationTimeout: '1m',
+      loads: { elements: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 20, maxVUs: 200, gracefulStop: '1m', workload: { kind: 'set' } } },
       faults: [{ kind: 'pause', target: 'n1', at: '${faultAt}', duration: '1s' }],
     };`,
   );
@@ -86,9 +86,7 @@ test('the page shows the load, second by second, then the verdicts, and the proc
   // The page shows what is known of a fault, but no early verdict.
   await vi.waitFor(() => expect(events.at(-1)?.data.groups[0]?.faults).toMatchObject([{ label: 'pause of n1' }]), PATIENCE);
   for (const { body, isOver } of events) if (!isOver) expect(body).not.toMatch(/not proven|exit code/i);
-  const { code } = await run.ended;
-  // Exit code 96: the machine was too busy to measure.
-  expect([0, 96, 99], run.err()).toContain(code);
+  expect((await run.ended).code, run.out() + run.err()).toBe(0);
   await waitUntilOver(events);
   const last = events.at(-1);
   expect(last?.body).toMatch(/The run is over[^]*report\.html/);
@@ -99,7 +97,7 @@ test('the page shows the load, second by second, then the verdicts, and the proc
 test('the page shows each microbenchmark as it ends, and the next one as it begins', async () => {
   const { run, address } = await show('micro', 'breaker/', '--time', '500ms');
   const events = follow(address);
-  await run.ended;
+  expect((await run.ended).code, run.out() + run.err()).toBe(0);
   await waitUntilOver(events);
   const counts = events.map(({ body }) => body.match(/>breaker\/[\w-]+<\/th>/g)?.length ?? 0);
   expect(counts.at(-1)).toBeGreaterThan(3);
@@ -113,7 +111,7 @@ test('the page shows each microbenchmark as it ends, and the next one as it begi
   for (const { body } of running.slice(first)) expect(body).toMatch(naming);
 }, 120_000);
 
-test('Ctrl-C ends the run as without a page, and who looks on sees that', async () => {
+test('Ctrl-C ends the run as without a page, and who looks on sees that', { tags: 'nightly' }, async () => {
   const { run, address } = await begin('10m', '9m');
   const events = follow(address);
   await vi.waitFor(() => expect(events.at(-1)?.body).toContain('phase baseline'), PATIENCE);
@@ -121,11 +119,11 @@ test('Ctrl-C ends the run as without a page, and who looks on sees that', async 
   expect(await run.ended).toMatchObject({ code: 105 });
   await waitUntilOver(events);
   expect(events.at(-1)?.body).toContain('interrupted');
-}, 120_000);
+});
 
 describe('before anything is run', () => {
   test.each([['65536'], ['80a'], ['-1']])('the port %s is refused', async (port) => {
-    const { code, err } = await windtunnel('run', scenarioFile('5s'), `--ui=${port}`, '--results', results);
+    const { code, err } = await windtunnelHere('run', scenarioFile('5s'), `--ui=${port}`, '--results', results);
     expect(err).toContain(`--ui takes a whole number from 0 to 65535, not '${port}'`);
     expect(code).toBe(1);
     expect(existsSync(results)).toBe(false);
@@ -137,7 +135,7 @@ describe('before anything is run', () => {
     try {
       const { port } = holder.address() as AddressInfo;
       for (const args of [['run', scenarioFile('5s')], ['bench']]) {
-        const { code, err } = await windtunnel(...args, '--ui', String(port), '--results', results);
+        const { code, err } = await windtunnelHere(...args, '--ui', String(port), '--results', results);
         expect(err).toContain(`the page cannot be served at 127.0.0.1:${port}: another program listens there`);
         expect(code).toBe(1);
       }

@@ -4,18 +4,17 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { LatencyHistogram } from '../../../src/harness/result/statistics/histogram.ts';
-import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { isUnderLoad, LONG_TIMEOUT, scenarioFolder, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
-import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
 
 const folder = scenarioFolder('measure');
 
 test('a run writes a valid result, its histories and logs, prints the summary, and the report prints it again', async () => {
   const results = join(folder.path, 'results');
-  // Exit code 96: the machine was too busy to measure.
-  const { code, out, err } = await windtunnel('run', folder.write({}), '--results', results, '--seed', '7');
-  expect([0, 96, 99], out + err).toContain(code);
-  expect(err).toContain(': warming up');
+  const path = folder.write({ timeout: LONG_TIMEOUT });
+  const { code, out, err } = await windtunnel('run', path, '--results', results, '--seed', '7');
+  expect(code, out + err).toBe(0);
   const run = await folder.resultOf(results);
   expect(run).toMatchObject({ status: 'complete', microbenchmarks: [], exit: { code } });
   const [result] = run.scenarios;
@@ -26,6 +25,7 @@ test('a run writes a valid result, its histories and logs, prints the summary, a
     target: 'process',
     nodes: ['n1', 'n2', 'n3'],
   });
+  expect(result?.warmUp).toBeDefined();
   expect(result?.verdicts.correct).toBe('valid');
   expect(result?.checks.map((check) => [check.checker, check.verdict])).toEqual([
     ['linearizability', 'valid'],
@@ -33,7 +33,7 @@ test('a run writes a valid result, its histories and logs, prints the summary, a
     ['raft-invariants', 'valid'],
   ]);
   // The scenario's path on this machine is private. The command shows only what the user typed.
-  expect(JSON.stringify(result)).not.toContain(folder);
+  expect(JSON.stringify(result)).not.toContain(path);
   // An open loop starts exactly the scheduled operations.
   const started = result?.statistics.filter((each) => each.load === 'registers').reduce((sum, each) => sum + each.count, 0);
   expect(started).toBe(240);
@@ -44,15 +44,15 @@ test('a run writes a valid result, its histories and logs, prints the summary, a
   const base = join(results, run.id);
   for (const file of result?.historyFiles ?? ['missing']) {
     expect(existsSync(join(base, file))).toBe(true);
-    expect(await windtunnel('check', join(base, file))).toMatchObject({ code: 0 });
+    expect(await windtunnelHere('check', join(base, file))).toMatchObject({ code: 0 });
   }
   for (const node of ['n1', 'n2', 'n3'])
     expect(readFileSync(join(base, folder.scenario, `${node}.log`), 'utf8')).toContain('"event":"listening"');
-  expect(out).toContain('correct?');
+  expect(out).toContain('✓ correct');
   // The page is beside the result and shows this run.
   expect(out).toContain(`page    ${join(base, 'report.html')}`);
   expect(readFileSync(join(base, 'report.html'), 'utf8')).toContain(`</span> ${run.id}</h1>`);
-  const again = await windtunnel('report', run.id, '--results', results);
+  const again = await windtunnelHere('report', run.id, '--results', results);
   expect(again.out.length).toBeGreaterThan(500);
   expect(again.out).toContain(`page    ${join(base, 'report.html')}`);
 }, 120_000);
@@ -82,14 +82,15 @@ test('a threshold that fails is exit 99, and one with abortOnFail ends the run e
   const path = folder.write({
     duration: '10m',
     warmup: '0s',
+    nodes: 1,
+    timeout: LONG_TIMEOUT,
     more: "thresholds: { response_time: [{ threshold: 'max<0.000001', abortOnFail: true, delayAbortEval: '1s' }] }",
   });
   const { code, out, err } = await windtunnel('run', path, '--results', results);
   const [result] = (await folder.resultOf(results)).scenarios;
-  expect([99, 96], out).toContain(code);
-  expect(err).not.toContain('warming up');
+  expect(code, out + err).toBe(99);
+  expect(result?.warmUp).toBeUndefined();
   expect(result).toMatchObject({ status: 'aborted', thresholds: [{ passed: false, aborted: true }, { isDefault: true }] });
-  expect(result?.durationMs).toBeLessThan(60_000);
 }, 120_000);
 
 describe('interrupted', () => {
@@ -101,7 +102,7 @@ describe('interrupted', () => {
     });
     const run = folder.start(['run', path, '--results', results]);
     // During the fault, the stopped node must not be forgotten.
-    await run.printed(/crash leader/);
+    await waitUntilSaved(results, (saved) => isUnderLoad(saved) && saved.scenarios[0]?.faults.length === 1);
     run.child.kill('SIGINT');
     expect(await run.ended).toMatchObject({ code: 105 });
     expect(processesNaming(`${folder.scenario}-`)).toEqual([]);
@@ -114,19 +115,20 @@ describe('interrupted', () => {
   test('Ctrl-C in the microbenchmarks keeps those that finished', async () => {
     const results = join(folder.path, 'results');
     const bench = folder.start(['bench', '--results', results]);
-    await bench.printed(/microbenchmark actor\/ask/);
+    await waitUntilSaved(results, ({ microbenchmarks }) => microbenchmarks.length > 0);
     bench.child.kill('SIGINT');
     expect(await bench.ended).toMatchObject({ code: 105 });
     const written = await folder.resultOf(results);
     expect(written).toMatchObject({ status: 'interrupted', exit: { code: 105 }, scenarios: [] });
+    expect(written.microbenchmarks).not.toEqual([]);
     expect(readFileSync(join(results, written.id, 'report.html'), 'utf8')).toContain('✗</span> interrupted</strong>');
   }, 120_000);
 });
 
 test('a cluster that cannot start is a failed scenario that says why', async () => {
   const results = join(folder.path, 'results');
-  const run = folder.start(['run', folder.write({}), '--results', results], {
-    env: { WINDTUNNEL_CANARY_NODE: 'n2=no-such-canary' },
+  const run = folder.start(['run', folder.write({ nodes: 1 }), '--results', results], {
+    env: { WINDTUNNEL_CANARY_NODE: 'n1=no-such-canary' },
   });
   expect(await run.ended).toMatchObject({ code: 1 });
   const written = await folder.resultOf(results);

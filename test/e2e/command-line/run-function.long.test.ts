@@ -19,9 +19,17 @@ function scenarioOf(file: string, duration: string): Scenario {
   return {
     name: 'served',
     description: 'x',
+    operationTimeout: '1m',
     system: processes({ api: { command: [process.execPath, '-e', server, file] } }),
     loads: {
-      a: { executor: 'constant-arrival-rate', rate: 20, duration, preAllocatedVUs: 50, workload: { kind: 'http', url: '/' } },
+      a: {
+        executor: 'constant-arrival-rate',
+        rate: 20,
+        duration,
+        preAllocatedVUs: 50,
+        gracefulStop: '1m',
+        workload: { kind: 'http', url: '/' },
+      },
     },
   };
 }
@@ -59,7 +67,7 @@ test('a script prints nothing and ends, although its scenario prints and leaves 
   const script = `import { run } from ${JSON.stringify(join(import.meta.dirname, '../../../src/cli/run-function.ts'))};
     const { output, scenario } = await run(${JSON.stringify(module)}, { duration: '500ms', env: { WORD: 'here' } });
     process.stdout.write(output.split('\\n')[0] + ' ' + scenario.totals.ok);`;
-  const options = { cwd: results, env: { ...process.env, GITHUB_STEP_SUMMARY: summary, WINDTUNNEL_VERBOSE: '' } };
+  const options = { cwd: results, env: { ...process.env, GITHUB_STEP_SUMMARY: summary } };
   expect(await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], options)).toEqual({
     stdout: 'noise here 10',
     stderr: '',

@@ -28,6 +28,7 @@ test('no file of the result and no output has a secret or a control sequence', a
   writeFileSync(join(folder.path, 'echo.cjs'), ECHO);
   const load = (workload: string) => `{ executor: 'shared-iterations', vus: 1, iterations: 3, workload: ${workload} }`;
   const file = folder.writeOwn(`
+    operationTimeout: '60s',
     system: { kind: 'processes', services: { api: { command: [process.execPath, 'echo.cjs'], env: { DB_PASS: '${SECRETS.member}' } } } },
     loads: {
       fixed: ${load(`{ kind: 'http', method: 'POST', url: '/' + process.env.TENANT + '?page=2&k=${SECRETS.query}',
@@ -40,7 +41,8 @@ test('no file of the result and no output has a secret or a control sequence', a
     }`);
   const results = join(folder.path, 'results');
   const outputs = ['--requests', join(folder.path, 'requests.csv'), '--traces', `file=${join(folder.path, 'spans.jsonl')}`];
-  const running = folder.start(['run', file, '--results', results, ...outputs, '--sample', '1'], {
+  // The output of --verbose has the most places for a leak.
+  const running = folder.start(['run', file, '--results', results, ...outputs, '--sample', '1', '--verbose'], {
     env: { TENANT: SECRETS.variable },
   });
   expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
@@ -99,7 +101,7 @@ test.each(['threads', 'an agent'])('values of data files, tokens and cookies are
   const running = folder.start(['run', file, '--results', results, '--requests', join(folder.path, 'requests.csv'), ...agents], {
     env,
   });
-  expect((await running.ended).code, running.err()).not.toBe(EXIT.passed);
+  expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
 
   const texts = textsOf(['results/**', 'requests.csv'], running);
   expect(

@@ -2,26 +2,29 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { LONG_TIMEOUT, scenarioFolder, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
-import { atNight } from '../../../src/runtime/testing/loud-skips.ts';
 
 const folder = scenarioFolder('measured');
 
-test.runIf(atNight('a crash of every node'))(
+test(
   'every node is killed once, under load, and nothing acknowledged is lost',
+  { tags: 'nightly', timeout: 180_000 },
   async () => {
     const results = join(folder.path, 'results');
     // By name, because at a given moment a busy machine may have no leader.
     const crashes = ['n1', 'n2', 'n3'].map(
-      (target, at) => `{ kind: 'crash', target: '${target}', at: '${1 + at * 4}s', duration: '1s' }`,
+      (target, at) => `{ kind: 'crash', target: '${target}', at: '${1 + at * 8}s', duration: '3s' }`,
     );
-    const path = folder.write({ duration: '14s', more: `faults: [${crashes.join(', ')}]` });
+    const path = folder.write({
+      duration: '22s',
+      timeout: LONG_TIMEOUT,
+      more: `faults: [${crashes.join(', ')}], thresholds: { dropped_iterations: ['count>=0'] }`,
+    });
     const { code, out, err } = await windtunnel('run', path, '--results', results);
     const [result] = (await folder.resultOf(results)).scenarios;
-    expect([0, 96, 99], out + err).toContain(code);
-    // Elections may be late on a busy machine, but every node must have died and come back.
+    expect(code, out + err).toBe(0);
     expect(result?.faults.map((fault) => fault.target)).toEqual(['n1', 'n2', 'n3']);
     for (const fault of result?.faults ?? []) {
       const observed = fault.proof.observations.join('; ');
@@ -34,34 +37,38 @@ test.runIf(atNight('a crash of every node'))(
     expect(result?.checks[1]?.counts['acknowledged']).toBeGreaterThan(50);
     expect(result?.roles.filter((change) => change.role === 'down').length).toBeGreaterThanOrEqual(3);
   },
-  180_000,
 );
 
-test('a partition of a running cluster is carried out, proven and undone; killed meanwhile, the run leaves nothing behind', async () => {
+const partition = (duration: string) =>
+  `faults: [{ kind: 'partition', shape: 'isolate-leader', clients: true, at: '1s', duration: '${duration}' }]`;
+
+test('a partition of a running cluster is carried out, proven and undone', async () => {
   const results = join(folder.path, 'results');
-  const partition = (duration: string) =>
-    `faults: [{ kind: 'partition', shape: 'isolate-leader', clients: true, at: '1s', duration: '${duration}' }]`;
-  const path = folder.write({ more: partition('2s') });
-  // Exit code 96: the machine was too busy to measure.
-  const { code, out } = await windtunnel('run', path, '--results', results);
-  expect([0, 96, 99], out).toContain(code);
+  // The proof needs an election during the partition, which takes long on an overloaded machine.
+  const path = folder.write({ duration: '7s', timeout: LONG_TIMEOUT, more: partition('5s') });
+  const { code, out, err } = await windtunnel('run', path, '--results', results);
+  expect(code, out + err).toBe(0);
   const [result] = (await folder.resultOf(results)).scenarios;
   expect(result?.faults[0]).toMatchObject({ kind: 'partition', target: 'isolate-leader' });
   expect(result?.faults[0]?.proof.observations).toContain('not one byte passed the links during it');
   expect(result?.verdicts.correct).toBe('valid');
+});
 
-  const endless = folder.write({ duration: '10m', more: partition('5m') });
-  const run = folder.start(['run', endless, '--results', join(folder.path, 'killed')]);
-  await run.printed(/partition isolate-leader/);
+test('a run that is killed during a partition leaves nothing behind', { tags: 'nightly' }, async () => {
+  const results = join(folder.path, 'results');
+  const run = folder.start(['run', folder.write({ duration: '10m', more: partition('5m') }), '--results', results]);
+  await waitUntilSaved(results, ({ scenarios }) => scenarios[0]?.faults.length === 1);
   // Four processes. `afterEach` waits until all of them have ended.
   expect(processesNaming(`${folder.scenario}-`).length).toBe(4);
   run.child.kill('SIGKILL');
-}, 120_000);
+});
 
 test('a threshold on what a fault costs ends the run when it is crossed: exit 99', async () => {
   const results = join(folder.path, 'results');
   const path = folder.write({
     duration: '10m',
+    nodes: 1,
+    timeout: LONG_TIMEOUT,
     more: `faults: [{ kind: 'crash', target: 'leader', at: '1s', duration: '1s' }],
      thresholds: {
        'write_gap{fault:crash}': [{ threshold: 'max<1', abortOnFail: true }],
@@ -71,11 +78,9 @@ test('a threshold on what a fault costs ends the run when it is crossed: exit 99
      }`,
   });
   const { code, out } = await windtunnel('run', path, '--results', results);
-  // Exit code 96: the machine was too busy to measure.
-  expect([99, 96], out).toContain(code);
+  expect(code, out).toBe(99);
   const [result] = (await folder.resultOf(results)).scenarios;
   expect(result?.status).toBe('aborted');
-  expect(result?.durationMs).toBeLessThan(60_000);
   expect(result?.thresholds.map(({ metric, passed, aborted }) => [metric, passed, aborted])).toEqual([
     ['write_gap{fault:crash}', false, true],
     ['first_write', false, false],

@@ -9,7 +9,7 @@ import { loadScenarios } from '../../../src/harness/scenario/discover.ts';
 import { faultsOf } from '../../../src/harness/scenario/nemesis.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
-import { light } from '../../../src/cli/testing/scenario-folder.ts';
+import { light, LONG_TIMEOUT } from '../../../src/cli/testing/scenario-folder.ts';
 
 const TIMEOUT_MS = 180_000;
 const SEED = 7;
@@ -37,7 +37,7 @@ async function run(body: string) {
     path,
     `import { defineScenario, steps } from '${MODULE}';
      import { sleep, systemClock } from '${CLOCK}';
-     export default defineScenario({ name: '${NAME}', description: 'For a test.', warmup: '1s', warmupLimit: '1s', recovery: '1s', ${body} });`,
+     export default defineScenario({ name: '${NAME}', description: 'For a test.', warmup: '1s', warmupLimit: '1s', recovery: '1s', operationTimeout: '${LONG_TIMEOUT}', ${body} });`,
   );
   const results = join(folder, 'results');
   running = start(['run', path, '--results', results, '--seed', String(SEED)]);
@@ -51,24 +51,21 @@ async function run(body: string) {
 test(
   'what the seed plans is carried out or skipped with a reason, and nothing acknowledged is lost',
   async () => {
+    const load = (workload: object) => JSON.stringify({ ...light('14s', workload), rate: 20, gracefulStop: LONG_TIMEOUT });
+    // No fault deposes the leader, because its proof would need an election within a second or two.
     const { code, result, scenario, printed } = await run(`
-      loads: {
-        registers: ${JSON.stringify(light('20s', { kind: 'registers', keys: 5 }))},
-        elements: ${JSON.stringify(light('20s', { kind: 'set' }))},
-      },
+      loads: { registers: ${load({ kind: 'registers', keys: 5 })}, elements: ${load({ kind: 'set' })} },
+      thresholds: { dropped_iterations: ['count>=0'] },
       nemesis: {
         mix: [
           { kind: 'crash', target: 'follower' },
-          { kind: 'pause', target: 'leader' },
-          { kind: 'slow-disk', target: 'random', delay: '50ms' },
-          { kind: 'partition', shape: 'halves' },
-          { kind: 'latency', target: 'leader', delay: '30ms' },
+          { kind: 'pause', target: 'follower' },
+          { kind: 'restart', target: 'follower' },
         ],
-        every: ['3s', '5s'],
-        lasts: ['1s', '2s'],
+        every: ['2s', '3s'],
+        lasts: ['500ms', '1s'],
       },`);
-    // On a busy machine late elections may make the run invalid, but the faults still count.
-    expect([0, 96, 99], printed).toContain(code);
+    expect(code, printed).toBe(0);
     expect(result?.verdicts.correct, printed).toBe('valid');
     const planned = scenario === undefined ? [] : faultsOf(scenario, SEED).map(({ fault }) => fault);
     expect(planned.length).toBeGreaterThanOrEqual(3);
@@ -89,16 +86,16 @@ test(
   'a load beyond what the target takes is not held against the run: the knee is found',
   async () => {
     // One operation at a time, each at least 15 ms. No machine can do more than 66 a second.
+    // The first step is long, so that a stall at its end leaves less than 5 % of its operations unfinished.
     const { code, result, printed } = await run(`
       system: { kind: 'external' },
-      operationTimeout: '5s',
       loads: {
         rising: {
           executor: 'ramping-arrival-rate',
           startRate: 10,
-          stages: [{ target: 10, duration: '1s' }, ...steps({ from: 10, to: 210, by: 100, duration: '3s' })],
-          preAllocatedVUs: 20,
-          gracefulStop: '1s',
+          stages: [{ target: 10, duration: '1s' }, { target: 10, duration: '20s' }, ...steps({ from: 110, to: 210, by: 100, duration: '3s' })],
+          preAllocatedVUs: 60,
+          gracefulStop: '1m',
           workload: {
             kind: 'function',
             run: (() => {
@@ -108,7 +105,7 @@ test(
           },
         },
       },
-      saturation: { p99: '150ms' },
+      saturation: { p99: '1m' },
       thresholds: { knee: ['>=10', '<110'] },`);
     const saturation = result?.saturation;
     expect(
@@ -116,7 +113,7 @@ test(
       printed,
     ).toEqual([10, 110, 210]);
     for (const step of saturation?.steps ?? []) expect(step.offered).toBeCloseTo(step.rate, 0);
-    const [low, ...high] = saturation?.steps ?? [];
+    const [, ...high] = saturation?.steps ?? [];
     for (const step of high) {
       expect(step.held).toBe(false);
       expect(step.achieved).toBeLessThan(67);
@@ -124,13 +121,10 @@ test(
     // The target dropped more than it answered.
     expect(high.at(-1)?.dropped).toBeGreaterThan(100);
     expect(result?.totals.dropped).toBeGreaterThan(200);
-    // On a busy machine the generator is late as well, and reports it.
-    if (low?.held && high[0]?.generator === undefined) {
-      expect(saturation).toMatchObject({ outcome: 'found', knee: 10 });
-      expect(result?.invalid).toEqual([]);
-      expect(code, printed).toBe(0);
-      expect(printed).toMatch(/knee  10\/s: the highest step that held/);
-    } else expect(saturation?.outcome, printed).toMatch(/^(generator-limited|below-first-step)$/);
+    expect(saturation, printed).toMatchObject({ outcome: 'found', knee: 10 });
+    expect(result?.invalid).toEqual([]);
+    expect(code, printed).toBe(0);
+    expect(printed).toMatch(/knee +10\/s/);
   },
   TIMEOUT_MS,
 );

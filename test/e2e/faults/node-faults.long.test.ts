@@ -6,17 +6,24 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { Fault } from '../../../src/harness/scenario/scenario.ts';
-import { light, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { light, LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 
 const TIMEOUT_MS = 180_000;
 const folder = scenarioFolder('node-faults');
 
+/** Its operations wait for the end of a fault, so none of them fails. */
+const patient = (duration: string, workload: object) => ({ ...light(duration, workload), rate: 20, gracefulStop: LONG_TIMEOUT });
+
 /** A defect shows only if the fault meets operations under way. */
 const busy = (duration: string, workload: object) => ({ executor: 'constant-vus', vus: 4, duration, workload });
 
-async function run(faults: readonly Fault[], seconds: number, load = light, env: Record<string, string> = {}) {
+/** @param canary the defect of all nodes */
+async function run(faults: readonly Fault[], seconds: number, canary?: string) {
+  const load = canary === undefined ? patient : busy;
+  const env: Record<string, string> = canary === undefined ? {} : { WINDTUNNEL_CANARY_NODE: `*=${canary}` };
+  const limits = `operationTimeout: '${LONG_TIMEOUT}', thresholds: { dropped_iterations: ['count>=0'] },`;
   const path = folder.writeOwn(
-    `warmup: '1s', warmupLimit: '1s', recovery: '1s',
+    `warmup: '1s', warmupLimit: '1s', recovery: '1s', ${canary === undefined ? limits : ''}
       loads: {
         registers: ${JSON.stringify(load(`${seconds}s`, { kind: 'registers', keys: 5 }))},
         elements: ${JSON.stringify(load(`${seconds}s`, { kind: 'set' }))},
@@ -45,8 +52,7 @@ test(
       ],
       26,
     );
-    // Late elections on a busy machine may make the run invalid. The processes' behaviour counts.
-    expect([0, 96, 99], printed).toContain(code);
+    expect(code, printed).toBe(0);
     const observed = result?.faults.map((fault) => fault.proof.observations.join('; ')) ?? [];
     expect(observed[0]).toMatch(/\d+ writes to the disk of n3 took/);
     for (const node of ['n1', 'n2', 'n3'])
@@ -63,45 +69,46 @@ test(
 test(
   'a node that lost its data catches up and votes again, and nothing acknowledged is lost',
   async () => {
-    const { code, result, printed } = await run([{ kind: 'wipe', target: 'leader', at: '2s', duration: '1s' }], 6);
-    expect([0, 96, 99], printed).toContain(code);
+    const { code, result, printed } = await run([{ kind: 'wipe', target: 'leader', at: '1s', duration: '3s' }], 6);
+    expect(code, printed).toBe(0);
     expect(result?.faults[0]?.proof.observations.join('; ')).toMatch(/its data was deleted.*caught up from nothing/);
     expect(result?.verdicts.correct, printed).toBe('valid');
   },
   TIMEOUT_MS,
 );
 
-test(
-  'when all nodes are killed at once nothing acknowledged is lost, unless they lied about their disks: exit 95',
-  async () => {
-    const powerFailure: Fault[] = [{ kind: 'crash', target: 'all', at: '3s', duration: '1s' }];
-    const good = await run(powerFailure, 6, busy);
-    expect([0, 96, 99], good.printed).toContain(good.code);
-    expect(good.result?.verdicts.correct).toBe('valid');
-    expect(good.result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
-    const bad = await run(powerFailure, 6, busy, { WINDTUNNEL_CANARY_NODE: '*=ack-before-fsync' });
-    expect(bad.code, bad.printed).toBe(95);
-    expect(bad.result?.checks.find(({ checker }) => checker === 'acknowledged-writes')).toMatchObject({ verdict: 'violated' });
-    expect(bad.result?.checks[1]?.counts['lost']).toBeGreaterThan(0);
-  },
-  TIMEOUT_MS,
-);
+const CRASH_OF_ALL: Fault[] = [{ kind: 'crash', target: 'all', at: '3s', duration: '1s' }];
+
+test('when all nodes are killed at once, nothing acknowledged is lost', { tags: 'nightly', timeout: TIMEOUT_MS }, async () => {
+  const { code, result, printed } = await run(CRASH_OF_ALL, 6);
+  expect(code, printed).toBe(0);
+  expect(result?.verdicts.correct).toBe('valid');
+  expect(result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
+});
+
+test('nodes that lied about their disks lose writes when all are killed at once: exit 95', { timeout: TIMEOUT_MS }, async () => {
+  const { code, result, printed } = await run(CRASH_OF_ALL, 5, 'ack-before-fsync');
+  expect(code, printed).toBe(95);
+  expect(result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
+  expect(result?.checks.find(({ checker }) => checker === 'acknowledged-writes')).toMatchObject({ verdict: 'violated' });
+  expect(result?.checks[1]?.counts['lost']).toBeGreaterThan(0);
+});
 
 test(
   'nodes that apply a repeated write again are found when a leader gives up writes that were committed: exit 95',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
   async () => {
     // The leader's disk stalls, others elect a new one, and clients retry unanswered writes.
     const stall: Fault[] = [{ kind: 'slow-disk', target: 'leader', at: '3s', duration: '5s', delay: '3s' }];
-    const bad = await run(stall, 10, busy, { WINDTUNNEL_CANARY_NODE: '*=lost-dedup' });
+    const bad = await run(stall, 10, 'lost-dedup');
     expect(bad.code, bad.printed).toBe(95);
   },
-  TIMEOUT_MS,
 );
 
 test(
   'stale-lease: a leader whose clock is far too slow answers stale reads, and the checker finds them: exit 95',
   // An overloaded machine can cause an election between the two faults. Then no read is stale.
-  { timeout: TIMEOUT_MS, retry: { count: 2, condition: /^the faults hit different leaders|INVALID/ } },
+  { tags: 'nightly', timeout: TIMEOUT_MS, retry: { count: 2, condition: /^the faults hit different leaders/ } },
   async () => {
     const results = mkdtempSync(join(folder.path, 'results-'));
     const running = folder.start(['run', 'stale-lease', '--results', results]);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
-import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
 
 function commit(repository: GatedRepository, files: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(files)) {
@@ -16,48 +16,48 @@ function commit(repository: GatedRepository, files: Readonly<Record<string, stri
   repository.git('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'x');
 }
 
-async function gate(repository: GatedRepository, ...args: string[]) {
-  const running = start(['gate', ...args], { cwd: repository.folder });
-  const { code } = await running.ended;
-  return { code, out: running.out(), err: running.err() };
-}
+const gate = (repository: GatedRepository, ...args: string[]) => windtunnelHereIn(repository.folder, ['gate', ...args]);
 
 const suite = (head: string) => `${head}
   function operation() { let sum = 0; for (let step = 0; step < steps; step++) sum += Math.sqrt(step); return sum; }
   export default { prepare: () => ({ benchmarks: [{ name: 'sum', operation }] }) };`;
 
-test("finds slowdowns in an indirectly loaded file, a data file and a dependency's version", { timeout: 600_000 }, async () => {
-  using repository = new GatedRepository();
-  const withSteps = (steps: number) => ({
-    'src/inner.mjs': `export const steps = ${steps};`,
-    'data/steps.txt': String(steps),
-    'vendor/dep/package.json': JSON.stringify({ name: 'dep', version: `1.0.${steps}` }),
-    'vendor/dep/index.js': `exports.steps = ${steps};`,
-  });
-  commit(repository, {
-    ...withSteps(300),
-    '.gitignore': 'node_modules\nresults\n',
-    // npm then installs a copy, as from a registry. The benchmark never reads the folder vendor.
-    '.npmrc': 'install-links=true\n',
-    'package.json': JSON.stringify({ dependencies: { dep: 'file:vendor/dep' } }),
-    'src/outer.mjs': "export * from './inner.mjs';",
-    'bench/indirect.mjs': suite("import { steps } from '../src/outer.mjs';"),
-    'bench/data.mjs': suite("import fs from 'node:fs'; const steps = Number(fs.readFileSync('data/steps.txt', 'utf8'));"),
-    'bench/package.mjs': suite("import { steps } from 'dep';"),
-    'bench/other.mjs': suite('const steps = 300;'),
-  });
-  commit(repository, withSteps(3_000));
-  const { code, out, err } = await gate(repository, '--base', 'HEAD~1', '--format', 'json');
-  const subjects = gateSchema.parse(JSON.parse(out)).subjects.filter(({ measure }) => measure === 'time');
-  expect(subjects.map(({ id, verdict, unaffected, first }) => [id, verdict, unaffected, first.rounds.length > 0])).toEqual([
-    ['data/sum', 'slower', undefined, true],
-    ['indirect/sum', 'slower', undefined, true],
-    ['package/sum', 'slower', undefined, true],
-    ['other/sum', 'same', true, false],
-  ]);
-  expect(code).toBe(94);
-  expect(err).toContain('bench/package.mjs is measured, because it uses node_modules/dep/');
-});
+test(
+  "finds slowdowns in an indirectly loaded file, a data file and a dependency's version",
+  { tags: 'nightly', timeout: 600_000 },
+  async () => {
+    using repository = new GatedRepository();
+    const withSteps = (steps: number) => ({
+      'src/inner.mjs': `export const steps = ${steps};`,
+      'data/steps.txt': String(steps),
+      'vendor/dep/package.json': JSON.stringify({ name: 'dep', version: `1.0.${steps}` }),
+      'vendor/dep/index.js': `exports.steps = ${steps};`,
+    });
+    commit(repository, {
+      ...withSteps(300),
+      '.gitignore': 'node_modules\nresults\n',
+      // npm then installs a copy, as from a registry. The benchmark never reads the folder vendor.
+      '.npmrc': 'install-links=true\n',
+      'package.json': JSON.stringify({ dependencies: { dep: 'file:vendor/dep' } }),
+      'src/outer.mjs': "export * from './inner.mjs';",
+      'bench/indirect.mjs': suite("import { steps } from '../src/outer.mjs';"),
+      'bench/data.mjs': suite("import fs from 'node:fs'; const steps = Number(fs.readFileSync('data/steps.txt', 'utf8'));"),
+      'bench/package.mjs': suite("import { steps } from 'dep';"),
+      'bench/other.mjs': suite('const steps = 300;'),
+    });
+    commit(repository, withSteps(3_000));
+    const { code, out, err } = await gate(repository, '--base', 'HEAD~1', '--format', 'json');
+    const subjects = gateSchema.parse(JSON.parse(out)).subjects.filter(({ measure }) => measure === 'time');
+    expect(subjects.map(({ id, verdict, unaffected, first }) => [id, verdict, unaffected, first.rounds.length > 0])).toEqual([
+      ['data/sum', 'slower', undefined, true],
+      ['indirect/sum', 'slower', undefined, true],
+      ['package/sum', 'slower', undefined, true],
+      ['other/sum', 'same', true, false],
+    ]);
+    expect(code).toBe(94);
+    expect(err).toContain('bench/package.mjs is measured, because it uses node_modules/dep/');
+  },
+);
 
 test('passes if nothing is affected, but --all, --inject and --base HEAD measure', { timeout: 300_000 }, async () => {
   using repository = new GatedRepository();

@@ -8,13 +8,13 @@ import { makeProject, PROJECTS } from '../../../bench/foreign/projects.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import type { Gate } from '../../../src/harness/result/documents/gate.ts';
 import { isRunning, startTimeOf } from '../../../src/runtime/process-identity.ts';
-import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
 
 async function gateIn(cwd: string, args: readonly string[], env: Record<string, string> = {}) {
-  const running = start(['gate', '--base', 'HEAD', '--format', 'json', ...args], { cwd, env });
-  await running.ended;
-  expect(running.out(), running.err()).not.toBe('');
-  const gate = JSON.parse(running.out()) as Gate;
+  const { code, out, err } = await windtunnelHereIn(cwd, ['gate', '--base', 'HEAD', '--format', 'json', ...args], env);
+  expect(out, err).not.toBe('');
+  const gate = JSON.parse(out) as Gate;
+  expect(code).toBe(gate.exit.code);
   return { ...gate, verdicts: Object.fromEntries(gate.subjects.map(({ id, verdict }) => [id, verdict])) };
 }
 
@@ -95,8 +95,8 @@ test.each([
 test('a Go project without --command hears of that flag', async () => {
   using repository = repositoryOf(FINE, FINE);
   writeFileSync(join(repository.folder, 'go.mod'), 'module example.com/shop');
-  const running = start(['gate', '--base', 'HEAD'], { cwd: repository.folder });
-  expect([(await running.ended).code, running.err()]).toEqual([1, expect.stringMatching(/has go\.mod: .* --command/)]);
+  const { code, err } = await windtunnelHereIn(repository.folder, ['gate', '--base', 'HEAD']);
+  expect([code, err]).toEqual([1, expect.stringMatching(/has go\.mod: .* --command/)]);
 });
 
 test('a filter that selects only the new name of a benchmark does not pass', async () => {
@@ -177,7 +177,7 @@ describe.each([
 
   test.skipIf(isMissing)(
     'shows much more work as slower, though its process takes a fixed time',
-    { timeout: 300_000 },
+    { tags: name === 'go' ? ['nightly'] : [], timeout: 300_000 },
     async () => {
       using project = makeProject(name, 20);
       // As after `pip install -e .`.

@@ -8,14 +8,9 @@ import { GatedRepository } from '../../../src/harness/gate/testing/gated-reposit
 import { valgrindVersion } from '../../../src/harness/benchmarks/micro/instructions/count.ts';
 import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
-import { isNightly } from '../../../src/runtime/testing/nightly.ts';
-import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
 
-const isReal = isNightly && (await valgrindVersion()) !== undefined;
-if (!isReal)
-  process.stderr.write(
-    '\n!!! SKIPPED: the real valgrind did NOT count: that needs the nightly tests, and valgrind on the PATH\n\n',
-  );
+const hasValgrind = (await valgrindVersion()) !== undefined;
 
 /** Answers ten instructions for each step of the benchmark's loop. */
 const MOCK = String.raw`#!/bin/sh
@@ -51,10 +46,13 @@ function saved(repository: GatedRepository, file: string): string {
   return readFileSync(path, 'utf8');
 }
 
-describe.each(['a mock', ...(isReal ? ['valgrind'] : [])])('with %s', (counter) => {
+describe.each(['a mock', 'valgrind'])('with %s', (counter) => {
+  const options = { tags: counter === 'valgrind' ? ['nightly'] : [], timeout: LIMIT_MS };
+  const isMissing = counter === 'valgrind' && !hasValgrind;
   const environmentOf = (repository: GatedRepository) => (counter === 'valgrind' ? {} : withMock(repository));
 
-  test('the gate finds 1 % more work, still compares other counts, and names what it timed', { timeout: LIMIT_MS }, async () => {
+  test('the gate finds 1 % more work, still compares other counts, and names what it timed', options, async ({ skip }) => {
+    skip(isMissing, 'valgrind is not on the PATH');
     using repository = new GatedRepository();
     writeFileSync(join(repository.bench, 'later.mjs'), ASYNCHRONOUS);
     repository.commit({ steps: 4_000, messages: 40 });
@@ -74,7 +72,8 @@ describe.each(['a mock', ...(isReal ? ['valgrind'] : [])])('with %s', (counter) 
     expect(saved(repository, 'gate.md')).toContain('more work');
   });
 
-  test('micro records counts that repeat, and names what it cannot count', { timeout: LIMIT_MS }, async () => {
+  test('micro records counts that repeat, and names what it cannot count', options, async ({ skip }) => {
+    skip(isMissing, 'valgrind is not on the PATH');
     using repository = new GatedRepository();
     writeFileSync(join(repository.bench, 'later.mjs'), ASYNCHRONOUS);
     repository.commit({ steps: 4_000, messages: 40 });
@@ -99,7 +98,7 @@ test.each([['micro'], ['gate', '--base', 'HEAD'], ['gate', '--validate']])(
   '%s says that valgrind is missing',
   async (...args) => {
     using repository = new GatedRepository();
-    const { code, err } = await windtunnel(repository, [...args, '--instructions'], { PATH: repository.folder });
+    const { code, err } = await windtunnelHereIn(repository.folder, [...args, '--instructions'], { PATH: repository.folder });
     expect([code, err]).toEqual([1, expect.stringContaining('--instructions needs valgrind on the PATH')]);
   },
 );
@@ -108,7 +107,8 @@ test('a benchmark is in one shard, and a shard without any passes', { timeout: L
   using repository = new GatedRepository();
   repository.commit({ steps: 300, messages: 40 });
   repository.commit({ steps: 300, messages: 41 });
-  const shard = (part: string) => windtunnel(repository, ['gate', '--base', 'HEAD~1', '--budget', '1s', '--shard', part]);
+  const shard = (part: string) =>
+    windtunnelHereIn(repository.folder, ['gate', '--base', 'HEAD~1', '--budget', '1s', '--shard', part]);
   const [empty, full] = [await shard('1/2'), await shard('2/2')].sort((a, b) => Number(a.code) - Number(b.code));
   expect([empty?.code, full?.code]).toEqual([0, 94]);
   expect(empty?.out).toContain('nothing to compare in this shard');

@@ -15,11 +15,10 @@ import { type ContainerSystem, launchContainerSystem } from '../../../src/harnes
 import { dockerEngine } from '../../../src/harness/systems/docker/docker-engine.ts';
 import { plainImageName } from '../../../src/harness/systems/packaging/build-image.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
-import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
-import { atNight } from '../../../src/runtime/testing/loud-skips.ts';
+import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { isUnderLoad, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
 
 const TOKEN = 'a token of this test, which is long enough';
-const UNDER_LOAD = /\d+\/s .*failed \d+/;
 const SERVER = "require('node:http').createServer((_, response) => response.end('ok')).listen(8080)";
 
 const base = await baseImage();
@@ -57,46 +56,41 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
   });
 
   const agents = () => cluster.members.filter(({ id }) => id.startsWith('agent-')).map(({ endpoint }) => endpoint);
-  const load = (duration: string): Running => {
-    const args = [
-      '--agents',
-      agents().join(','),
-      '--agent-token-file',
-      join(folder, 'token'),
-      '--results',
-      join(folder, 'results'),
-    ];
-    return start(['http', 'http://server:8080/', '--rate', '100', '--duration', duration, ...args]);
+  const load = (duration: string) => {
+    const results = mkdtempSync(join(folder, 'results-'));
+    const args = ['--agents', agents().join(','), '--agent-token-file', join(folder, 'token'), '--results', results];
+    const run = start(['http', 'http://server:8080/', '--rate', '20', '--timeout', '1m', '--duration', duration, ...args]);
+    const result = async () => (await waitUntilSaved(results, ({ unfinished }) => unfinished !== true)).scenarios[0];
+    return { ...run, underLoad: () => waitUntilSaved(results, isUnderLoad), result };
   };
   const numberOf = (agent: string) => known(agents().indexOf(agent) + 1, 'it is one of them');
 
   test('all issue the load of one run', async () => {
-    const run = load('5s');
-    const { code } = await run.ended;
-    expect([0, 96, 99], run.out() + run.err()).toContain(code);
-    expect(run.out()).not.toContain('FAILED');
+    const run = load('3s');
+    expect((await run.ended).code, run.out() + run.err()).toBe(0);
+    expect(await run.result()).toMatchObject({ status: 'complete', totals: { ok: 60 } });
   });
 
   test('one is cut off from the rest: it is named, and the load of the others ends', async () => {
     const run = load('120s');
-    await run.printed(UNDER_LOAD);
+    await run.underLoad();
     const [, lost = ''] = agents();
     const control = known(cluster.disconnecting, 'they live in containers');
     await control.disconnect('agent-2');
     try {
-      expect((await run.ended).code).toBeGreaterThan(0);
+      expect((await run.ended).code, run.out() + run.err()).toBe(96);
     } finally {
       await control.reconnect('agent-2');
     }
-    expect(run.out()).toMatch(new RegExp(`FAILED[^]*generator ${numberOf(lost)} \\(${lost}\\) is gone`));
+    expect((await run.result())?.statusReason).toContain(`generator ${numberOf(lost)} (${lost}) is gone`);
   });
 
-  test.runIf(atNight('load from agents in containers'))('one is killed: the same, at once', async () => {
+  test('one is killed: the same, at once', { tags: 'nightly' }, async () => {
     const run = load('120s');
-    await run.printed(UNDER_LOAD);
+    await run.underLoad();
     const [, , lost = ''] = agents();
     expect(await cluster.processes.crash('agent-3')).toBe('SIGKILL');
-    expect((await run.ended).code).toBeGreaterThan(0);
-    expect(run.out()).toMatch(new RegExp(`FAILED[^]*generator ${numberOf(lost)} \\(${lost}\\) is gone`));
+    expect((await run.ended).code, run.out() + run.err()).toBe(96);
+    expect((await run.result())?.statusReason).toContain(`generator ${numberOf(lost)} (${lost}) is gone`);
   });
 });

@@ -22,14 +22,14 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const CALLS = `calls: { executor: 'constant-arrival-rate', rate: 20, duration: '3s', preAllocatedVUs: 4, maxVUs: 100,
+const CALLS = `calls: { executor: 'constant-arrival-rate', rate: 20, duration: '3s', preAllocatedVUs: 4, maxVUs: 100, gracefulStop: '1m',
   workload: { kind: 'grpc', proto: '${PROTO}', method: 'windtunnel.v1.QueryService/ExecuteQuery', request: { query: 'select 1' } } }`;
 
 async function run(loads: string, more = '') {
   const path = join(folder, 'any.ts');
   writeFileSync(
     path,
-    `export default { name: 'any', description: 'a short one', system: { kind: 'reference', nodes: 1 }, warmup: '500ms', warmupLimit: '1s', operationTimeout: '10s', loads: { ${loads} }, ${more} };`,
+    `export default { name: 'any', description: 'a short one', system: { kind: 'reference', nodes: 1 }, warmup: '500ms', warmupLimit: '1s', operationTimeout: '10m', loads: { ${loads} }, ${more} };`,
   );
   const results = join(folder, 'results');
   const command = start(['run', path, '--results', results]);
@@ -43,13 +43,13 @@ test('HTTP, gRPC and autocannon side by side, each with statistics and threshold
   const broken = "{ kind: 'http', url: '/query', body: { query: 'select * from nowhere' } }";
   const { code, out, results } = await run(
     `${CALLS},
-     open: { executor: 'constant-arrival-rate', rate: 30, duration: '3s', preAllocatedVUs: 4, maxVUs: 100, workload: ${statement} },
-     refused: { executor: 'constant-arrival-rate', rate: 10, duration: '3s', preAllocatedVUs: 4, maxVUs: 100, workload: ${broken} },
+     open: { executor: 'constant-arrival-rate', rate: 30, duration: '3s', preAllocatedVUs: 4, maxVUs: 100, gracefulStop: '1m', workload: ${statement} },
+     refused: { executor: 'constant-arrival-rate', rate: 10, duration: '3s', preAllocatedVUs: 4, maxVUs: 100, gracefulStop: '1m', workload: ${broken} },
      closed: { executor: 'autocannon', startTime: '500ms', connections: 3, duration: '1m', amount: 60, workload: ${statement} }`,
-    "thresholds: { 'operations_failed{load:closed}': ['rate==0'], 'response_time{load:calls}': ['p(50)<10000'] }",
+    "thresholds: { 'operations_failed{load:closed}': ['rate==0'], 'response_time{load:calls}': ['p(50)<600000'] }",
   );
-  // A load without a success fails the run. Exit code 96: the machine was too busy to measure.
-  expect([99, 96], out).toContain(code);
+  // A load without a success fails the run.
+  expect(code, out).toBe(99);
   const { scenarios } = await readRun(join(results, readdirSync(results)[0] ?? 'nothing was written'));
   const [result] = scenarios;
   const count = (load: string, outcome: string) =>

@@ -13,17 +13,14 @@ async function run(load: string, more = '') {
   const file = folder.writeOwn(`
     system: { kind: 'processes', services: { db: { command: [process.execPath, '-e', ${JSON.stringify(program)}], ready: 'started' } } },
     warmup: '0s', loads: { main: ${load} }, ${more}`);
-  const running = folder.start(['run', file, '--traces', 'off', '--links', 'off'], {
-    cwd: folder.path,
-    env: { WINDTUNNEL_VERBOSE: '' },
-  });
+  const running = folder.start(['run', file, '--traces', 'off', '--links', 'off'], { cwd: folder.path });
   const { code } = await running.ended;
   return { code, output: (running.out() + running.err()).replaceAll(/\s+/g, ' ') };
 }
 
 test('a late generator gives a warning, unless a threshold is about times', async () => {
   // Each call blocks the generator for four times the gap between two arrivals.
-  const late = `{ executor: 'constant-arrival-rate', rate: 20, duration: '1s', preAllocatedVUs: 30, workload: {
+  const late = `{ executor: 'constant-arrival-rate', rate: 20, duration: '1s', preAllocatedVUs: 30, gracefulStop: '1m', workload: {
     kind: 'unique-ids',
     client: () => ({ generate: async () => (Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200), crypto.randomUUID()) }),
   } }`;

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
-import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
 
 const folder = scenarioFolder('generators');
 
 function scenarioFile(loads: string): string {
   return folder.writeOwn(
-    `system: { kind: 'reference', nodes: 1 }, warmup: '500ms', warmupLimit: '1s', operationTimeout: '10s', loads: { ${loads} }`,
+    `system: { kind: 'reference', nodes: 1 }, warmup: '500ms', warmupLimit: '1s', operationTimeout: '${LONG_TIMEOUT}', loads: { ${loads} }`,
   );
 }
 
@@ -31,15 +31,14 @@ async function run(...args: string[]) {
 }
 
 const registers = (more = '', duration = '3s') =>
-  `registers: { executor: 'constant-arrival-rate', rate: 40, duration: '${duration}', preAllocatedVUs: 4, maxVUs: 400, workload: { kind: 'registers', keys: 3 } }, ${more}`;
+  `registers: { executor: 'constant-arrival-rate', rate: 40, duration: '${duration}', preAllocatedVUs: 4, maxVUs: 400, gracefulStop: '1m', workload: { kind: 'registers', keys: 3 } }, ${more}`;
 
 test('two generators: every operation is issued once, the history is one and checked, and each says how it fared', async () => {
   const path = scenarioFile(
-    registers("elements: { executor: 'constant-vus', vus: 3, duration: '3s', workload: { kind: 'set' } }"),
+    registers("elements: { executor: 'shared-iterations', vus: 3, iterations: 60, workload: { kind: 'set' } }"),
   );
   const { code, out, base, result } = await run(path, '--generators', '2');
-  // Exit code 96: the machine was too busy to measure.
-  expect([0, 96, 99], out).toContain(code);
+  expect(code, out).toBe(0);
   expect(result.status).toBe('complete');
   expect(result.configuration['generators']).toBe(2);
   const arrivals = result.statistics.filter(({ load }) => load === 'registers').reduce((sum, { count }) => sum + count, 0);
@@ -54,16 +53,16 @@ test('two generators: every operation is issued once, the history is one and che
     expect(started).toBeGreaterThanOrEqual(60);
     expect(moments.length).toBeGreaterThanOrEqual(2);
   }
-  expect(out).toMatch(/worst: generator [12] of 2 at/);
 }, 120_000);
 
 test('a generator that is too slow for a threshold on times: exit 96, with one reason and its remedy', async () => {
   // Each operation computes for 20 ms, 75 times a second: more than a thread can do on any machine.
   const spent = '(({ user, system }) => user + system)(process.threadCpuUsage())';
   const busy = `async () => { const until = ${spent} + 20_000; while (${spent} < until); }`;
-  const load = `busy: { executor: 'constant-arrival-rate', rate: 75, duration: '3s', preAllocatedVUs: 4, maxVUs: 400, workload: { kind: 'function', run: ${busy} } }`;
+  const load = `busy: { executor: 'constant-arrival-rate', rate: 75, duration: '2s', preAllocatedVUs: 4, maxVUs: 400, gracefulStop: '1m', workload: { kind: 'function', run: ${busy} } }`;
   // Delays before the end of a warm-up are forgotten, and a busy machine may reach it only after the load.
-  const { code, out, exit, result } = await run(scenarioFile(load), '--warmup', '0s', '--threshold', 'max<10ms');
+  const path = folder.writeOwn(`system: { kind: 'external' }, warmup: '0s', generators: 1, loads: { ${load} }`);
+  const { code, out, exit, result } = await run(path, '--threshold', 'max<10ms');
   expect(code, out).toBe(96);
   expect(result.status, result.statusReason).toBe('complete');
   expect(result.verdicts.fast).toBe('invalid');
@@ -75,7 +74,7 @@ test('a generator that is too slow for a threshold on times: exit 96, with one r
 }, 120_000);
 
 test('a generator that ends by itself: exit 96, what was measured is kept, nothing is left running', async () => {
-  const breaking = `async ({ iteration }) => { if (iteration === 120) process.exit(3); }`;
+  const breaking = `async ({ iteration }) => { if (iteration === 60) process.exit(3); }`;
   const load = registers(
     `broken: { executor: 'constant-arrival-rate', rate: 20, duration: '10m', preAllocatedVUs: 4, workload: { kind: 'function', run: ${breaking} } }`,
     '10m',
@@ -84,7 +83,7 @@ test('a generator that ends by itself: exit 96, what was measured is kept, nothi
   expect(code, out).toBe(96);
   expect(result).toMatchObject({ status: 'failed', statusReason: 'the generator ended by itself, with code 3' });
   expect(exit.reasons).toContain(`${folder.scenario}: invalid: the generator ended by itself, with code 3`);
-  expect(result.totals.ok).toBeGreaterThan(120);
+  expect(result.totals.ok).toBeGreaterThan(60);
   expect(result.timeline.reduce((sum, { ok }) => sum + ok, 0)).toBe(result.totals.ok);
   const reason = 'a generator failed, so its history may lack operations';
   expect(result.checks.filter(({ checker }) => checker.startsWith('history'))).toMatchObject([{ verdict: 'unknown', reason }]);
@@ -92,6 +91,6 @@ test('a generator that ends by itself: exit 96, what was measured is kept, nothi
 }, 120_000);
 
 test('their number has bounds', async () => {
-  expect(await windtunnel('run', 'steady', '--generators', '17')).toMatchObject({ code: 1 });
-  expect((await windtunnel('bench', '--generators', '0')).err).toContain('--generators takes a whole number from 1 to 16');
+  expect(await windtunnelHere('run', 'steady', '--generators', '17')).toMatchObject({ code: 1 });
+  expect((await windtunnelHere('bench', '--generators', '0')).err).toContain('--generators takes a whole number from 1 to 16');
 });

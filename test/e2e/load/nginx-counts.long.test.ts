@@ -10,6 +10,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
 import { known } from '../../../src/runtime/assert.ts';
+import { nightly } from '../../../src/runtime/testing/nightly.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { type Finished, start } from '../../../src/cli/testing/windtunnel.ts';
 
@@ -64,7 +65,7 @@ http {
 /** Runs a scenario. Resolves with the result, and the lines of the access log. */
 async function run(fields: string, ...flags: string[]): Promise<Finished & { result: ScenarioResult; logged: string[] }> {
   const head = "import { defineScenario, external } from '@windtunnel/harness/scenario';";
-  const common = "name: 'counts', description: 'Counts.', system: external(), operationTimeout: '60s'";
+  const common = "name: 'counts', description: 'Counts.', system: external(), operationTimeout: '10m'";
   writeFileSync(join(folder, 'counts.scenario.ts'), `${head}\nexport default defineScenario({ ${common}, ${fields} });\n`);
   const running = start(['run', './counts.scenario.ts', '--results', 'results', ...flags], { cwd: folder });
   const { code } = await running.ended;
@@ -93,7 +94,7 @@ describe.runIf(program !== undefined)('against nginx', { timeout: TIMEOUT_MS }, 
   });
 
   test('failures of the warm-up count everywhere, and each has its message in the file of requests', async () => {
-    const load = `{ executor: 'constant-arrival-rate', rate: 40, duration: '3s', preAllocatedVUs: 120,
+    const load = `{ executor: 'constant-arrival-rate', rate: 40, duration: '3s', preAllocatedVUs: 120, gracefulStop: '1m',
       workload: { kind: 'http', url: '${origin}/early', connections: 1 } }`;
     const { code, out, result, logged } = await run(
       `warmup: '2s', generators: 2, loads: { a: ${load} }, thresholds: { 'operations{outcome:fail}': ['count==0'] }`,
@@ -113,25 +114,26 @@ describe.runIf(program !== undefined)('against nginx', { timeout: TIMEOUT_MS }, 
         { metric: 'operations_failed', observed: expect.closeTo(counts.failed / counts.ended, 3) as number },
       ],
     });
-    expect(out).toContain(`${counts.ended - counts.failed} of ${counts.ended} operations succeeded`);
+    expect(out).toContain(`${counts.failed} failed with HTTP_500`);
     const cells = readFileSync(join(folder, 'requests.csv'), 'utf8').matchAll(/,'=starting (\w+),/g);
     expect([...cells].map(([, id]) => id as string).toSorted()).toEqual(ids.toSorted());
   });
 
   test('HTTP/2 opens no more streams than nginx allows', async () => {
-    const { result, logged } = await run(`generators: 1, loads: { a: { executor: 'shared-iterations', vus: 100, iterations: 1_500,
+    const { code, out, result, logged } =
+      await run(`generators: 1, loads: { a: { executor: 'shared-iterations', vus: 100, iterations: 1_500,
       workload: { kind: 'http', url: '${http2Origin}/', http2: true } } }`);
+    expect(code, out).toBe(0);
     expect([result.totals.ok, logged.length]).toEqual([1_500, 1_500]);
     expect(result.network?.[0]?.connections).toBeGreaterThan(1);
     expect(result.network?.[0]?.connections).toBeLessThanOrEqual(26);
   });
 
-  test.each([
+  test.each<[string, number, number]>([
     ['user', 20, 20],
-    ['iteration', 60, 60],
-    ['generator', 1, 20],
+    ...nightly<[string, number, number]>(['iteration', 60, 60], ['generator', 1, 20]),
   ])('with connections per %s, connections and TLS handshakes are those of the log', async (owner, least, most) => {
-    const { result } =
+    const { code, out, result } =
       await run(`generators: 2, clients: { http: { connectionsPer: '${owner}', tls: { ca: '${pem('ca.pem')}' } } },
       loads: { a: { executor: 'per-vu-iterations', vus: 20, iterations: 3, workload: { kind: 'function',
         async run({ http, pause, user }) {
@@ -141,6 +143,7 @@ describe.runIf(program !== undefined)('against nginx', { timeout: TIMEOUT_MS }, 
         } } } }`);
     const sockets = [...new Set(readFileSync(join(folder, 'sockets.log'), 'utf8').trim().split('\n'))];
     const fullHandshakes = sockets.filter((line) => line.endsWith('https .')).length;
+    expect(code, out).toBe(0);
     expect(result.totals.ok).toBe(60);
     expect(result.network).toMatchObject([{ connections: sockets.length, tlsHandshakes: fullHandshakes }]);
     expect(fullHandshakes).toBeGreaterThanOrEqual(least);
@@ -149,10 +152,11 @@ describe.runIf(program !== undefined)('against nginx', { timeout: TIMEOUT_MS }, 
 
   test('a smoke test is measured, also beside a longer load', async () => {
     const workload = `workload: { kind: 'http', url: '${origin}/' }`;
-    const { result, logged } = await run(`loads: {
+    const { code, out, result, logged } = await run(`loads: {
       smoke: { executor: 'shared-iterations', vus: 2, iterations: 50, ${workload} },
-      long: { executor: 'constant-arrival-rate', rate: 10, duration: '1s', preAllocatedVUs: 10, ${workload} },
+      long: { executor: 'constant-arrival-rate', rate: 10, duration: '1s', preAllocatedVUs: 10, gracefulStop: '1m', ${workload} },
     }, thresholds: { 'response_time{load:smoke}': ['p(95)<60000'], operations: ['count==60'] }`);
+    expect(code, out).toBe(0);
     expect(logged).toHaveLength(60);
     expect(result.thresholds.filter(({ passed }) => !passed)).toEqual([]);
     expect(result.statistics).toContainEqual(expect.objectContaining({ load: 'smoke', phase: 'baseline', count: 50 }));

@@ -25,7 +25,7 @@ test('both do their work', async () => {
     writeFileSync(
       path,
       `export default { name: 'own', description: 'A test.',
-      system: { kind: 'external' }, warmup: '500ms', recovery: '500ms',
+      system: { kind: 'external' }, warmup: '500ms', recovery: '500ms', operationTimeout: '1m',
       loads: { bursts: { executor: 'bursts', size: 4, every: 100, duration: '3s', workload: { kind: 'http', url: '${url}' } } },
       faults: [{ kind: 'evict-cache', at: '1s', duration: '500ms' }] };
       import { defineExecutor, defineFault, duration, integer } from '${SCENARIO}';
@@ -63,7 +63,7 @@ test('both do their work', async () => {
     );
     const results = join(folder.path, 'results');
     const run = folder.start(['run', path, '--results', results, '--generators', '1']);
-    await run.ended;
+    expect((await run.ended).code, run.err() + run.out()).toBe(0);
     const [scenario] = (await folder.resultOf(results)).scenarios;
     expect(scenario?.faults, run.err() + run.out()).toMatchObject([
       { kind: 'evict-cache', target: 'the system', proof: { proven: true } },
@@ -73,4 +73,4 @@ test('both do their work', async () => {
   } finally {
     server.close();
   }
-}, 60_000);
+});

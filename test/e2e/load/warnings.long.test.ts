@@ -12,7 +12,7 @@ const folder = scenarioFolder('warnings');
 test('iterations that are cut off, rows that run out and a low percentile are named', async () => {
   writeFileSync(join(folder.path, 'rows.csv'), 'name\nann\nbo\ncy\ndi\n');
   const file = folder.writeOwn(`
-    system: { kind: 'external' }, generators: 2, warmup: '0s', operationTimeout: '60s',
+    system: { kind: 'external' }, generators: 2, warmup: '0s', operationTimeout: '10m',
     loads: {
       sleepers: { executor: 'constant-vus', vus: 2, duration: '3s', gracefulStop: '0s', workload: { kind: 'function', run: ({ pause }) => pause('1h') } },
       readers: { executor: 'constant-vus', vus: 2, duration: '1m', data: { row: { file: 'rows.csv', order: 'once' } }, workload: { kind: 'function', run: () => {} } },

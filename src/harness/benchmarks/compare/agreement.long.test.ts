@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
+import { nightly } from '../../../runtime/testing/nightly.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
 import { validationSchema } from '../../result/documents/gate-validation.ts';
 import { type Judgement, judgeLooks, judgeRounds } from './gate-rule.ts';
@@ -40,14 +41,14 @@ test('recorded gates find the same changes in fewer rounds', async () => {
   expect(roundsOf(unchanged(early))).toBeLessThan(0.9 * roundsOf(unchanged(looks)));
 });
 
-test.each([0.01, 0.025, 0.05])('the same code that scatters by %d has no new alarm, and fewer rounds', (scatter) => {
+test.each([0.025, ...nightly(0.01, 0.05)])('the same code that scatters by %d has no new alarm, and fewer rounds', (scatter) => {
   const { early, looks } = drawn(0, scatter);
   expect(early.filter(isChange).length).toBeLessThanOrEqual(looks.filter(isChange).length);
   // Rounds that scatter as widely as the limit seldom agree, so they save little.
   expect(roundsOf(early)).toBeLessThan((scatter < 0.05 ? 0.8 : 1) * roundsOf(looks));
 });
 
-test.each([0.01, 0.025, 0.05, 0.08])(
+test.each([0.025, ...nightly(0.01, 0.05, 0.08)])(
   'a twentieth more that scatters by %d is found as often, and seldom called the same',
   (scatter) => {
     const { early, looks } = drawn(0.05, scatter);

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
+import { nightly } from '../../../runtime/testing/nightly.ts';
 import { type GateWord, type Judgement, judgeRounds, LOOKS } from './gate-rule.ts';
 import { normal } from './testing/recordings.ts';
 
@@ -46,11 +47,9 @@ function words(gates: number, draw: Draw, changes: readonly number[]): Record<Ga
 const TWELVE_SAME = Array.from({ length: 12 }, () => 0);
 
 describe('the same code twice', () => {
-  test.each([
-    ['quiet', quiet],
+  test.each<[string, Draw]>([
     ['disturbed', disturbed],
-    ['with heavy tails', heavy],
-    ['drifting', drifting],
+    ...nightly<[string, Draw]>(['quiet', quiet], ['with heavy tails', heavy], ['drifting', drifting]),
   ])('gives no alarm more often than is promised: %s', (_, draw) => {
     const gates = 250;
     const { slower, faster } = words(gates, draw, TWELVE_SAME);
@@ -68,15 +67,14 @@ describe('the same code twice', () => {
 
 describe('a slowdown', () => {
   const others = Array.from({ length: 11 }, () => 0);
-  test.each([
-    [0.05, 0.9],
-    [0.1, 0.99],
-    [0.2, 0.99],
-  ])('of %d among twelve is found at least in %d of gates', (change, power) => {
-    expect(words(100, quiet, [change, ...others]).slower).toBeGreaterThanOrEqual(100 * power);
-    // Disturbed rounds cost some of that power.
-    expect(words(100, disturbed, [change, ...others]).slower).toBeGreaterThanOrEqual(100 * (power - 0.05));
-  });
+  test.each<[number, number]>([[0.05, 0.9], ...nightly<[number, number]>([0.1, 0.99], [0.2, 0.99])])(
+    'of %d among twelve is found at least in %d of gates',
+    (change, power) => {
+      expect(words(100, quiet, [change, ...others]).slower).toBeGreaterThanOrEqual(100 * power);
+      // Disturbed rounds cost some of that power.
+      expect(words(100, disturbed, [change, ...others]).slower).toBeGreaterThanOrEqual(100 * (power - 0.05));
+    },
+  );
 
   test('of 2 % is not worth an alarm', () => {
     expect(words(100, quiet, [0.02, ...others]).slower).toBeLessThanOrEqual(5);

@@ -28,14 +28,14 @@ test('variants take turns, and only one of them has traces', async () => {
   await nothingLeft();
 });
 
-test('an aborted round has no runs and leaves no process', async () => {
+test('an aborted round has no runs and leaves no process', { tags: 'nightly' }, async () => {
   const { runs, abort, nothingLeft } = await startRound(60_000);
   abort.abort();
   expect(await runs).toEqual([]);
   await nothingLeft();
 });
 
-test('a killed variant ends the round with an error', async () => {
+test('a killed variant ends the round with an error', { tags: 'nightly' }, async () => {
   const { runs, roots, nothingLeft } = await startRound(60_000);
   process.kill(roots[0] as number, 'SIGKILL');
   await expect(runs).rejects.toThrow('observer cost: the run left no result (SIGKILL)');

@@ -2,7 +2,6 @@
 
 import { expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
-import { isNightly } from '../../../runtime/testing/nightly.ts';
 import { Project } from '../../benchmarks/micro/testing/project.ts';
 import { findUnaffected } from './affected.ts';
 
@@ -81,33 +80,32 @@ test('a file that an earlier benchmark built from a changed one counts as change
   expect([files, notes.at(-1)]).toEqual([[], 'bench/b.js is measured, because it uses built.']);
 });
 
-test(
-  'with vitest, modules that Vite reads and the configuration count, and a new file does not',
-  { timeout: 180_000 },
-  async () => {
-    const file = (module: string) => `import { test } from 'vitest'; import value from '../../${module}';
-    test('t', ({ bench }) => bench('b', () => value).run());`;
-    const common = {
-      'bench/a.bench.js': file('work.js'),
-      'bench/b.bench.js': file('work.js'),
-      'bench/c.bench.js': file('same.js'),
-      'same.js': 'export default 0;',
-    };
-    const changed = await unaffected(
-      common,
-      { 'work.js': 'export default 1;' },
-      { 'work.js': 'export default 2;', 'new.md': '' },
-      't > b',
-    );
-    expect(changed.files).toEqual(['bench/c.bench.js']);
-    if (!isNightly) return;
-    const configured = (size: number) => ({ 'vitest.config.js': `export default { define: { SIZE: ${size} } };` });
-    const { notes } = await unaffected(
-      { 'bench/c.bench.js': file('same.js'), 'same.js': 'export default 0;' },
-      configured(1),
-      configured(2),
-      't > b',
-    );
-    expect(notes).toEqual(['bench/c.bench.js is measured, because it uses vitest.config.js.']);
-  },
-);
+const file = (module: string) => `import { test } from 'vitest'; import value from '../../${module}';
+  test('t', ({ bench }) => bench('b', () => value).run());`;
+
+test('with vitest, modules that Vite reads count, and a new file does not', { timeout: 180_000 }, async () => {
+  const common = {
+    'bench/a.bench.js': file('work.js'),
+    'bench/b.bench.js': file('work.js'),
+    'bench/c.bench.js': file('same.js'),
+    'same.js': 'export default 0;',
+  };
+  const changed = await unaffected(
+    common,
+    { 'work.js': 'export default 1;' },
+    { 'work.js': 'export default 2;', 'new.md': '' },
+    't > b',
+  );
+  expect(changed.files).toEqual(['bench/c.bench.js']);
+});
+
+test('with vitest, the configuration counts', { tags: 'nightly', timeout: 180_000 }, async () => {
+  const configured = (size: number) => ({ 'vitest.config.js': `export default { define: { SIZE: ${size} } };` });
+  const { notes } = await unaffected(
+    { 'bench/c.bench.js': file('same.js'), 'same.js': 'export default 0;' },
+    configured(1),
+    configured(2),
+    't > b',
+  );
+  expect(notes).toEqual(['bench/c.bench.js is measured, because it uses vitest.config.js.']);
+});

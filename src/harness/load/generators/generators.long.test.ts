@@ -186,9 +186,6 @@ describe('a server that takes 50 ms', () => {
     // At most a quarter of the operations took longer, and at most a quarter started later.
     const lateMs = (recorder.lag.percentile(75) ?? recorder.lag.max) / 1_000;
     expect(responseP50).toBeLessThanOrEqual((service.percentile(75) ?? service.max) / 1_000 + lateMs + 0.1);
-    // On a machine that is not busy, that is 50 ms.
-    if (serverP50 < 51 && lateMs < 1)
-      for (const p50 of [serviceP50, responseP50]) expect(Math.abs(p50 - 50)).toBeLessThanOrEqual(2);
     expect(report.generators).toHaveLength(generators);
     expect(report.generators.reduce((sum, each) => sum + each.started, 0)).toBe(count);
     for (const { moments, started: of } of report.generators) {
@@ -198,19 +195,23 @@ describe('a server that takes 50 ms', () => {
   });
 });
 
-test('a freeze of 2 s in a run of 10 s is in the response times, and in no service time of what was sent later', async () => {
-  const ran = await generate('freezing', { a: arrivals(100, '10s', { workload: reads }) });
-  expect(ran.recorder.totals(1)).toMatchObject({ scheduled: 1_000, ok: 1_000 });
-  expect(merged(ran, 'responseTime').percentile(99)).toBeGreaterThanOrEqual(1_000_000);
-  const operations = (await operationsOf(ran.histories.files[0] as string)).filter(({ process }) => process !== FINAL_PROCESS);
-  const thawedMs = Math.min(...operations.map(({ sentMs }) => sentMs)) + 6_000;
-  const later = operations.filter(({ sentMs }) => sentMs > thawedMs + 1);
-  expect(later.length).toBeGreaterThan(300);
-  const service = histogramOf(later.map(({ sentMs, endedMs }) => (endedMs - sentMs) * 1_000));
-  const server = histogramOf(later.map(({ value }) => value as number));
-  expect(Math.abs((service.percentile(50) ?? 0) - (server.percentile(50) ?? 0))).toBeLessThanOrEqual(2_000);
-  expect(service.percentile(95)).toBeLessThan(1_000_000);
-});
+test(
+  'a freeze of 2 s in a run of 10 s is in the response times, and in no service time of what was sent later',
+  { tags: 'nightly' },
+  async () => {
+    const ran = await generate('freezing', { a: arrivals(100, '10s', { workload: reads }) });
+    expect(ran.recorder.totals(1)).toMatchObject({ scheduled: 1_000, ok: 1_000 });
+    expect(merged(ran, 'responseTime').percentile(99)).toBeGreaterThanOrEqual(1_000_000);
+    const operations = (await operationsOf(ran.histories.files[0] as string)).filter(({ process }) => process !== FINAL_PROCESS);
+    const thawedMs = Math.min(...operations.map(({ sentMs }) => sentMs)) + 6_000;
+    const later = operations.filter(({ sentMs }) => sentMs > thawedMs + 1);
+    expect(later.length).toBeGreaterThan(300);
+    const service = histogramOf(later.map(({ sentMs, endedMs }) => (endedMs - sentMs) * 1_000));
+    const server = histogramOf(later.map(({ value }) => value as number));
+    expect(Math.abs((service.percentile(50) ?? 0) - (server.percentile(50) ?? 0))).toBeLessThanOrEqual(2_000);
+    expect(service.percentile(95)).toBeLessThan(1_000_000);
+  },
+);
 
 test('several generators: values and processes are unique, the history is one, by time, and ends with the final reads', async () => {
   const loads = {

@@ -1,13 +1,13 @@
-// Tests HTTP load end to end, with generator threads, real sockets and a server process. On a busy
-// machine an attempt may be invalid, as a run would be. It is then repeated, with a message.
+// Tests HTTP load end to end, with generator threads, real sockets and a server process.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { availableParallelism, loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
+import { nightly } from '../../../runtime/testing/nightly.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { arrivals, scenarioOf } from '../users/testing/fake-server.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
@@ -16,10 +16,7 @@ import { PhaseTracker } from '../../scenario/phases.ts';
 import type { Load } from '../../scenario/loads.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { Generators } from './generators.ts';
-import { generatorProblems } from './generator-verdict.ts';
 import type { ServerMeasured } from './testing/http-server.ts';
-
-const MAX_ATTEMPTS = 3;
 
 let folder: string;
 const servers: ChildProcess[] = [];
@@ -80,96 +77,64 @@ async function generate(
   };
   return {
     totals: recorder.totals(report.durationMs),
-    lag: recorder.lag,
-    problems: generatorProblems(report.generators, scenario, generators.names),
     percentile: (p: number, ...of: Parameters<typeof histogram>) =>
       (histogram(...of).percentile(p) ?? histogram(...of).max) / 1_000,
+    fastest: (...of: Parameters<typeof histogram>) => histogram(...of).min / 1_000,
     count: (load: string, ...phases: Phase[]) => histogram('serviceTime', load, ...phases).count,
   };
 }
 
-/** Whether more threads want to run than there are cores. */
-const isBusy = () => (loadavg()[0] ?? 0) > availableParallelism();
-
-/** Repeats `attempt` until it returns no reason. The last one checks only what always holds. */
-async function repeated(attempt: (isLast: boolean) => Promise<string | undefined>): Promise<void> {
-  for (let number = 1; number <= MAX_ATTEMPTS; number++) {
-    const reason = await attempt(number === MAX_ATTEMPTS);
-    if (reason === undefined) return;
-    process.stderr.write(`attempt ${number} of ${MAX_ATTEMPTS} says nothing about the times: ${reason}\n`);
-  }
-}
-
 describe('a server that takes 50 ms', () => {
-  test.each([
-    [10, '3s', 30, 1],
-    [1_000, '2s', 2_000, 1],
-    [1_000, '2s', 2_000, 2],
-  ])(
-    'at %d/s for %s is reported so, with exactly %d samples, by %d generators',
-    async (rate, duration, count, generators) => {
-      await repeated(async (isLast) => {
-        const server = await startServer(50);
-        const load = arrivals(rate, duration, { workload: http });
-        const { totals, percentile, problems, lag } = await generate(server.address, { a: load }, { generators });
-        expect(totals).toMatchObject({ scheduled: count, started: count, ok: count, fail: 0, info: 0, dropped: 0 });
-        const measured = await server.measured();
-        expect(measured.count).toBe(count);
-        const [service, response] = [percentile(50, 'serviceTime', 'a'), percentile(50, 'responseTime', 'a')];
-        // Answers cannot precede the server's, and requests cannot be sent before they are due.
-        expect(service).toBeGreaterThanOrEqual(measured.p50 - 0.5);
-        expect(response).toBeGreaterThanOrEqual(service - 0.1);
-        if (problems.length > 0) return problems.join('; ');
-        const lateMs = (lag.percentile(50) ?? lag.max) / 1_000;
-        if (measured.p50 > 51 || lateMs > 0.5)
-          return `the server itself took ${measured.p50} ms, and requests were ${lateMs} ms late`;
-        const furthest = Math.max(...[service, response].map((p50) => Math.abs(p50 - 50)));
-        if (furthest > 2 && (!isLast || isBusy())) return `answers waited ${furthest} ms for a busy machine`;
-        expect(furthest).toBeLessThanOrEqual(2);
-        return undefined;
-      });
-    },
-    120_000,
-  );
+  test.each<[number, string, number, number]>([
+    ...nightly<[number, string, number, number]>([10, '3s', 30, 1], [1_000, '2s', 2_000, 1]),
+    [500, '2s', 1_000, 2],
+  ])('at %d/s for %s is reported so, with exactly %d samples, by %d generators', async (rate, duration, count, generators) => {
+    const server = await startServer(50);
+    const load = arrivals(rate, duration, { workload: http });
+    const { totals, percentile, fastest } = await generate(server.address, { a: load }, { generators });
+    expect(totals).toMatchObject({ scheduled: count, started: count, ok: count, fail: 0, info: 0, dropped: 0 });
+    const measured = await server.measured();
+    expect(measured.count).toBe(count);
+    const [service, response] = [percentile(50, 'serviceTime', 'a'), percentile(50, 'responseTime', 'a')];
+    // Answers cannot precede the server's, and requests cannot be sent before they are due.
+    expect(service).toBeGreaterThanOrEqual(measured.p50 - 0.5);
+    expect(response).toBeGreaterThanOrEqual(service - 0.1);
+    // A busy machine delays most requests, but only an error of the generator adds time to all of them.
+    expect(fastest('responseTime', 'a')).toBeLessThanOrEqual(measured.p50 + 2);
+  });
 });
 
 test('a server that is frozen for 2 s of 10: the response times show it, and autocannon does not', async () => {
-  await repeated(async (isLast) => {
-    const server = await startServer(5);
-    const autocannon: Load = { executor: 'autocannon', connections: 2, duration: '10s', workload: http };
-    const { totals, percentile, count, problems } = await generate(
-      server.address,
-      { open: arrivals(100, '10s', { workload: http }), closed: autocannon },
-      { recovery: '1s' },
-      (tracker, originMs) => {
-        const cancels = (
-          [
-            [4_000, 'SIGSTOP', (ms: number) => tracker.faultStarted(ms)],
-            [6_000, 'SIGCONT', (ms: number) => tracker.faultEnded(ms)],
-          ] as const
-        ).map(([atMs, signal, tell]) =>
-          systemClock.schedule(atMs, () => {
-            server.process.kill(signal);
-            tell(systemClock.now() - originMs);
-          }),
-        );
-        return () => cancels.forEach((cancel) => cancel());
-      },
-    );
-    expect(totals).toMatchObject({ fail: 0, info: 0, dropped: 0 });
-    expect(count('open')).toBe(1_000);
-    expect(percentile(99, 'responseTime', 'open')).toBeGreaterThanOrEqual(1_000);
-    // Every request that was due during the freeze is counted, and waited about a second.
-    expect(count('open', 'fault')).toBeGreaterThan(190);
-    expect(percentile(50, 'responseTime', 'open', 'fault')).toBeGreaterThan(800);
-    // A closed loop notices only two slow requests.
-    expect(count('closed')).toBeGreaterThan(200);
-    expect(percentile(99, 'responseTime', 'closed')).toBeLessThan(1_000);
-    if (problems.length > 0 && !isLast) return problems.join('; ');
-    // A second after the freeze, everything is normal again.
-    expect(count('open', 'after')).toBeGreaterThan(250);
-    expect(percentile(95, 'serviceTime', 'open', 'after')).toBeLessThan(1_000);
-    expect(percentile(50, 'serviceTime', 'open', 'after')).toBeLessThan(500);
-    return undefined;
-  });
-}, 120_000);
+  const server = await startServer(5);
+  const autocannon: Load = { executor: 'autocannon', connections: 2, duration: '10s', workload: http };
+  const { totals, percentile, count } = await generate(
+    server.address,
+    { open: arrivals(100, '10s', { workload: http }), closed: autocannon },
+    { recovery: '1s' },
+    (tracker, originMs) => {
+      let cancel = systemClock.schedule(2_000, () => {
+        server.process.kill('SIGSTOP');
+        tracker.faultStarted(systemClock.now() - originMs);
+        // The freeze has its full length even if it began late.
+        cancel = systemClock.schedule(2_000, () => {
+          server.process.kill('SIGCONT');
+          tracker.faultEnded(systemClock.now() - originMs);
+        });
+      });
+      return () => cancel();
+    },
+  );
+  expect(totals).toMatchObject({ fail: 0, info: 0, dropped: 0 });
+  expect(count('open')).toBe(1_000);
+  expect(percentile(99, 'responseTime', 'open')).toBeGreaterThanOrEqual(1_000);
+  // Every request that was due during the freeze is counted, and waited about a second.
+  expect(count('open', 'fault')).toBeGreaterThan(190);
+  expect(percentile(50, 'responseTime', 'open', 'fault')).toBeGreaterThan(800);
+  // A closed loop notices only two slow requests.
+  expect(count('closed')).toBeGreaterThan(200);
+  expect(percentile(99, 'responseTime', 'closed')).toBeLessThan(1_000);
+  // A second after the freeze, everything is normal again.
+  expect(count('open', 'after')).toBeGreaterThan(250);
+  expect(percentile(95, 'serviceTime', 'open', 'after')).toBeLessThan(1_000);
+  expect(percentile(50, 'serviceTime', 'open', 'after')).toBeLessThan(500);
+});

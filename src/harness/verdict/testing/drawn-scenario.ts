@@ -32,7 +32,7 @@ export function drawnScenario({ shape, address, hasFault, thresholds }: Draw): S
   const rareEvery = hasFault ? 1 : 125;
   const load = (workload: Load['workload'], iterations = ITERATIONS): Load =>
     hasFault
-      ? { executor: 'constant-arrival-rate', rate: 100, duration: '1500ms', preAllocatedVUs: 150, workload }
+      ? { executor: 'constant-arrival-rate', rate: 50, duration: '5s', preAllocatedVUs: 250, gracefulStop: '1m', workload }
       : { executor: 'shared-iterations', vus: 4, iterations, workload };
   const request = (route: string) => ({ kind: 'http', url: `/${route}` }) as const;
   const choices = { common: { ...request('common'), weight: rareEvery }, rare: request('rare') };
@@ -48,9 +48,9 @@ export function drawnScenario({ shape, address, hasFault, thresholds }: Draw): S
     system: external({ services: { api: [address] } }),
     warmup: '0s',
     recovery: '100ms',
-    operationTimeout: '60s',
+    operationTimeout: '10m',
     loads: loads[shape] ?? { main: load({ kind: 'function', run }) },
-    faults: hasFault ? [{ kind: tellServer.kind, address, at: '500ms', duration: '100ms' }] : [],
+    faults: hasFault ? [{ kind: tellServer.kind, address, at: '1s', duration: '100ms' }] : [],
     thresholds,
   };
 }

@@ -207,7 +207,7 @@ test('an abort ends a round under way, and leaves no process', async () => {
   expect(processesNaming(both.folder)).toEqual([]);
 });
 
-test('what a neighbour takes from the core is in no sample', async () => {
+test('what a neighbour takes from the core is in no sample', { tags: 'nightly' }, async () => {
   using both = new GatedRepository();
   both.write({ steps: 300, messages: 1 });
   const { abort: _abort, random: _random, spareCore: _spareCore, ...around } = surroundings();

@@ -7,14 +7,14 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { Random } from '../../../../runtime/random.ts';
-import { isNightly } from '../../../../runtime/testing/nightly.ts';
+import { nightly } from '../../../../runtime/testing/nightly.ts';
 import { listBenchmarks, prepareBenchmark } from './benchmarks.ts';
 import { playPairedRound } from './paired-round.ts';
 import { outcomesOf, Project } from '../../../benchmarks/micro/testing/project.ts';
 import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
 
 const OURS = '5';
-const VERSIONS = process.env['VITESTS']?.split(',') ?? ['3.2.4', '4.1.9', OURS];
+const VERSIONS = process.env['VITESTS']?.split(',') ?? ['3.2.4', ...nightly('4.1.9'), OURS];
 
 const FILES = {
   'vitest.config.js': `export default {
@@ -90,11 +90,13 @@ describe.each(VERSIONS)('vitest %s', (version) => {
     expect(project.read('global.log')).toBe(isNew ? 'up up downdown' : 'up down');
   });
 
-  test.for(isNightly ? ['.', 'workspace'] : version === OURS ? ['workspace'] : [])(
+  // The option `projects` came with vitest 3.
+  const roots = Number.parseInt(version) < 3 ? ['.'] : ['workspace', ...nightly('.')];
+  test.for(roots)(
     'in %s, imports cost nothing but stay live, and the cost of a mock is found',
-    { timeout: 180_000 },
+    { tags: version === OURS ? [] : ['nightly'], timeout: 180_000 },
     async (root, { skip }) => {
-      skip(problem !== undefined || (root !== '.' && Number.parseInt(version) < 3), problem);
+      skip(problem !== undefined, problem);
       const folder = `imports/${root === '.' ? 'plain' : root}`;
       const loop = (name: string) => `() => { let s = 1; for (let i = 0; i < 1000; i++) s = ${name}(s); return s; }`;
       const files = {

@@ -1,4 +1,4 @@
-// One of four agents fails during a run. Each agent is a process.
+// One of two agents fails during a run. Each agent is a process.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +14,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { runScenario } from '../../../run/run.ts';
 import { external } from '../../../scenario/scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
-import { atNight } from '../../../../runtime/testing/loud-skips.ts';
+import { nightly } from '../../../../runtime/testing/nightly.ts';
 
 const PROGRAM = join(import.meta.dirname, 'testing/agent-program.ts');
 const TOKEN = 'a token of this test';
@@ -66,8 +66,16 @@ interface Moments {
 function run(agents: readonly AgentProcess[], duration: string, moments: Moments = {}): Promise<ScenarioResult> {
   const { onLoad = () => {}, onStep = () => {}, warmup = '500ms', signal = new AbortController().signal } = moments;
   const { port } = server.address() as AddressInfo;
-  const workload = { kind: 'http', url: `http://127.0.0.1:${port}/` } as const;
-  const load = { executor: 'constant-arrival-rate', rate: 40, duration, preAllocatedVUs: 40, workload } as const;
+  const workload = { kind: 'http', url: `http://127.0.0.1:${port}/`, timeout: '1m' } as const;
+  const load = {
+    executor: 'constant-arrival-rate',
+    rate: 40,
+    duration,
+    preAllocatedVUs: 40,
+    maxVUs: 400,
+    gracefulStop: '1m',
+    workload,
+  } as const;
   const thresholds = { operations_failed: ['rate<0.01'] };
   const scenario = { name: 'agents', description: 'For a test.', system: external(), warmup, thresholds, loads: { load } };
   let isLoaded = false;
@@ -86,30 +94,33 @@ function run(agents: readonly AgentProcess[], duration: string, moments: Moments
   });
 }
 
-const four = () => Promise.all([startAgent(), startAgent(), startAgent(), startAgent()]);
+const two = () => Promise.all([startAgent(), startAgent()]);
 
-test.runIf(atNight('a killed agent'))('one is killed: the load ends, and the run fails with its name', async () => {
-  const agents = await four();
+test('one is killed: the load ends, and the run fails with its name', { tags: 'nightly' }, async () => {
+  const agents = await two();
   const killed = agents[1];
   const result = await run(agents, '60s', { onLoad: () => killed.child.kill('SIGKILL') });
   expect(result).toMatchObject({ status: 'failed', verdicts: { fast: 'invalid' } });
   expect(result.statusReason).toMatch(`generator 2 (${killed.endpoint}) is gone`);
-  expect(result.statusReason).not.toContain('generator 3');
+  expect(result.statusReason).not.toContain('generator 1');
   expect(result.durationMs).toBeLessThan(60_000);
   expect(result.totals.ok).toBeGreaterThan(0);
 });
 
-test.each(['in the warm-up', 'load', 'reading everything back'])('one is lost (%s): only it is blamed', async (moment) => {
-  const [kept, lost] = await Promise.all([startAgent(), startAgent()]);
-  const kill = () => lost.child.kill('SIGKILL');
-  const result = await (moment === 'in the warm-up'
-    ? run([kept, lost], '90s', { warmup: '80s', onLoad: kill })
-    : run([kept, lost], '2s', { onStep: (step) => step === moment && kill() }));
-  const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [result] });
-  expect(code).toBe(96);
-  expect(reasons).toContainEqual(expect.stringContaining(`invalid: generator 2 (${lost.endpoint}) is gone`));
-  expect(result.thresholds.filter(({ passed, undecided }) => !passed && !undecided)).toEqual([]);
-});
+test.each(['load', ...nightly('in the warm-up', 'reading everything back')])(
+  'one is lost (%s): only it is blamed',
+  async (moment) => {
+    const [kept, lost] = await two();
+    const kill = () => lost.child.kill('SIGKILL');
+    const result = await (moment === 'in the warm-up'
+      ? run([kept, lost], '90s', { warmup: '80s', onLoad: kill })
+      : run([kept, lost], '2s', { onStep: (step) => step === moment && kill() }));
+    const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [result] });
+    expect(code).toBe(96);
+    expect(reasons).toContainEqual(expect.stringContaining(`invalid: generator 2 (${lost.endpoint}) is gone`));
+    expect(result.thresholds.filter(({ passed, undecided }) => !passed && !undecided)).toEqual([]);
+  },
+);
 
 test('Ctrl-C ends the wait for one that does not answer', async () => {
   const agent = await startAgent();
@@ -120,27 +131,27 @@ test('Ctrl-C ends the wait for one that does not answer', async () => {
 });
 
 test('one stands still: the same, as soon as it has been silent for too long', async () => {
-  const agents = await four();
-  const stalled = agents[2];
+  const agents = await two();
+  const stalled = agents[1];
   const result = await run(agents, '90s', { onLoad: () => stalled.child.kill('SIGSTOP') });
   expect(result).toMatchObject({ status: 'failed', verdicts: { fast: 'invalid' } });
-  expect(result.statusReason).toMatch(`generator 3 (${stalled.endpoint}) is gone`);
+  expect(result.statusReason).toMatch(`generator 2 (${stalled.endpoint}) is gone`);
   expect(result.durationMs).toBeLessThan(90_000);
 });
 
 test('one has another version: nothing begins', async () => {
-  const agents = [...(await Promise.all([startAgent(), startAgent(), startAgent()])), await startAgent({ version: '9.9.9' })];
+  const agents = await Promise.all([startAgent(), startAgent({ version: '9.9.9' })]);
   await expect(run(agents, '5s')).rejects.toThrow(
-    `the agent ${agents[3]?.endpoint} has version 9.9.9 of Windtunnel, not ${VERSION}`,
+    `the agent ${agents[1].endpoint} has version 9.9.9 of Windtunnel, not ${VERSION}`,
   );
 });
 
 test('the clock of one drifts: the run goes on, and is INVALID', async () => {
-  const agents = [await startAgent({ driftPerSecondMs: 20 }), ...(await Promise.all([startAgent(), startAgent(), startAgent()]))];
+  const agents = await Promise.all([startAgent({ driftPerSecondMs: 20 }), startAgent()]);
   const result = await run(agents, '4s');
   expect(result).toMatchObject({ status: 'complete', verdicts: { fast: 'invalid' }, totals: { scheduled: 160 } });
   expect(result.invalid.filter((reason) => reason.includes('the clock of'))).toEqual([
-    expect.stringMatching(`the clock of the agent ${agents[0]?.endpoint} drifted by`),
+    expect.stringMatching(`the clock of the agent ${agents[0].endpoint} drifted by`),
   ]);
   const [drifting, ...steady] = result.instrument.agents ?? [];
   expect(drifting?.clockDriftMs).toBeGreaterThan(20);
