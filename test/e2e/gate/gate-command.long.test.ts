@@ -172,13 +172,12 @@ describe.each([
   ['go', 'go version', 'example.com/shop/pricing/Total'],
   ['python', 'pytest --help | grep -q benchmark-json', 'tests/test_total.py::test_total'],
 ] as const)('the real runner of %s', (name, probe, id) => {
-  const isMissing = spawnSync('sh', ['-c', probe]).status !== 0;
-  if (isMissing) process.stderr.write(`\n!!! SKIPPED: '${probe}' fails, so the gate was NOT tested with ${name}\n\n`);
-
-  test.skipIf(isMissing)(
+  // `test.skipIf(false)` would override the tag, and run the test by day.
+  test(
     'shows much more work as slower, though its process takes a fixed time',
     { tags: name === 'go' ? ['nightly'] : [], timeout: 300_000 },
-    async () => {
+    async ({ skip }) => {
+      skip(spawnSync('sh', ['-c', probe]).status !== 0, `'${probe}' fails`);
       using project = makeProject(name, 20);
       // As after `pip install -e .`.
       const gate = await gateIn(project.folder, ['--command', PROJECTS[name].command], {
