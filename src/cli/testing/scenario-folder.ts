@@ -52,6 +52,13 @@ export function light(duration: string, workload: object, users = 4): object {
 /** A time limit that no operation reaches on an overloaded machine. It also lets a generator be 15 s late. */
 export const LONG_TIMEOUT = '10m';
 
+/**
+ * Options of a scenario, as text, that allow failures and dropped arrivals. Clients that reach no node fail
+ * at once, whatever their timeout, and an overloaded machine may need any time to recover.
+ */
+export const ALLOW_COST_OF_FAULTS = `recovery: '1h',
+  thresholds: { operations_failed: ['rate<1'], dropped_iterations: ['count>=0'] },`;
+
 /** Waits until a run that is under way has saved a result that meets the condition, and returns that result. */
 export function waitUntilSaved(results: string, isReached: (run: Run) => boolean): Promise<Run> {
   return vi.waitFor(

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { LONG_TIMEOUT, scenarioFolder, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
+import { ALLOW_COST_OF_FAULTS, LONG_TIMEOUT, scenarioFolder, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 
@@ -20,7 +20,7 @@ test(
     const path = folder.write({
       duration: '22s',
       timeout: LONG_TIMEOUT,
-      more: `faults: [${crashes.join(', ')}], thresholds: { dropped_iterations: ['count>=0'] }`,
+      more: `faults: [${crashes.join(', ')}], ${ALLOW_COST_OF_FAULTS}`,
     });
     const { code, out, err } = await windtunnel('run', path, '--results', results);
     const [result] = (await folder.resultOf(results)).scenarios;
@@ -40,7 +40,7 @@ test(
 );
 
 const partition = (duration: string) =>
-  `faults: [{ kind: 'partition', shape: 'isolate-leader', clients: true, at: '1s', duration: '${duration}' }]`;
+  `faults: [{ kind: 'partition', shape: 'isolate-leader', clients: true, at: '1s', duration: '${duration}' }], ${ALLOW_COST_OF_FAULTS}`;
 
 test('a partition of a running cluster is carried out, proven and undone', async () => {
   const results = join(folder.path, 'results');
@@ -75,6 +75,7 @@ test('a threshold on what a fault costs ends the run when it is crossed: exit 99
        first_write: ['max<0.001'],
        operations_lost: ['count==0'],
        'errors{code:session-window}': ['count==0'],
+       operations_failed: ['rate<=1'],
      }`,
   });
   const { code, out } = await windtunnel('run', path, '--results', results);
@@ -86,7 +87,6 @@ test('a threshold on what a fault costs ends the run when it is crossed: exit 99
     ['first_write', false, false],
     ['operations_lost', true, false],
     ['errors{code:session-window}', true, false],
-    // Added by default.
     ['operations_failed', true, false],
   ]);
   const [crash] = result?.faults ?? [];

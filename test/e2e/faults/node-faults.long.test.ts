@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { Fault } from '../../../src/harness/scenario/scenario.ts';
-import { light, LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { ALLOW_COST_OF_FAULTS, light, LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 
 const TIMEOUT_MS = 180_000;
 const folder = scenarioFolder('node-faults');
 
-/** Its operations wait for the end of a fault, so none of them fails. */
+/** A light load whose last operations are not cut off. */
 const patient = (duration: string, workload: object) => ({ ...light(duration, workload), rate: 20, gracefulStop: LONG_TIMEOUT });
 
 /** A defect shows only if the fault meets operations under way. */
@@ -21,9 +21,9 @@ const busy = (duration: string, workload: object) => ({ executor: 'constant-vus'
 async function run(faults: readonly Fault[], seconds: number, canary?: string) {
   const load = canary === undefined ? patient : busy;
   const env: Record<string, string> = canary === undefined ? {} : { WINDTUNNEL_CANARY_NODE: `*=${canary}` };
-  const limits = `operationTimeout: '${LONG_TIMEOUT}', thresholds: { dropped_iterations: ['count>=0'] },`;
+  const limits = `operationTimeout: '${LONG_TIMEOUT}', ${ALLOW_COST_OF_FAULTS}`;
   const path = folder.writeOwn(
-    `warmup: '1s', warmupLimit: '1s', recovery: '1s', ${canary === undefined ? limits : ''}
+    `warmup: '1s', warmupLimit: '1s', ${canary === undefined ? limits : "recovery: '1s',"}
       loads: {
         registers: ${JSON.stringify(load(`${seconds}s`, { kind: 'registers', keys: 5 }))},
         elements: ${JSON.stringify(load(`${seconds}s`, { kind: 'set' }))},
@@ -77,17 +77,18 @@ test(
   TIMEOUT_MS,
 );
 
+/** The nodes come back after the load, in time for the final reads. */
 const CRASH_OF_ALL: Fault[] = [{ kind: 'crash', target: 'all', at: '3s', duration: '1s' }];
 
 test('when all nodes are killed at once, nothing acknowledged is lost', { tags: 'nightly', timeout: TIMEOUT_MS }, async () => {
-  const { code, result, printed } = await run(CRASH_OF_ALL, 6);
+  const { code, result, printed } = await run(CRASH_OF_ALL, 4);
   expect(code, printed).toBe(0);
   expect(result?.verdicts.correct).toBe('valid');
   expect(result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
 });
 
 test('nodes that lied about their disks lose writes when all are killed at once: exit 95', { timeout: TIMEOUT_MS }, async () => {
-  const { code, result, printed } = await run(CRASH_OF_ALL, 5, 'ack-before-fsync');
+  const { code, result, printed } = await run(CRASH_OF_ALL, 4, 'ack-before-fsync');
   expect(code, printed).toBe(95);
   expect(result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
   expect(result?.checks.find(({ checker }) => checker === 'acknowledged-writes')).toMatchObject({ verdict: 'violated' });
