@@ -68,7 +68,7 @@ function run(duration: string, thresholds = ''): Running {
     const workload = { kind: 'function', run: work };
     export default defineScenario({
       name: 'two', description: 'For a test.', system: external(), warmup: '0s', generators: 1,
-      loads: { load: { executor: 'constant-arrival-rate', rate: 50, duration: '${duration}', preAllocatedVUs: 500, gracefulStop: '1m', workload } },
+      loads: { load: { executor: 'constant-arrival-rate', rate: 200, duration: '${duration}', preAllocatedVUs: 800, maxVUs: 2_000, gracefulStop: '1m', workload } },
       thresholds: { operations_failed: ['rate<1'], ${thresholds} },
     });`;
   writeFileSync(join(folder, 'two.scenario.ts'), scenario);
@@ -106,14 +106,14 @@ test(
 );
 
 test('one stands still for a while: the run goes on, is INVALID, and names it', async () => {
-  // Only a threshold on a time makes a late generator an invalid run.
+  // Only a threshold on a time makes a late generator an invalid run. The load is large enough for a p99 of its lag.
   const running = run('10s', "response_time: ['max<600000']");
   const stoppedMs = (await waitUntilSaved(results, isUnderLoad)).scenarios[0]?.durationMs ?? 0;
   second.child.kill('SIGSTOP');
   await waitUntilSaved(results, ({ scenarios }) => (scenarios[0]?.durationMs ?? 0) > stoppedMs + 1_500);
   second.child.kill('SIGCONT');
   const result = await resultOf(running);
-  expect(result).toMatchObject({ code: EXIT.invalid, status: 'complete', totals: { scheduled: 500 } });
+  expect(result).toMatchObject({ code: EXIT.invalid, status: 'complete', totals: { scheduled: 2_000 } });
   expect(result.lateness?.join()).toContain(`generator 2 (${second.endpoint}) started operations late`);
   expect(result.invalid.join()).not.toContain('the clock of');
 });
