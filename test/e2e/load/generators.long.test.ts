@@ -61,8 +61,9 @@ test('a generator that is too slow for a threshold on times: exit 96, with one r
   const busy = `async () => { const until = ${spent} + 20_000; while (${spent} < until); }`;
   const load = `busy: { executor: 'constant-arrival-rate', rate: 75, duration: '2s', preAllocatedVUs: 4, maxVUs: 400, gracefulStop: '1m', workload: { kind: 'function', run: ${busy} } }`;
   // Delays before the end of a warm-up are forgotten, and a busy machine may reach it only after the load.
-  const path = folder.writeOwn(`system: { kind: 'external' }, warmup: '0s', generators: 1, loads: { ${load} }`);
-  const { code, out, exit, result } = await run(path, '--threshold', 'max<10ms');
+  const path = folder.writeOwn(`system: { kind: 'external' }, warmup: '0s', generators: 1, loads: { ${load} },
+    thresholds: { response_time: ['max<10ms'] }`);
+  const { code, out, exit, result } = await run(path);
   expect(code, out).toBe(96);
   expect(result.status, result.statusReason).toBe('complete');
   expect(result.verdicts.fast).toBe('invalid');
