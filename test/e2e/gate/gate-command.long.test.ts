@@ -8,13 +8,13 @@ import { makeProject, PROJECTS } from '../../../bench/foreign/projects.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import type { Gate } from '../../../src/harness/result/documents/gate.ts';
 import { isRunning, startTimeOf } from '../../../src/runtime/process-identity.ts';
-import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
 
 async function gateIn(cwd: string, args: readonly string[], env: Record<string, string> = {}) {
-  const running = start(['gate', '--base', 'HEAD', '--format', 'json', ...args], { cwd, env });
-  await running.ended;
-  expect(running.out(), running.err()).not.toBe('');
-  const gate = JSON.parse(running.out()) as Gate;
+  const { code, out, err } = await windtunnelHereIn(cwd, ['gate', '--base', 'HEAD', '--format', 'json', ...args], env);
+  expect(out, err).not.toBe('');
+  const gate = JSON.parse(out) as Gate;
+  expect(code).toBe(gate.exit.code);
   return { ...gate, verdicts: Object.fromEntries(gate.subjects.map(({ id, verdict }) => [id, verdict])) };
 }
 
@@ -95,8 +95,8 @@ test.each([
 test('a Go project without --command hears of that flag', async () => {
   using repository = repositoryOf(FINE, FINE);
   writeFileSync(join(repository.folder, 'go.mod'), 'module example.com/shop');
-  const running = start(['gate', '--base', 'HEAD'], { cwd: repository.folder });
-  expect([(await running.ended).code, running.err()]).toEqual([1, expect.stringMatching(/has go\.mod: .* --command/)]);
+  const { code, err } = await windtunnelHereIn(repository.folder, ['gate', '--base', 'HEAD']);
+  expect([code, err]).toEqual([1, expect.stringMatching(/has go\.mod: .* --command/)]);
 });
 
 test('a filter that selects only the new name of a benchmark does not pass', async () => {
@@ -172,13 +172,12 @@ describe.each([
   ['go', 'go version', 'example.com/shop/pricing/Total'],
   ['python', 'pytest --help | grep -q benchmark-json', 'tests/test_total.py::test_total'],
 ] as const)('the real runner of %s', (name, probe, id) => {
-  const isMissing = spawnSync('sh', ['-c', probe]).status !== 0;
-  if (isMissing) process.stderr.write(`\n!!! SKIPPED: '${probe}' fails, so the gate was NOT tested with ${name}\n\n`);
-
-  test.skipIf(isMissing)(
+  // `test.skipIf(false)` would override the tag, and run the test by day.
+  test(
     'shows much more work as slower, though its process takes a fixed time',
-    { timeout: 300_000 },
-    async () => {
+    { tags: name === 'go' ? ['nightly'] : [], timeout: 300_000 },
+    async ({ skip }) => {
+      skip(spawnSync('sh', ['-c', probe]).status !== 0, `'${probe}' fails`);
       using project = makeProject(name, 20);
       // As after `pip install -e .`.
       const gate = await gateIn(project.folder, ['--command', PROJECTS[name].command], {
