@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Dashboard } from '@grafana/grafana-foundation-sdk/dashboard';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { freePortRow } from '../src/cli/testing/free-port-row.ts';
-import { windtunnel } from '../src/cli/testing/windtunnel.ts';
+import { windtunnel, windtunnelHere } from '../src/cli/testing/windtunnel.ts';
 import { processesNaming } from '../src/harness/systems/testing/processes.ts';
 import { HARNESS_JOB, NODE_JOB } from '../src/harness/observe/metrics/run-metrics.ts';
 import { readRun } from '../src/harness/result/storage/files.ts';
@@ -75,20 +75,20 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'windtunnel-dashboards-'));
     // The leader crashes together with a follower, so nobody can lead for four seconds. This
-    // causes errors, retries, open breakers and new sessions. There are enough users to drop
-    // nothing.
+    // causes errors, retries, open breakers and new sessions.
     writeFileSync(
       join(folder, `${scenario}.ts`),
       `export default {
         name: '${scenario}', description: 'the leader crashes', warmup: '1s', warmupLimit: '1s', recovery: '2s', operationTimeout: '1s',
         loads: {
-          registers: { executor: 'constant-arrival-rate', rate: 100, duration: '18s', preAllocatedVUs: 50, maxVUs: 500, workload: { kind: 'registers', keys: 10 } },
+          registers: { executor: 'constant-arrival-rate', rate: 100, duration: '18s', preAllocatedVUs: 50, workload: { kind: 'registers', keys: 10 } },
           flow: { executor: 'constant-arrival-rate', rate: 1, duration: '18s', preAllocatedVUs: 5, workload: { kind: 'function', async run({ http, check, count, rate, trend }) {
             const reply = await http.stream('/metrics', { format: 'lines', events: 3 }).catch(() => undefined);
             [check, count, rate, trend].forEach((record) => record('answered', reply ? 1 : 0));
           } } },
         },
         faults: [{ kind: 'crash', target: 'majority', at: '3s', duration: '4s' }],
+        thresholds: { operations_failed: ['rate<1'], checks: ['rate>0'], dropped_iterations: ['count>=0'] },
       };`,
     );
     const results = join(folder, 'results');
@@ -108,13 +108,12 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
       '--metrics-port',
       String(port),
     );
-    // A busy machine may make the run invalid, but it still has metrics.
-    expect([0, 96, 99], run.out + run.err).toContain(run.code);
+    expect(run.code, run.out + run.err).toBe(0);
     const [id = ''] = readdirSync(results);
     const [first] = (await readRun(join(results, id))).scenarios;
     result = first as ScenarioResult;
     const exported = join(folder, 'run.txt');
-    expect(await windtunnel('report', join(results, id), '--openmetrics', exported)).toMatchObject({ code: 0 });
+    expect(await windtunnelHere('report', join(results, id), '--openmetrics', exported)).toMatchObject({ code: 0 });
     mkdirSync(join(folder, 'data'));
     await promtool('tsdb', 'create-blocks-from', 'openmetrics', exported, join(folder, 'data'));
     prometheus = await startPrometheus(folder, await freePortRow(1), 'global: {}\n');

@@ -47,8 +47,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
   async function run(args: string[], env: Record<string, string> = {}) {
     const results = mkdtempSync(join(folder, 'results-'));
     const { code, said } = await windtunnel([...args, '--results', results], env);
-    // A busy machine may make the run invalid or fail, but it still has metrics.
-    expect([0, 96, 99], said).toContain(code);
+    expect(code, said).toBe(0);
     const [id = ''] = readdirSync(results);
     const result = (await readRun(join(results, id))).scenarios[0] as ScenarioResult;
     const startSeconds = Math.floor(Date.parse(result.startedAt) / 1_000);

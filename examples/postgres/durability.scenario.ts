@@ -32,8 +32,8 @@ export default defineScenario({
     { kind: 'crash', target: 'postgres', at: '3s', duration: '500ms' },
     { kind: 'crash', target: 'postgres', at: '9s', duration: '500ms' },
   ],
-  // Orders may fail while it is down, but acknowledged ones must survive.
-  thresholds: { operations_failed: ['rate<1'] },
+  // Orders may fail or find no free user while it is down, but acknowledged ones must survive.
+  thresholds: { operations_failed: ['rate<1'], dropped_iterations: ['count>=0'] },
   operationTimeout: '10s',
 });
 

@@ -20,16 +20,15 @@ async function missingFor(program: string): Promise<string | undefined> {
   return BRIDGE_AND_VETH.probe();
 }
 
-async function run(file: string, program: string, { skip, onTestFinished }: TestContext) {
+async function run(file: string, program: string, exitCode: number, { skip, onTestFinished }: TestContext) {
   const missing = await missingFor(program);
-  if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: ${file} was NOT run: ${missing}\n\n`);
-  skip(missing !== undefined);
+  skip(missing !== undefined, missing);
   const folder = mkdtempSync(join(results, 'run-'));
   const command = start(['run', resolve(EXAMPLES, file), '--results', folder]);
   onTestFinished(() => void command.child.kill());
   const { code } = await command.ended;
   const output = command.out() + command.err();
-  expect([0, 95, 96], output).toContain(code);
+  expect(code, output).toBe(exitCode);
   const written = join(folder, readdirSync(folder)[0] ?? 'nothing was written');
   const result = (await readRun(written)).scenarios[0] as ScenarioResult;
   expect(
@@ -38,20 +37,19 @@ async function run(file: string, program: string, { skip, onTestFinished }: Test
   ).toEqual([]);
   const logs = (...members: string[]) =>
     members.map((member) => readFileSync(join(written, result.name, `${member}.log`), 'utf8')).join('');
-  return { code, result, logs, output };
+  return { result, logs, output };
 }
 
 test('Sentinel replaces a primary that is cut off with its clients, and their writes are lost', async (context) => {
-  const { code, result, logs, output } = await run('sentinel/partition.scenario.ts', 'redis-sentinel', context);
-  expect(code, output).toBe(95);
+  const { result, logs } = await run('sentinel/partition.scenario.ts', 'redis-sentinel', 95, context);
   expect(result.checks).toContainEqual(expect.objectContaining({ checker: 'acknowledged-writes', verdict: 'violated' }));
   const sentinels = logs('sentinel-1', 'sentinel-2', 'sentinel-3');
   expect(sentinels).toMatch(/\+odown master votes 10\.77\.0\.11 6379/);
   expect(sentinels).toMatch(/\+switch-master votes 10\.77\.0\.11 6379 10\.77\.0\.1[23] 6379/);
 });
 
-test('no message reaches a NATS server that is cut off, and the others elect a leader', async (context) => {
-  const { result, logs, output } = await run('nats/partition.scenario.ts', 'nats-server', context);
+test('no message reaches a NATS server that is cut off, and the others elect a leader', { tags: 'nightly' }, async (context) => {
+  const { result, logs, output } = await run('nats/partition.scenario.ts', 'nats-server', 0, context);
   expect(result.verdicts.correct, output).toBe('valid');
   const [partition, counted] = result.faults;
   const [old] = partition?.nodes ?? [];
@@ -66,6 +64,7 @@ test('redis-cli forms a cluster, a member joins it and one leaves, and a fault r
   const { result, logs } = await run(
     join(import.meta.dirname, '../../src/harness/testing/redis-members.scenario.ts'),
     'redis-server',
+    0,
     context,
   );
   expect(logs('redis-1')).toContain('All 16384 slots covered');
@@ -79,9 +78,8 @@ test('redis-cli forms a cluster, a member joins it and one leaves, and a fault r
   ]);
 });
 
-test.concurrent('Redis Cluster replaces a primary that is cut off, and its last writes are lost', async (context) => {
-  const { code, result, logs, output } = await run('redis-cluster/partition.scenario.ts', 'redis-server', context);
-  expect(code, output).toBe(95);
+test('Redis Cluster replaces a primary that is cut off, and its last writes are lost', { tags: 'nightly' }, async (context) => {
+  const { result, logs } = await run('redis-cluster/partition.scenario.ts', 'redis-server', 95, context);
   expect(result.checks).toContainEqual(expect.objectContaining({ checker: 'acknowledged-writes', verdict: 'violated' }));
   expect(logs('redis-1')).toMatch(/Cluster state changed: fail.*Reconfiguring myself as a replica/s);
   expect(logs('redis-4', 'redis-5', 'redis-6')).toContain('Failover election won');

@@ -3,11 +3,12 @@
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
 import { uncomment } from '../../src/cli/testing/uncomment.ts';
 import { composeProgram } from '../../src/harness/systems/compose/compose-program.ts';
+import { ALLOW_OUTAGES } from '../e2e/testing/outages.ts';
 
 const EXAMPLES = resolve(import.meta.dirname, '../../examples');
 const PACKAGES = join(EXAMPLES, 'node_modules');
@@ -40,13 +41,18 @@ async function windtunnel(...args: string[]) {
   return { code: (await running.ended).code, output: running.out() + running.err() };
 }
 
+/** Runs a scenario without its own thresholds, which a slow machine may miss. */
 async function resultOf(scenario: string) {
-  const { code, output } = await windtunnel('run', scenario, '--results', 'results');
-  // A busy machine may make the run invalid (96) or slow (99). The proofs say whether that was a fault's doing.
-  expect([0, 96, 99], output).toContain(code);
+  const [wrapper, source] = [join(dirname(scenario), 'lenient.scenario.ts'), `./${basename(scenario)}`];
+  writeFileSync(
+    wrapper,
+    `import scenario from '${source}';
+    export * from '${source}';
+    export default { ...scenario, thresholds: ${JSON.stringify(ALLOW_OUTAGES)} };`,
+  );
+  const { code, output } = await windtunnel('run', wrapper, '--results', 'results');
+  expect(code, output).toBe(0);
   const [result] = (await folder.resultOf(join(folder.path, 'results'))).scenarios;
-  const failed = result?.thresholds.filter(({ passed, metric }) => !passed && !metric.startsWith('response_time'));
-  if (code === 99) expect(failed, output).toEqual([]);
   return { result, output, proven: result?.faults.filter(({ proof }) => proof.proven).map(({ kind }) => kind) };
 }
 
@@ -55,31 +61,45 @@ test.skipIf(missing !== undefined)(
   async () => {
     const { result, output, proven } = await resultOf(join(copyOfExample(), 'orders.scenario.ts'));
     expect(proven?.toSorted(), output).toEqual(['count-orders', 'crash', 'latency', 'partition', 'time-transactions']);
-    expect(output).toMatch(/it got 0 from it, and [1-9]\d* from the others/);
+    const counted = result?.faults.find(({ kind }) => kind === 'count-orders');
+    expect(counted?.proof.observations.join()).toMatch(/it got 0 from it, and [1-9]\d* from the others/);
     expect(result?.verdicts.correct, output).toBe('valid');
   },
   TIMEOUT_MS,
 );
 
+const EXTRA =
+  "services: { api: { deploy: { replicas: 1 } }, mailer: { image: 'node:26-bookworm-slim', profiles: [mail], init: true, command: sleep 600 } }";
+const INIT = ['init', 'load/shop.scenario.ts', '--compose', 'shop/compose.yaml', '--compose', "shop/it's $more.yaml"];
+
+function initFromTwoFiles() {
+  writeFileSync(join(copyOfExample(), "it's $more.yaml"), EXTRA);
+  mkdirSync(join(folder.path, 'load'));
+  return windtunnel(...INIT, '--compose-profile', 'mail');
+}
+
 test.skipIf(missing !== undefined)(
-  'init --compose writes a scenario that runs with its commented faults, from several files with a profile, and overwrites nothing',
+  'init --compose writes a scenario from several files with a profile, and overwrites nothing',
   async () => {
-    const extra =
-      "services: { api: { deploy: { replicas: 1 } }, mailer: { image: 'node:26-bookworm-slim', profiles: [mail], init: true, command: sleep 600 } }";
-    writeFileSync(join(copyOfExample(), "it's $more.yaml"), extra);
-    mkdirSync(join(folder.path, 'load'));
-    const args = ['init', 'load/shop.scenario.ts', '--compose', 'shop/compose.yaml', '--compose', "shop/it's $more.yaml"];
-    const written = await windtunnel(...args, '--compose-profile', 'mail');
+    const written = await initFromTwoFiles();
     expect(written).toEqual({ code: 0, output: expect.stringMatching(/for api, db, mailer\n.*asks api for \/healthz/) });
     const source = readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8');
-    expect(await windtunnel(...args)).toEqual({ code: 1, output: expect.stringContaining('nothing is overwritten') });
+    expect(await windtunnel(...INIT)).toEqual({ code: 1, output: expect.stringContaining('nothing is overwritten') });
     expect(readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8')).toBe(source);
-    writeFileSync(join(folder.path, 'shop/compose.override.yaml'), extra);
+    writeFileSync(join(folder.path, 'shop/compose.override.yaml'), EXTRA);
     const alone = await windtunnel('init', 'alone.scenario.ts', '--compose', 'shop/compose.yaml');
     expect(alone.output).toContain('shop/compose.override.yaml is left out');
-    expect(uncomment(join(folder.path, 'load/shop.scenario.ts'))).toBe(3);
-    const { proven, output } = await resultOf('load/shop.scenario.ts');
-    expect(proven?.toSorted(), output).toEqual(['crash', 'latency', 'partition']);
   },
   TIMEOUT_MS,
+);
+
+test.skipIf(missing !== undefined)(
+  'the scenario of init --compose runs with its commented faults',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
+  async () => {
+    expect(await initFromTwoFiles()).toMatchObject({ code: 0 });
+    expect(uncomment(join(folder.path, 'load/shop.scenario.ts'))).toBe(3);
+    const { proven, output } = await resultOf(join(folder.path, 'load/shop.scenario.ts'));
+    expect(proven?.toSorted(), output).toEqual(['crash', 'latency', 'partition']);
+  },
 );

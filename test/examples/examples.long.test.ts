@@ -18,6 +18,7 @@ interface Example {
   readonly environment?: Record<string, string>;
   /** Model of the check that must fail. Undefined if all must pass. */
   readonly violated?: string;
+  readonly tags?: 'nightly';
 }
 
 const CASES: readonly Example[] = [
@@ -32,12 +33,14 @@ const CASES: readonly Example[] = [
     scenario: 'postgres/durability',
     server: 'postgres',
     environment: { SYNCHRONOUS_COMMIT: 'on' },
+    tags: 'nightly',
   },
   {
     title: 'a promoted replica of Redis lacks acknowledged writes',
     scenario: 'redis/failover',
     server: 'redis-server',
     violated: 'acknowledged-writes',
+    tags: 'nightly',
   },
   {
     title: 'an API that reads, adds and writes loses updates',
@@ -50,8 +53,9 @@ const CASES: readonly Example[] = [
     scenario: 'fastify/lost-update',
     server: 'postgres',
     environment: { UPDATE: 'atomic' },
+    tags: 'nightly',
   },
-  { title: 'etcd is linearizable', scenario: 'etcd/linearizable', server: 'etcd' },
+  { title: 'etcd is linearizable', scenario: 'etcd/linearizable', server: 'etcd', tags: 'nightly' },
 ];
 
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-examples-'));
@@ -71,27 +75,24 @@ test('each has a test, and is short', () => {
   }
 });
 
-for (const { scenario, server } of CASES) {
-  const missing = missingFor(server);
-  if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: the example ${scenario} was NOT run: ${missing}\n\n`);
-}
-
-test.for(CASES)('$title', async ({ scenario, server, environment = {}, violated }, { skip }) => {
-  skip(missingFor(server) !== undefined);
-  const folder = mkdtempSync(join(results, 'run-'));
-  const command = start(['run', join(EXAMPLES, `${scenario}.scenario.ts`), '--results', folder], { env: environment });
-  const { code } = await command.ended;
-  // Without a violation, a busy machine may make the run invalid (96). This does not matter here.
-  expect(violated === undefined ? [0, 96] : [95], command.out() + command.err()).toContain(code);
-  const { scenarios } = await readRun(join(folder, readdirSync(folder)[0] ?? 'nothing was written'));
-  const { verdicts, checks, faults } = scenarios[0] as ScenarioResult;
-  expect(verdicts.correct).toBe(violated === undefined ? 'valid' : 'violated');
-  if (violated !== undefined) expect(checks).toContainEqual(expect.objectContaining({ checker: violated, verdict: 'violated' }));
-  expect(
-    faults.filter(({ proof }) => !proof.proven),
-    command.out(),
-  ).toEqual([]);
-});
+for (const { title, scenario, server, environment = {}, violated, tags = [] } of CASES)
+  test(title, { tags }, async ({ skip }) => {
+    const missing = missingFor(server);
+    skip(missing !== undefined, missing);
+    const folder = mkdtempSync(join(results, 'run-'));
+    const command = start(['run', join(EXAMPLES, `${scenario}.scenario.ts`), '--results', folder], { env: environment });
+    const { code } = await command.ended;
+    expect(code, command.out() + command.err()).toBe(violated === undefined ? 0 : 95);
+    const { scenarios } = await readRun(join(folder, readdirSync(folder)[0] ?? 'nothing was written'));
+    const { verdicts, checks, faults } = scenarios[0] as ScenarioResult;
+    expect(verdicts.correct).toBe(violated === undefined ? 'valid' : 'violated');
+    if (violated !== undefined)
+      expect(checks).toContainEqual(expect.objectContaining({ checker: violated, verdict: 'violated' }));
+    expect(
+      faults.filter(({ proof }) => !proof.proven),
+      command.out(),
+    ).toEqual([]);
+  });
 
 function missingFor(server: string): string | undefined {
   if (findProgram(server, widened(process.env['PATH']), EXAMPLES) === undefined) return `there is no ${server} on this machine`;

@@ -22,8 +22,7 @@ function missingFor(program: string): string | undefined {
 
 async function run(file: string, program: string, env: Record<string, string>, { skip, onTestFinished }: TestContext) {
   const missing = missingFor(program);
-  if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: ${file} was NOT run: ${missing}\n\n`);
-  skip(missing !== undefined);
+  skip(missing !== undefined, missing);
   const folder = mkdtempSync(join(results, 'run-'));
   const command = start(['run', join(EXAMPLES, file), '--results', folder, '--seed', '1', '--traces', 'off'], { env });
   onTestFinished(() => void command.child.kill());
@@ -31,39 +30,45 @@ async function run(file: string, program: string, env: Record<string, string>, {
   const output = command.out() + command.err();
   const written = join(folder, readdirSync(folder)[0] ?? output);
   const result = (await readRun(written)).scenarios[0] as ScenarioResult;
-  // Without a violation, a busy machine may make the run invalid (96). This does not matter here.
-  expect(result.verdicts.correct === 'violated' ? [95] : [0, 96], output).toContain(code);
+  expect(result.traces).toBeUndefined();
   const path = (name: string) => join(written, result.name, name);
   const check = (checker: string) => result.checks.find((each) => each.checker === checker) as CheckResult;
   const logged = (log: string, pattern: RegExp) => readFileSync(path(log), 'utf8').match(pattern) ?? [];
-  return { correct: result.verdicts.correct, output, path, check, logged };
+  return { outcome: [code, result.verdicts.correct], output, path, check, logged };
 }
 
-test.for([
-  { level: 'read committed', keeps: 'read-committed', breaks: 'snapshot-isolation', anomaly: 'G-single' },
-  { level: 'repeatable read', keeps: 'snapshot-isolation', breaks: 'serializable', anomaly: 'G2' },
-  { level: 'serializable', keeps: 'serializable' },
-] as const)('PostgreSQL at $level keeps $keeps, and no more than it promises', async (row, context) => {
-  const { correct, output, path, check, logged } = await run(
-    'postgres-isolation/isolation.scenario.ts',
-    'postgres',
-    { ISOLATION: row.level },
-    context,
-  );
-  expect(correct, output).toBe('valid');
-  expect(check('list-append').promised).toBe(row.keeps);
-  const { committed = 0, aborted = 0 } = check('acknowledged-writes').counts;
-  expect(committed + aborted).toBe(2_000);
-  expect(logged('postgres.log', /ERROR: +(could not serialize|deadlock detected)/g)).toHaveLength(aborted);
-  if (row.breaks === undefined) return;
-  expect(check('list-append').strongest).toBe(row.keeps);
-  const stricter = await checkFile(path('history-transactions.jsonl'), { consistency: row.breaks });
-  expect(stricter.results[0]).toMatchObject({ verdict: 'violated', reason: expect.stringContaining(row.anomaly) });
-});
+const LEVELS = [
+  { level: 'read committed', keeps: 'read-committed', breaks: 'snapshot-isolation', anomaly: 'G-single', tags: ['nightly'] },
+  { level: 'repeatable read', keeps: 'snapshot-isolation', breaks: 'serializable', anomaly: 'G2', tags: [] },
+  { level: 'serializable', keeps: 'serializable', breaks: undefined, tags: ['nightly'] },
+] as const;
 
-test('a lock in Redis has two holders when one stalls, and that one still writes', async (context) => {
-  const { correct, output, check } = await run('redis-lock/lease.scenario.ts', 'redis-server', {}, context);
-  expect(correct, output).toBe('violated');
+for (const row of LEVELS)
+  test(
+    `PostgreSQL at ${row.level} keeps ${row.keeps}, and no more than it promises`,
+    { tags: [...row.tags] },
+    async (context) => {
+      const { outcome, output, path, check, logged } = await run(
+        'postgres-isolation/isolation.scenario.ts',
+        'postgres',
+        { ISOLATION: row.level },
+        context,
+      );
+      expect(outcome, output).toEqual([0, 'valid']);
+      expect(check('list-append').promised).toBe(row.keeps);
+      const { committed = 0, aborted = 0 } = check('acknowledged-writes').counts;
+      expect(committed + aborted).toBe(2_000);
+      expect(logged('postgres.log', /ERROR: +(could not serialize|deadlock detected)/g)).toHaveLength(aborted);
+      if (row.breaks === undefined) return;
+      expect(check('list-append').strongest).toBe(row.keeps);
+      const stricter = await checkFile(path('history-transactions.jsonl'), { consistency: row.breaks });
+      expect(stricter.results[0]).toMatchObject({ verdict: 'violated', reason: expect.stringContaining(row.anomaly) });
+    },
+  );
+
+test('a lock in Redis has two holders when one stalls, and that one still writes', { tags: 'nightly' }, async (context) => {
+  const { outcome, output, check } = await run('redis-lock/lease.scenario.ts', 'redis-server', {}, context);
+  expect(outcome, output).toEqual([95, 'violated']);
   expect(check('lock')).toMatchObject({
     reason: expect.stringMatching(/^two holders at once: .*; a stale write/),
     strongest: 'leased',
@@ -71,13 +76,13 @@ test('a lock in Redis has two holders when one stalls, and that one still writes
 });
 
 test('with fencing it has two holders too, but no stale write', async (context) => {
-  const { correct, output, check, logged } = await run(
+  const { outcome, output, check, logged } = await run(
     'redis-lock/lease.scenario.ts',
     'redis-server',
     { FENCING: 'on' },
     context,
   );
-  expect(correct, output).toBe('valid');
+  expect(outcome, output).toEqual([0, 'valid']);
   const { counts, strongest } = check('lock');
   expect([strongest, counts['stale']]).toEqual(['fenced', 0]);
   expect(counts['overlaps']).toBeGreaterThan(0);
@@ -86,8 +91,8 @@ test('with fencing it has two holders too, but no stale write', async (context) 
 });
 
 test('JetStream keeps its log and its queue across a crash, and delivers some jobs again', async (context) => {
-  const { correct, output, path, check, logged } = await run('nats-delivery/crash.scenario.ts', 'nats-server', {}, context);
-  expect(correct, output).toBe('valid');
+  const { outcome, output, path, check, logged } = await run('nats-delivery/crash.scenario.ts', 'nats-server', {}, context);
+  expect(outcome, output).toEqual([0, 'valid']);
   expect(check('log')).toMatchObject({ strongest: 'exactly-once', counts: { lost: 0, unread: 0 } });
   expect(check('queue')).toMatchObject({ strongest: 'at-least-once', counts: { missing: 0 } });
   expect(check('queue').counts['duplicated']).toBeGreaterThan(0);

@@ -1,4 +1,5 @@
-// Runs `windtunnel resilience` on examples/fragile-shop, with real PostgreSQL and Redis. CI runs a few rows, and the night all.
+// Runs `windtunnel resilience` on examples/fragile-shop, with real PostgreSQL and Redis. Most weaknesses are
+// found by times, which need a calm machine, so their tests run at night.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -8,8 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start } from '../../src/cli/testing/windtunnel.ts';
 import { type Resilience, resilienceSchema } from '../../src/harness/result/documents/resilience.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
-import { isNightly } from '../../src/runtime/testing/nightly.ts';
-import { atNight, needing } from '../../src/runtime/testing/loud-skips.ts';
+import { needing } from '../../src/runtime/testing/loud-skips.ts';
 
 const EXAMPLES = resolve(import.meta.dirname, '../../examples');
 const SHOP = join(EXAMPLES, 'fragile-shop', 'shop.scenario.ts');
@@ -40,61 +40,53 @@ function kindsIn({ rows }: Resilience): string[] {
   return [...new Set(rows.flatMap(({ weaknesses }) => weaknesses.map(({ kind }) => kind)))];
 }
 
-/** Whether nothing was found only because the machine was overloaded. */
-function isOverloaded({ rows, exitCode }: Resilience): boolean {
-  return (
-    exitCode === 96 &&
-    rows.some(({ problem = '' }) => /too busy|late|was blocked|to begin|failed before the fault|no other confirmed/.test(problem))
-  );
+/** Expects that the rows show this weakness alone. Returns the arguments of the command that repeats it. */
+async function expectNamed(weakness: string, rows: string): Promise<string[]> {
+  const { code, result, output, folder } = await resilience(weakness, ['--only', rows]);
+  expect([code, kindsIn(result)], output).toEqual([99, [weakness]]);
+  const { file, command } = result.rows[0]?.weaknesses[0]?.repeat ?? { file: '', command: '' };
+  expect(readFileSync(join(folder, file), 'utf8')).toContain(command);
+  return [...command.split(' ').slice(3), '--results', folder];
 }
 
 const PLANTED = [
   { weakness: 'dies', rows: 'db:restart' },
-  ...(isNightly
-    ? [
-        { weakness: 'hangs', rows: 'db:silent' },
-        { weakness: 'no-recovery', rows: 'db:restart' },
-        { weakness: 'spreads', rows: 'db:silent' },
-        { weakness: 'amplifies', rows: 'db:restart' },
-        { weakness: 'leaks', rows: 'cache:silent' },
-        { weakness: 'multiplies-delay', rows: 'db:slow' },
-        { weakness: 'drops-requests', rows: 'api-1:deploy' },
-        { weakness: 'needs-optional', rows: 'cache:restart' },
-      ]
-    : []),
+  { weakness: 'hangs', rows: 'db:silent' },
+  { weakness: 'no-recovery', rows: 'db:restart' },
+  { weakness: 'spreads', rows: 'db:silent' },
+  { weakness: 'amplifies', rows: 'db:restart' },
+  { weakness: 'leaks', rows: 'cache:silent' },
+  { weakness: 'multiplies-delay', rows: 'db:slow' },
+  { weakness: 'drops-requests', rows: 'api-1:deploy' },
+  { weakness: 'needs-optional', rows: 'cache:restart' },
 ];
 
 describe.skipIf(!isReady)('fragile-shop', { timeout: TIMEOUT_MS }, () => {
-  test.for(PLANTED)('$weakness is named, and its scenario repeats it', async ({ weakness, rows }, { skip }) => {
-    const { code, result, output, folder } = await resilience(weakness, ['--only', rows]);
-    skip(isOverloaded(result), output);
-    expect([code, kindsIn(result)], output).toEqual([99, [weakness]]);
-    const { file, command } = result.rows[0]?.weaknesses[0]?.repeat ?? { file: '', command: '' };
-    expect(readFileSync(join(folder, file), 'utf8')).toContain(command);
-    if (!isNightly) return;
-    const repeat = start([...command.split(' ').slice(3), '--results', folder], { env: { WEAKNESS: weakness } });
-    expect([99, 96], repeat.out() + repeat.err()).toContain((await repeat.ended).code);
+  test('a replica that dies is named, also on a busy machine', async () => {
+    await expectNamed('dies', 'db:restart');
   });
 
-  test('the sound shop has no weakness', async ({ skip }) => {
-    const { code, result, output } = await resilience('none', isNightly ? [] : ['--only', 'db:slow,api-1:deploy']);
+  test.for(PLANTED)('$weakness is named, and its scenario repeats it', { tags: 'nightly' }, async ({ weakness, rows }) => {
+    const repeat = start(await expectNamed(weakness, rows), { env: { WEAKNESS: weakness } });
+    expect((await repeat.ended).code, repeat.out() + repeat.err()).toBe(99);
+  });
+
+  test('the sound shop has no weakness', { tags: 'nightly' }, async () => {
+    const { code, result, output } = await resilience('none', []);
     expect(kindsIn(result), output).toEqual([]);
-    skip(isOverloaded(result), output);
-    expect([code, result.rows.length, result.operations], output).toEqual([0, isNightly ? 10 : 2, ['GET /orders', 'GET /price']]);
+    expect([code, result.rows.length, result.operations], output).toEqual([0, 10, ['GET /orders', 'GET /price']]);
     expect(result.rows[0]?.cells[0], output).toMatchObject({ operation: 'GET /orders', state: 'slower' });
   });
 });
 
 const succeeds = (program: string, ...args: string[]) => spawnSync(program, args).status === 0;
-const canRunGo =
-  atNight('the shop in Go') &&
-  needing(
-    'Go and the image postgres:15',
-    succeeds('go', 'version') && succeeds('docker', 'image', 'inspect', 'postgres:15'),
-    'the shop in Go',
-  );
+const canRunGo = needing(
+  'Go and the image postgres:15',
+  succeeds('go', 'version') && succeeds('docker', 'image', 'inspect', 'postgres:15'),
+  'the shop in Go',
+);
 
-describe.skipIf(!canRunGo)('the shop in Go, from its compose file', { timeout: TIMEOUT_MS }, () => {
+describe.skipIf(!canRunGo)('the shop in Go, from its compose file', { tags: 'nightly', timeout: TIMEOUT_MS }, () => {
   const project = join(results, 'go');
   beforeAll(() => {
     cpSync(join(EXAMPLES, 'fragile-shop', 'go'), project, { recursive: true });
@@ -108,10 +100,9 @@ describe.skipIf(!canRunGo)('the shop in Go, from its compose file', { timeout: T
     ['multiplies-delay', 'db:slow'],
     ['amplifies', 'pricing:reset'],
     ['none', 'db:silent,pricing:restart,pricing:reset'],
-  ] as const)('with WEAKNESS=%s in the rows %s', async ([weakness, rows], { skip }) => {
+  ] as const)('with WEAKNESS=%s in the rows %s', async ([weakness, rows]) => {
     const args = ['--url', '/orders', '--url', '/price', '--only', rows];
     const { code, result, output } = await resilience(weakness, args, join(project, 'compose.yaml'));
-    skip(isOverloaded(result), output);
     expect([code, kindsIn(result)], output).toEqual(weakness === 'none' ? [0, []] : [99, [weakness]]);
   });
 });

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
@@ -43,19 +43,26 @@ async function startAgents(): Promise<string[]> {
 const run = (file: string, args: readonly string[] = [], env = {}) =>
   folder.start(['run', file, '--results', join(folder.path, 'results'), ...args], { env });
 
-/** A busy machine may make a run invalid (96). Its counts hold all the same. */
-async function resultOf(running: Running, codes = [0, 96]): Promise<ScenarioResult> {
-  expect(codes, `${(await running.ended).code}\n${running.out()}${running.err()}`).toContain((await running.ended).code);
+/** Copies the example without its threshold on a time, which a slow machine may miss. */
+function copyWithoutTimes(): string {
+  const copy = join(folder.path, 'shop.scenario.ts');
+  writeFileSync(copy, readFileSync(SCENARIO, 'utf8').replace(/^ *'request_time.*\n/m, ''));
+  copyFileSync(join(EXAMPLE, 'customers.csv'), join(folder.path, 'customers.csv'));
+  return copy;
+}
+
+async function resultOf(running: Running, exitCode: number): Promise<ScenarioResult> {
+  expect((await running.ended).code, running.out() + running.err()).toBe(exitCode);
   return (await folder.resultOf(join(folder.path, 'results'))).scenarios[0] as ScenarioResult;
 }
 
 const countOf = ({ steps = [] }: ScenarioResult, name: string) =>
   steps.reduce((sum, { operation, outcome, count }) => sum + (operation === name && outcome === 'ok' ? count : 0), 0);
 
-test.skipIf(!isInstalled).for(['generators', 'agents'])("with two %s, the shop's counts equal ours", async (where) => {
+/** Runs the example in two generators or agents, as `args` say. */
+async function expectEqualCounts(args: readonly string[]): Promise<ScenarioResult> {
   const shop = await startShop();
-  const args = where === 'agents' ? [...(await startAgents()), '--generators', '1'] : ['--generators', '2'];
-  const result = await resultOf(run(SCENARIO, args, { SHOP: shop.address }));
+  const result = await resultOf(run(copyWithoutTimes(), args, { SHOP: shop.address }), EXIT.passed);
   const counts = await shop.counts();
   expect(result.instrument.generators?.map(({ started }) => started)).toEqual([30, 25]);
   expect(counts).toEqual({
@@ -73,7 +80,16 @@ test.skipIf(!isInstalled).for(['generators', 'agents'])("with two %s, the shop's
     { kind: 'trend', name: 'price', count: 55, mean: expect.closeTo(counts.revenue / 55, 2) },
   ]);
   expect(JSON.stringify(result)).not.toContain('tea for');
-  if (where === 'agents') return expect(result.instrument.agents).toHaveLength(2);
+  return result;
+}
+
+test.skipIf(!isInstalled)("with two agents, the shop's counts equal ours", { tags: 'nightly' }, async () => {
+  const result = await expectEqualCounts([...(await startAgents()), '--generators', '1']);
+  expect(result.instrument.agents).toHaveLength(2);
+});
+
+test.skipIf(!isInstalled)("with two generators, the shop's counts equal ours", async () => {
+  await expectEqualCounts(['--generators', '2']);
   const [traces = ''] = globSync(join(folder.path, 'results/*/*/traces.jsonl'));
   expect(readFileSync(traces, 'utf8')).toMatch(/"name":"buy"/);
 });
@@ -124,7 +140,7 @@ test.skipIf(!isInstalled)('a mix uses each row once in two generators, and the l
       await http.post('/login', { form: data.account });
       check('no sale', setup.coupon === undefined);
     } } } }`;
-  const result = await resultOf(run(scenarioOn(shop.address, load), ['--generators', '2']), [96, 99]);
+  const result = await resultOf(run(scenarioOn(shop.address, load), ['--generators', '2']), EXIT.thresholds);
   expect((await shop.counts()).logins).toEqual(Object.fromEntries(ids.map((id) => [id, 1])));
   expect(result.totals).toMatchObject({ ok: 31, fail: 0, info: 0 });
   expect(new Set(result.statistics.map(({ operation }) => operation))).toEqual(new Set(['plain', 'flow']));
@@ -137,18 +153,18 @@ test.skipIf(!isInstalled)('teardown runs after Ctrl-C', async () => {
   const shop = await startShop();
   const login = "await http.post('/login', { form: { customer: 'a', password: 'tea for a' } }); await pause('200ms');";
   const running = run(scenarioOn(shop.address, `workload: { kind: 'function', async run({ http, pause }) { ${login} } }`));
-  await running.printed(/: setup/);
   await vi.waitFor(async () => expect((await shop.counts()).logins['a']).toBeGreaterThan(3), { timeout: 60_000, interval: 100 });
   running.child.kill('SIGINT');
-  const result = await resultOf(running, [EXIT.interrupted]);
+  const result = await resultOf(running, EXIT.interrupted);
   expect(await shop.counts()).toMatchObject({ opened: 1, closed: 1, logins: { a: countOf(result, 'POST /login') } });
 });
 
-test.skipIf(!isInstalled)('teardown runs after a flow has ended its generator', async () => {
+test.skipIf(!isInstalled)('teardown runs after a flow has ended its generator', { tags: 'nightly' }, async () => {
   const shop = await startShop();
-  const result = await resultOf(run(scenarioOn(shop.address, "workload: { kind: 'function', run: () => process.exit(3) }")), [
+  const result = await resultOf(
+    run(scenarioOn(shop.address, "workload: { kind: 'function', run: () => process.exit(3) }")),
     EXIT.invalid,
-  ]);
+  );
   expect(result.statusReason).toContain('ended by itself, with code 3');
   expect(await shop.counts()).toMatchObject({ opened: 1, closed: 1 });
 });
@@ -156,7 +172,7 @@ test.skipIf(!isInstalled)('teardown runs after a flow has ended its generator', 
 test.skipIf(!isInstalled)('no load begins after a setup that failed', async () => {
   const shop = await startShop();
   const load = "workload: { kind: 'function', run: ({ http }) => http.post('/sale') }";
-  const result = await resultOf(run(scenarioOn(shop.address, load, HOOKS.replace('/sale', '/orders'))), [1]);
+  const result = await resultOf(run(scenarioOn(shop.address, load, HOOKS.replace('/sale', '/orders'))), EXIT.error);
   expect(result.statusReason).toMatch(/^setup failed: POST \/orders: .*log in first/);
   expect(await shop.counts()).toMatchObject({ opened: 0, closed: 0 });
 });

@@ -41,6 +41,11 @@ const CASES: Readonly<Record<'express' | 'flask', readonly Case[]>> = {
   ],
 };
 
+/** The causes that every run of the tests plants. The others are planted at night. */
+const DAILY = new Set(['express healthy', 'express pool', 'express cpu', 'express exception', 'flask n-plus-one']);
+/** These causes make requests fail, so their runs miss the default threshold. */
+const FAILING = new Set(['pool-timeouts', 'exception']);
+
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-slow-shop-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
@@ -59,22 +64,22 @@ for (const [shop, cases] of Object.entries(CASES)) {
   if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: the slow shop in ${shop} was NOT run: ${missing}\n\n`);
 
   describe.skipIf(missing !== undefined)(`the shop in ${shop}`, () => {
-    test.for(cases)('%s', { timeout: 240_000 }, async ([cause, kind, sentence]) => {
-      const folder = mkdtempSync(join(results, 'run-'));
-      const flags = ['--results', folder, ...(cause === 'cpu' ? ['--cpu-profile'] : [])];
-      const command = start(['run', join(SHOP, `${shop}.scenario.ts`), ...flags], { env: { CAUSE: cause } });
-      const { code } = await command.ended;
-      // A busy machine may make a run invalid (96), and planted failures miss a threshold (99).
-      expect([0, 96, 99], command.out() + command.err()).toContain(code);
-      const { scenarios } = await readRun(join(folder, readdirSync(folder)[0] ?? 'nothing was written'));
-      const { diagnosis, traces } = scenarios[0] as ScenarioResult;
-      const findings = diagnosis?.findings ?? [];
-      const shown = JSON.stringify(diagnosis, undefined, 2);
-      expect(traces?.spansReceived).toBeGreaterThan(50);
-      expect(new Set(findings.map((each) => each.kind)), shown).toEqual(new Set(kind === undefined ? [] : [kind]));
-      if (sentence === undefined) return;
-      expect(findings[0]?.sentence, shown).toMatch(sentence);
-      expect(command.out().replaceAll(/\s+/g, ' ')).toContain(findings[0]?.sentence.slice(0, 40));
-    });
+    for (const [cause, kind, sentence] of cases)
+      test(cause, { timeout: 240_000, tags: DAILY.has(`${shop} ${cause}`) ? [] : ['nightly'] }, async () => {
+        const folder = mkdtempSync(join(results, 'run-'));
+        const flags = ['--results', folder, ...(cause === 'cpu' ? ['--cpu-profile'] : [])];
+        const command = start(['run', join(SHOP, `${shop}.scenario.ts`), ...flags], { env: { CAUSE: cause } });
+        const { code } = await command.ended;
+        expect(code, command.out() + command.err()).toBe(FAILING.has(cause) ? 99 : 0);
+        const { scenarios } = await readRun(join(folder, readdirSync(folder)[0] ?? 'nothing was written'));
+        const { diagnosis, traces } = scenarios[0] as ScenarioResult;
+        const findings = diagnosis?.findings ?? [];
+        const shown = JSON.stringify(diagnosis, undefined, 2);
+        expect(traces?.spansReceived).toBeGreaterThan(50);
+        expect(new Set(findings.map((each) => each.kind)), shown).toEqual(new Set(kind === undefined ? [] : [kind]));
+        if (sentence === undefined) return;
+        expect(findings[0]?.sentence, shown).toMatch(sentence);
+        expect(command.out().replaceAll(/\s+/g, ' ')).toContain(findings[0]?.sentence.slice(0, 40));
+      });
   });
 }

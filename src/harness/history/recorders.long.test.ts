@@ -59,7 +59,7 @@ for (const { language, command, file, program, arguments: args } of LANGUAGES) {
   const isThere = spawnSync(command, [command === 'go' ? 'version' : '-version']).error === undefined;
   if (!isThere)
     process.stderr.write(`\n!!! SKIPPED: the recorder in ${language} was NOT tried: there is no ${command} on PATH\n\n`);
-  test.skipIf(!isThere)(`in ${language}`, { timeout: 120_000 }, async () => {
+  test.skipIf(!isThere)(`in ${language}`, { timeout: 120_000, tags: language === 'python' ? [] : ['nightly'] }, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'windtunnel-recorder-'));
     try {
       writeFileSync(join(folder, file), program);

@@ -1,6 +1,7 @@
 // .ci/run installs what the containers and etcd need.
 
 import { type ContainerRuntimeClient } from 'testcontainers';
+import { describe } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
 import { EtcdEndpoint } from './etcd/api/etcd-api.ts';
@@ -73,9 +74,10 @@ function etcdHere(): string | undefined {
 
 const etcd = etcdHere();
 if (etcd === undefined) process.stderr.write('\n!!! SKIPPED: the launcher of etcd was NOT tested: there is no etcd on PATH\n\n');
-else
+
+describe.skipIf(etcd === undefined)('with etcd', () => {
   launcherContract('etcd', {
-    launch: (options) => launchEtcd({ ...options, binary: etcd }),
+    launch: (options) => launchEtcd({ ...options, binary: known(etcd, 'the tests have etcd') }),
     async write(cluster, key) {
       const { directEndpoint } = nodeOf(cluster, known(cluster.roles.leader(), 'somebody leads'));
       await withEtcd(directEndpoint, (endpoint) => endpoint.put({ key: Buffer.from(key), value: Buffer.from('') }, ETCD_CALL));
@@ -91,6 +93,7 @@ else
     cannotWipe: true,
     remains: (systemId) => Promise.resolve(processesNaming(systemId).map(String)),
   });
+});
 
 async function engineHere(): Promise<ContainerRuntimeClient | undefined> {
   return dockerEngine().catch(() => undefined);
@@ -99,12 +102,13 @@ async function engineHere(): Promise<ContainerRuntimeClient | undefined> {
 const engine = await engineHere();
 if (engine === undefined)
   process.stderr.write('\n!!! SKIPPED: the launcher of containers was NOT tested: no Docker engine responds\n\n');
-else {
-  const { dockerode } = engine.container;
+
+describe.skipIf(engine === undefined)('with a Docker engine', { tags: 'nightly' }, () => {
   launcherContract('containers', {
     ...ours,
     launch: (options) => launchContainers({ ...options, limits: {}, netAdmin: false }),
     async remains(systemId) {
+      const { dockerode } = known(engine, 'the tests have an engine').container;
       const filters = { label: [`windtunnel.cluster=${systemId}`] };
       const [containers, networks, { Volumes: volumes }] = await Promise.all([
         dockerode.listContainers({ all: true, filters }),
@@ -118,4 +122,4 @@ else {
       ];
     },
   });
-}
+});

@@ -49,6 +49,7 @@ export default defineScenario({
       rate: 5,
       duration: '20s',
       preAllocatedVUs: 5,
+      maxVUs: 100,
       workload: { kind: 'function', run: async () => {} },
     },
   },

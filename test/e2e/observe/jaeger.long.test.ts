@@ -7,16 +7,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { jaegerPath } from '../../../src/harness/observe/traces/testing/jaeger-path.ts';
-import { isNightly } from '../../../src/runtime/testing/nightly.ts';
 import { type Jaeger, jaegerMissing, startJaeger, takesOtlp } from './testing/jaeger.ts';
 import { INVOICES, runningService, TRACED_SERVICE } from './testing/running-service.ts';
 import { light, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { ALLOW_OUTAGES } from '../testing/outages.ts';
 
 const TIMEOUT_MS = 120_000;
 const skipped = jaegerMissing();
 if (skipped !== undefined) process.stderr.write(`\n!!! SKIPPED: traces were NOT read from a Jaeger: ${skipped}\n\n`);
-else if (!takesOtlp())
-  process.stderr.write('\n!!! SKIPPED: traces were NOT sent to Jaeger by OTLP: that needs jaeger (version 2) on PATH\n\n');
 
 describe.skipIf(skipped !== undefined)('a Jaeger', () => {
   const folder = scenarioFolder('jaeger');
@@ -34,7 +32,7 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
   async function run(args: readonly string[], service: string) {
     const results = join(folder.path, 'results');
     const running = folder.start([...args, '--results', results], { env: { OTEL_SERVICE_NAME: service } });
-    await running.ended;
+    expect((await running.ended).code, running.out() + running.err()).toBe(0);
     const [result] = (await folder.resultOf(results)).scenarios;
     return { printed: running.out() + running.err(), traces: result?.traces };
   }
@@ -65,7 +63,9 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
     async () => {
       const system = { kind: 'processes', services: { api: { command: [process.execPath, TRACED_SERVICE] } } };
       const loads = { calls: light('2s', { kind: 'http', url: '/invoices' }, 100) };
-      const path = folder.writeOwn(`system: ${JSON.stringify(system)}, warmupLimit: '0s', loads: ${JSON.stringify(loads)}`);
+      const path = folder.writeOwn(
+        `system: ${JSON.stringify(system)}, warmupLimit: '0s', operationTimeout: '30s', loads: ${JSON.stringify(loads)}`,
+      );
       const flags = [
         '--traces',
         `jaeger=http://${jaeger.thrift}`,
@@ -113,13 +113,13 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
     ['udp', () => `jaeger=udp://${jaeger.udp}`],
   ];
   // Their outcome depends on how many requests the cluster serves, and which of them the pause meets.
-  if (!isNightly)
-    process.stderr.write("\n!!! SKIPPED: the reference cluster's traces were NOT read in Jaeger: that needs NIGHTLY=1\n\n");
-  test.each(ways.filter(([way]) => isNightly && (way !== 'otlp' || takesOtlp())))(
+  test.for(ways)(
     'has the traces of a run, over %s',
-    async (way, destination) => {
+    { tags: 'nightly', timeout: TIMEOUT_MS },
+    async ([way, destination], { skip }) => {
+      skip(way === 'otlp' && !takesOtlp(), 'OTLP needs jaeger (version 2) on the PATH');
       const load = (workload: string) => `{ executor: 'constant-vus', vus: 2, duration: '4s', workload: ${workload} }`;
-      const path = folder.writeOwn(`warmup: '1s', warmupLimit: '1s', recovery: '1s',
+      const path = folder.writeOwn(`warmup: '1s', warmupLimit: '1s', recovery: '1s', thresholds: ${JSON.stringify(ALLOW_OUTAGES)},
         loads: { registers: ${load(`{ kind: 'registers', keys: 5 }`)}, elements: ${load(`{ kind: 'set' }`)} },
         faults: [{ kind: 'pause', target: 'leader', at: '2s', duration: '500ms' }]`);
       const results = join(folder.path, 'results');
@@ -131,7 +131,7 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       );
       const { code } = await running.ended;
       const printed = running.out() + running.err();
-      expect([0, 96, 99], printed).toContain(code);
+      expect(code, printed).toBe(0);
       const [id = ''] = readdirSync(results);
       const traces = (await readRun(join(results, id))).scenarios[0]?.traces;
       expect(traces).toMatchObject({ spansLost: 0, incomplete: 0, page });
@@ -165,6 +165,5 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       const faults = found.flatMap(({ spans }) => spans.map(({ tags }) => tags['windtunnel.fault'] ?? 'none'));
       expect(new Set(faults)).toEqual(new Set(['none', 'pause leader']));
     },
-    TIMEOUT_MS,
   );
 });

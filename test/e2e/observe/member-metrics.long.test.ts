@@ -30,15 +30,17 @@ test('a counter that is born after a crash is counted to the last request, and t
   const path = folder.writeOwn(`
     system: { kind: 'processes', services: { api: { command: [process.execPath, 'service.mjs'], metrics: '/metrics' } } },
     warmup: '0s', recovery: '500ms',
-    loads: { orders: { executor: 'constant-arrival-rate', rate: 20, duration: '10s', preAllocatedVUs: 100, workload: { kind: 'http', url: '/order' } } },
+    loads: { orders: { executor: 'constant-arrival-rate', rate: 20, duration: '10s', preAllocatedVUs: 20, maxVUs: 200, workload: { kind: 'http', url: '/order' } } },
     faults: [{ kind: 'crash', target: 'api', at: '1s', duration: '200ms' }],
     thresholds: {
       'metric{name:http_errors_total,code:500}': ['count==0', 'count<1000'],
       'metric{name:http_errors_total,code:503,phase:after}': ['count==0'],
+      operations_failed: ['rate<1'],
     }`);
   const results = join(folder.path, 'results');
   const run = folder.start(['run', path, '--results', results]);
-  await run.ended;
+  // The threshold that is left in doubt makes the run invalid.
+  expect((await run.ended).code, run.out() + run.err()).toBe(96);
   const observed = readFileSync(join(folder.path, 'errors.log'), 'utf8').length;
   const [broken, open, absent] = (await folder.resultOf(results)).scenarios[0]?.thresholds ?? [];
   expect(observed).toBeGreaterThan(0);

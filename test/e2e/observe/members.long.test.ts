@@ -8,29 +8,26 @@ import { expect, onTestFinished, test, type TestContext } from 'vitest';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
 import { findProgram } from '../../../src/harness/systems/members/find-program.ts';
 import { known } from '../../../src/runtime/assert.ts';
-import { needing } from '../../../src/runtime/testing/loud-skips.ts';
-import { isNightly } from '../../../src/runtime/testing/nightly.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 
 const folder = scenarioFolder('members');
 
 function needs(program: string, { skip }: TestContext): void {
-  if (process.platform === 'linux' && findProgram(program, process.env['PATH'] ?? '', '.') !== undefined) return;
-  process.stderr.write(`SKIPPED: this test needs Linux and ${program}\n`);
-  skip();
+  const isThere = process.platform === 'linux' && findProgram(program, process.env['PATH'] ?? '', '.') !== undefined;
+  skip(!isThere, `this test needs Linux and ${program}`);
 }
 
-async function recorded(...args: string[]) {
+async function recorded(exitCode: number, ...args: string[]) {
   const results = join(folder.path, 'results');
   const run = folder.start([...args, '--results', results]);
-  await run.ended;
+  expect((await run.ended).code, run.out() + run.err()).toBe(exitCode);
   const result = known((await folder.resultOf(results)).scenarios[0], run.out());
   const base = dirname(globSync(join(results, '*', 'run.json'))[0] ?? '');
   return { result, out: run.out(), base, read: (file: string) => readFileSync(join(base, file), 'utf8') };
 }
 
 const load = (duration: string, url = '/') =>
-  `warmup: '0s', loads: { calls: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 200, workload: { kind: 'http', url: '${url}' } } }`;
+  `warmup: '0s', operationTimeout: '30s', loads: { calls: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 20, maxVUs: 240, workload: { kind: 'http', url: '${url}' } } }`;
 
 const figuresOf = ({ memberResources }: ScenarioResult, name: string) =>
   known(
@@ -74,7 +71,7 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
     } },
     ${load('12s')}, recovery: '500ms', faults: [{ kind: 'crash', target: 'redis', at: '7s', duration: '4s' }],
     thresholds: { 'memory{member:redis}': ['max<1e6'], 'threads': ['max<1000'] }`);
-  const { result, out, read } = await recorded('run', path, '--cpu-profile', '--links', 'off');
+  const { result, out, read } = await recorded(99, 'run', path, '--cpu-profile', '--links', 'off');
 
   const { at, figures } = figuresOf(result, 'redis');
   const infos = readFileSync(join(folder.path, 'info.jsonl'), 'utf8')
@@ -126,8 +123,7 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
   expect(JSON.parse(read(result.profiles?.[0]?.files[0] ?? ''))).toHaveProperty('samples');
 }, 120_000);
 
-test("etcd uses what its metrics say, and its profile is what Go's own tool reads", async (context) => {
-  needs('etcd', context);
+function profileEtcd() {
   const path = folder.writeOwn(`
     system: { kind: 'processes', services: { etcd: {
       ports: ['peer'],
@@ -141,7 +137,12 @@ test("etcd uses what its metrics say, and its profile is what Go's own tool read
       'metric{name:process_resident_memory_bytes}': ['max>0'], memory: ['max>0'],
       'metric{name:process_open_fds}': ['min>0'], open_files: ['min>0'],
     }`);
-  const { result, base, out } = await recorded('run', path, '--cpu-profile', '--links', 'off');
+  return recorded(0, 'run', path, '--cpu-profile', '--links', 'off');
+}
+
+test('etcd uses what its metrics say, and its profile names its functions', async (context) => {
+  needs('etcd', context);
+  const { result, out } = await profileEtcd();
   const [ownMemory = 0, memory = 0, ownFiles = 0, files = 0] = result.thresholds.map(({ observed }) => observed);
   expect(memory / ownMemory, out).toBeCloseTo(1, 0);
   expect(files).toBeGreaterThanOrEqual(ownFiles - 5);
@@ -149,9 +150,13 @@ test("etcd uses what its metrics say, and its profile is what Go's own tool read
 
   const profile = known(result.profiles?.[0], JSON.stringify(result.notes));
   expect(profile.functions.map(({ name }) => name)).toContain('net/http.(*conn).serve');
-  // Newer versions of Go compile the tool at its first use, which takes a minute.
-  const hasGo = findProgram('go', process.env['PATH'] ?? '', '.') !== undefined;
-  if (!needing('NIGHTLY=1 and Go', isNightly && hasGo, 'reading a profile with go tool pprof')) return;
+}, 120_000);
+
+// Newer versions of Go compile the tool at its first use, which takes a minute.
+test("etcd's profile is what Go's own tool reads", { tags: 'nightly', timeout: 240_000 }, async (context) => {
+  for (const program of ['etcd', 'go']) needs(program, context);
+  const { result, base } = await profileEtcd();
+  const profile = known(result.profiles?.[0], JSON.stringify(result.notes));
   const top = execFileSync('go', ['tool', 'pprof', '-top', '-unit=ms', ...profile.files], {
     cwd: base,
     encoding: 'utf8',
@@ -162,7 +167,7 @@ test("etcd uses what its metrics say, and its profile is what Go's own tool read
   expect(top.split('\n').find((line) => line.replace(' (inline)', '').endsWith(` ${hottest?.name}`))).toMatch(
     new RegExp(`^ *${Math.round((hottest?.selfShare ?? 0) * profile.busyMs)}ms`),
   );
-}, 120_000);
+});
 
 test('http --metrics scrapes a service that already runs, on another port and with a password', async () => {
   const program = `
@@ -181,6 +186,7 @@ test('http --metrics scrapes a service that already runs, on another port and wi
   const url = `http://ann:correct%20horse@127.0.0.1:${metricsPort}/metrics`;
   const thresholds = ['--threshold', 'metric{name:wait_seconds_count}:count==60', '--threshold', 'memory:max>1e6'];
   const { result, out, read } = await recorded(
+    0,
     'http',
     `127.0.0.1:${port}`,
     '--duration',

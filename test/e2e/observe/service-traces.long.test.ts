@@ -13,10 +13,10 @@ import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 const TIMEOUT_MS = 120_000;
 const folder = scenarioFolder('service-traces');
 
-async function http(url: string, ...flags: string[]) {
+async function http(exitCode: number, url: string, ...flags: string[]) {
   const results = join(folder.path, 'results');
   const running = folder.start(['http', url, '--rate', '20', '--duration', '2s', '--results', results, ...flags]);
-  await running.ended;
+  expect((await running.ended).code, running.out() + running.err()).toBe(exitCode);
   return { printed: running.out() + running.err(), traces: (await folder.resultOf(results)).scenarios[0]?.traces };
 }
 
@@ -29,7 +29,7 @@ test(
       systemClock.schedule(30, () => response.setHeader('Server-Timing', ['db;dur=20;desc="of alice"', 'render;dur=5']).end());
     });
     onTestFinished(() => closeNow(server));
-    const { printed, traces } = await http(`http://127.0.0.1:${await listen(server)}/`);
+    const { printed, traces } = await http(0, `http://127.0.0.1:${await listen(server)}/`);
     expect([...told]).toEqual([undefined]);
     expect(
       traces?.criticalPaths
@@ -50,7 +50,7 @@ test(
       OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`,
       OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc',
     });
-    const { printed, traces } = await http(`${origin}/fail`, '--receive', String(port));
+    const { printed, traces } = await http(99, `${origin}/fail`, '--receive', String(port));
     expect(traces, printed).toMatchObject({ incomplete: 0 });
     expect(traces?.failedPaths?.at(-1)).toMatchObject({
       code: 'HTTP_500',
@@ -76,7 +76,7 @@ test(
       '--results',
       join(folder.path, 'results'),
     ]);
-    expect((await running.ended).code).not.toBe(0);
+    expect((await running.ended).code).toBe(1);
     expect((running.out() + running.err()).replaceAll(/\s+/g, ' ')).toContain(`--receive cannot listen at 127.0.0.1:${port}`);
   },
   TIMEOUT_MS,

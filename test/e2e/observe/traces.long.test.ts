@@ -5,6 +5,7 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { Fault } from '../../../src/harness/scenario/scenario.ts';
@@ -17,6 +18,7 @@ import { type SpanName, SPANS } from '../../../src/telemetry/catalogue.ts';
 import { openCollector } from '../../../src/telemetry/testing/collector.ts';
 import { ThriftReader, type ThriftStruct } from '../../../src/telemetry/testing/thrift.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { ALLOW_OUTAGES } from '../testing/outages.ts';
 
 const TIMEOUT_MS = 120_000;
 /**
@@ -52,7 +54,8 @@ async function run(options: {
   } = options;
   // The trace of a request that times out is kept, and has no response. A stall must not cause one.
   const path = folder.writeOwn(
-    `system: { kind: 'reference', nodes: ${nodes} }, warmup: '1s', warmupLimit: '1s', recovery: '1s', operationTimeout: '20s', loads: ${loads}, faults: ${JSON.stringify(faults)}`,
+    `system: { kind: 'reference', nodes: ${nodes} }, warmup: '1s', warmupLimit: '1s', recovery: '1s', operationTimeout: '20s', loads: ${loads}, faults: ${JSON.stringify(faults)},
+      thresholds: ${JSON.stringify(ALLOW_OUTAGES)}`,
   );
   const results = join(folder.path, 'results');
   const running = folder.start(['run', path, '--results', results, ...flags], { env });
@@ -109,7 +112,7 @@ test(
     const extraLoad = `scans: { executor: 'constant-vus', vus: 1, duration: '4s',
       workload: { kind: 'sql', statements: [{ sql: "select count(*) from json_each('[1, 2]')" }] } }`;
     const { code, id, result, traces, printed, kept } = await run({ env, extraLoad });
-    expect([0, 96, 99], printed).toContain(code);
+    expect(code, printed).toBe(0);
     expect(traces, printed).toMatchObject({ incomplete: 0, spansDropped: 0, spansLost: 0 });
     expect(result?.verdicts.explained).toBe('complete');
     const all = await kept();
@@ -154,7 +157,7 @@ test(
       for (const span of [...replications, ...below(quorum, 'raft.append')])
         expect(span.endMs).toBeLessThanOrEqual(quorum?.endMs ?? 0);
     }
-    expect(printed).toContain('where the time went');
+    expect(traces?.criticalPaths.at(-1)?.shares.length).toBeGreaterThan(0);
   },
   TIMEOUT_MS,
 );
@@ -170,7 +173,7 @@ test(
     const extraLoad = `slow: { executor: 'constant-vus', vus: 1, duration: '7s',
       workload: { kind: 'http', url: 'http://127.0.0.1:${await listen(server)}/' } }`;
     const { code, printed, traces, kept } = await run({ seconds: 5, faults, extraLoad });
-    expect([0, 96, 99], printed).toContain(code);
+    expect(code, printed).toBe(0);
     const roots = (await kept()).flatMap(({ root }) => root ?? []);
     const phases = new Map(traces?.list.map(({ traceId, phase }) => [traceId, phase]));
     for (const { traceId, attributes } of roots) expect(attributes['windtunnel.phase']).toBe(phases.get(traceId));
@@ -193,8 +196,8 @@ test(
     const env = { OTEL_TRACES_EXPORTER: 'jaeger', OTEL_EXPORTER_JAEGER_ENDPOINT: `${origin}/api/traces` };
     // The same number of requests on any machine, and far more than are kept.
     const loads = `{ elements: { executor: 'constant-arrival-rate', rate: 200, duration: '3s', preAllocatedVUs: 600, workload: { kind: 'set' } } }`;
-    const { code, result, traces, printed } = await run({ loads, env, flags: ['--sample', '0.2'] });
-    expect([0, 96, 99], printed).toContain(code);
+    const { code, result, traces, printed } = await run({ nodes: 1, loads, env, flags: ['--sample', '0.2'] });
+    expect(code, printed).toBe(0);
     expect(traces?.spansLost, printed).toBe(0);
     const batches = bodies.map((body) => new ThriftReader(body).struct());
     const spans = batches.flatMap((batch) =>
@@ -234,10 +237,14 @@ test(
   'HTTP requests are HTTP spans, those of a load and those of a client, and what the server is told belongs below them',
   async () => {
     const told = new Map<string, string>();
+    const items: string[] = [];
     const server = createServer((request, response) => {
       const [, traceId = '', spanId = ''] = String(request.headers['traceparent']).split('-');
       told.set(traceId, spanId);
-      response.writeHead(request.url === '/none' ? 503 : 200).end('{}');
+      void text(request).then((body) => {
+        if (request.method === 'POST') items.push(body);
+        response.writeHead(request.url === '/none' ? 503 : 200).end(request.url === '/all' ? `[${items.join()}]` : '{}');
+      });
     });
     onTestFinished(() => {
       server.closeAllConnections();
@@ -245,14 +252,14 @@ test(
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const load = (workload: string) => `{ executor: 'constant-vus', vus: 1, duration: '3s', workload: ${workload} }`;
+    const load = (workload: string) => `{ executor: 'shared-iterations', vus: 1, iterations: 50, workload: ${workload} }`;
     const { code, printed, kept } = await run({
       loads: `{
         page: ${load(`{ kind: 'http', url: '${origin}/page?id=7' }`)},
         none: ${load(`{ kind: 'http', url: '${origin}/none' }`)},
         client: ${load(`{ kind: 'set', client: ({ http }) => ({
           add: async (value) => void (await http.post('${origin}/items', { json: { value } })),
-          readAll: async () => [],
+          readAll: async () => (await http.get('${origin}/all')).json().map(({ value }) => value),
         }) }`)},
       }`,
       flags: [
@@ -264,7 +271,8 @@ test(
         `file=${join(folder.path, 'sent.jsonl')}`,
       ],
     });
-    expect([0, 95, 96, 99], printed).toContain(code);
+    // No request of the load `none` succeeds.
+    expect(code, printed).toBe(99);
     const all = await kept();
     for (const [load, method, url, status] of [
       ['page', 'GET', `${origin}/page?id=7`, 200],
@@ -297,15 +305,17 @@ test(
 );
 
 test(
-  'a call of a gRPC load is a span for itself, and the server that it called goes on below it',
+  'a gRPC call is a span with its server below it; spans that a collector stops taking leave the run valid, and less explained',
   async () => {
     const method = 'windtunnel.v1.QueryService/ExecuteQuery';
-    const { code, printed, kept } = await run({
+    const { origin } = await openCollector((before) => (before === 0 ? 200 : 500));
+    const { code, result, traces, printed, kept } = await run({
       nodes: 1,
+      flags: ['--traces', `jaeger=${origin}`, '--sample', '0.5'],
       loads: `{ calls: { executor: 'constant-vus', vus: 1, duration: '3s',
         workload: { kind: 'grpc', proto: '${PROTO}', method: '${method}', request: { query: 'select 1' } } } }`,
     });
-    expect([0, 96, 99], printed).toContain(code);
+    expect(code, printed).toBe(0);
     const all = await kept();
     expect(all.length).toBeGreaterThan(0);
     for (const trace of all) {
@@ -320,6 +330,10 @@ test(
       });
       expect(ofKind(trace.spans, 'rpc.server')).toMatchObject([{ name: method, kind: 'server', parentSpanId: call?.spanId }]);
     }
+    expect(traces?.spansLost).toBeGreaterThan(0);
+    expect(traces?.lostBecause).toMatch(/responded with HTTP 500; traces go to jaeger=/);
+    expect(result?.verdicts.explained).toBe('partial');
+    expect(printed).toMatch(/[\d,]+ spans were lost/);
   },
   TIMEOUT_MS,
 );
@@ -338,32 +352,9 @@ test(
   TIMEOUT_MS,
 );
 
-test(
-  'spans that a collector stops taking leave the run valid, and less explained',
-  async () => {
-    const { origin } = await openCollector((before) => (before === 0 ? 200 : 500));
-    const { code, result, traces, printed } = await run({
-      seconds: 3,
-      nodes: 1,
-      flags: ['--traces', `jaeger=${origin}`, '--sample', '0.5'],
-    });
-    expect([0, 96, 99], printed).toContain(code);
-    expect(traces?.spansLost).toBeGreaterThan(0);
-    expect(traces?.lostBecause).toMatch(/responded with HTTP 500; traces go to jaeger=/);
-    expect(result?.invalid.join()).not.toContain('span');
-    expect(result?.verdicts.explained).toBe('partial');
-    expect(printed).toMatch(/explained\?\s+\S+ partial\s+[\d,]+ spans were lost/);
-  },
-  TIMEOUT_MS,
-);
-
-test(
-  'with --traces off nothing is traced',
-  async () => {
-    const { code, result, traces, printed } = await run({ seconds: 2, nodes: 1, flags: ['--traces', 'off'] });
-    expect([0, 96, 99], printed).toContain(code);
-    expect(traces).toBeUndefined();
-    expect(result?.verdicts.explained).toBe('partial');
-  },
-  TIMEOUT_MS,
-);
+test('with --traces off nothing is traced', { tags: 'nightly', timeout: TIMEOUT_MS }, async () => {
+  const { code, result, traces, printed } = await run({ seconds: 2, nodes: 1, flags: ['--traces', 'off'] });
+  expect(code, printed).toBe(0);
+  expect(traces).toBeUndefined();
+  expect(result?.verdicts.explained).toBe('partial');
+});

@@ -14,9 +14,10 @@ import { imageOfCheckout } from '../../../src/harness/systems/reference/image.ts
 import { findRun } from '../../../src/harness/result/storage/find.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
-import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
 import { light } from '../../../src/cli/testing/scenario-folder.ts';
-import { atNight } from '../../../src/runtime/testing/loud-skips.ts';
+import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { known } from '../../../src/runtime/assert.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const PROJECT = `windtunnel-test-${process.pid}`;
@@ -81,8 +82,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
   const aim = ['--target', `compose=${PROJECT}`, '--results', results];
 
   beforeAll(async () => {
-    if (engine === undefined) return;
-    const [, tag = ''] = (await imageOfCheckout(engine, () => {})).split(':');
+    const [, tag = ''] = (await imageOfCheckout(known(engine, 'the tests have an engine'), () => {})).split(':');
     environment = { ...ports, WINDTUNNEL_TAG: tag, WINDTUNNEL_SCENARIO: '/scenarios/inside.ts', WINDTUNNEL_SAMPLE: '0.5' };
     // The containers' user must be able to read the folder.
     chmodSync(folder, 0o755);
@@ -130,6 +130,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
         elements: light(`${seconds}s`, { kind: 'set' }),
       },
       faults,
+      thresholds: ALLOW_OUTAGES,
     };
     writeFileSync(path, `export default ${JSON.stringify(scenario)};`);
     return path;
@@ -145,8 +146,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
         { kind: 'restart', target: 'follower', at: '22s', duration: '1s' },
       ]);
       const { code, out, err } = await windtunnel('run', path, ...aim, '--seed', '7');
-      // Exit code 96: the machine was too busy to measure.
-      expect([0, 96, 99], out + err).toContain(code);
+      expect(code, out + err).toBe(0);
       const run = await readRun(await findRun('latest', results, { clock: systemClock }));
       const [result] = run.scenarios;
       expect(result).toMatchObject({ target: 'compose', status: 'complete', nodes: [...NODES] });
@@ -175,47 +175,43 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     RUN_TIMEOUT_MS,
   );
 
-  test.runIf(atNight('a second run on the nodes of compose'))(
-    'keep their data, which the next run does not meet',
-    async () => {
-      const endpoint = ['--endpoints', `localhost:${ports['WINDTUNNEL_N2_PORT']}`];
-      const sql = async (text: string) =>
-        expect(await windtunnel('query', ...endpoint, '--timeout', '30s', text)).toMatchObject({ code: 0 });
-      await sql('create table if not exists kept (k primary key)');
-      const { code, out, err } = await windtunnel('run', scenarioFile('again', 3), ...aim, '--seed', '7');
-      expect([0, 96, 99], out + err).toContain(code);
-      expect((await readRun(await findRun('latest', results, { clock: systemClock }))).scenarios[0]?.verdicts.correct).toBe(
-        'valid',
-      );
-      await sql('insert into kept values (1)');
-    },
-    RUN_TIMEOUT_MS,
-  );
+  test('keep their data, which the next run does not meet', { tags: 'nightly', timeout: RUN_TIMEOUT_MS }, async () => {
+    const endpoint = ['--endpoints', `localhost:${ports['WINDTUNNEL_N2_PORT']}`];
+    const sql = async (text: string) =>
+      expect(await windtunnel('query', ...endpoint, '--timeout', '30s', text)).toMatchObject({ code: 0 });
+    await sql('create table if not exists kept (k primary key)');
+    const { code, out, err } = await windtunnel('run', scenarioFile('again', 3), ...aim, '--seed', '7');
+    expect(code, out + err).toBe(0);
+    expect((await readRun(await findRun('latest', results, { clock: systemClock }))).scenarios[0]?.verdicts.correct).toBe(
+      'valid',
+    );
+    await sql('insert into kept values (1)');
+  });
 
   test(
     'are loaded by the harness inside, with its metrics for Prometheus, and spans of both sides for Jaeger',
+    { tags: 'nightly', timeout: RUN_TIMEOUT_MS },
     async () => {
-      if (engine === undefined) return;
+      const { container: client } = known(engine, 'the tests have an engine');
       scenarioFile('inside', 8);
       // Its dependencies run already.
       compose('--profile', 'load', 'up', '-d', '--no-build', '--no-deps', 'harness');
       const found = await containers();
-      const container = (name: string) => engine.container.getById(found.find(({ service }) => service === name)?.id ?? '');
+      const container = (name: string) => client.getById(found.find(({ service }) => service === name)?.id ?? '');
       const said = async (name: string) => (await container(name).logs({ stdout: true, stderr: true })).toString();
       const askHarness = ['node', '-e', "fetch('http://harness:7409/metrics').then((r) => r.text()).then(console.log)"];
       await vi.waitFor(async () => {
-        const { stdout } = await engine.container.exec(container('n1'), askHarness);
+        const { stdout } = await client.exec(container('n1'), askHarness);
         expect(stdout).toMatch(/^distributed_load_started_total [1-9]/m);
       }, PATIENCE);
       const { StatusCode: code } = (await container('harness').wait()) as { StatusCode: number };
       const printed = await said('harness');
-      expect([0, 96, 99], printed).toContain(code);
+      expect(code, printed).toBe(0);
       expect(printed).toMatch(/✓ correct: .*linearizability/s);
       expect(printed).toContain('/results/');
       await vi.waitFor(async () => expect(await said('jaeger')).toMatch(/v1\/traces .*windtunnel-node/), PATIENCE);
       expect(await said('jaeger')).toMatch(/v1\/traces .*windtunnel\b(?!-)/);
     },
-    RUN_TIMEOUT_MS,
   );
 
   test(
@@ -223,7 +219,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     async () => {
       const path = scenarioFile('hopeless', 2);
       const failure = async (...target: string[]) => {
-        const { code, out, err } = await windtunnel('run', path, ...target, '--results', join(folder, 'failed'));
+        const { code, out, err } = await windtunnelHere('run', path, ...target, '--results', join(folder, 'failed'));
         expect(code).toBe(1);
         return `${out}${err}`.replaceAll(/\s+/g, ' ');
       };

@@ -1,6 +1,6 @@
 // The cost of many writes: memory and disk use stay stable, restarts are quick, and a follower that
 // was away for long catches up while the others serve. ENDURANCE_WRITES=20000000 measures the size
-// that the log is made for. The test prints its numbers.
+// that the log is made for. The test prints its numbers. Without that variable, it runs only at night.
 
 import { mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,9 +15,9 @@ import { freshSeed, Random } from '../../../src/runtime/random.ts';
 import { createClient } from '../../../src/reference/rpc/client.ts';
 import { appliedIndexes, expectAlike } from './testing/applied-alike.ts';
 import { BulkCluster } from './testing/bulk-cluster.ts';
-import { isNightly } from '../../../src/runtime/testing/nightly.ts';
 
 const WRITES = Number(process.env['ENDURANCE_WRITES'] ?? 200_000);
+const TAGS = process.env['ENDURANCE_WRITES'] === undefined ? ['nightly'] : [];
 /** Writes that the follower misses. */
 const MISSED = Math.min(1_000_000, WRITES / 2);
 const SAMPLES = 20;
@@ -127,60 +127,64 @@ async function measureService(cluster: NodeCluster, work: () => Promise<void>) {
   return { perSecond: Math.round(writes / secondsSince(startMs)), longestPauseMs: Math.round(longestPauseMs) };
 }
 
-test(`${WRITES.toLocaleString('en')} writes: memory and disk stay flat, restarts are quick, and a follower catches up`, async () => {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'windtunnel-endurance-'));
-  let running: NodeCluster | undefined;
-  try {
-    const samples = await load(dataFolder);
-    const most = (key: keyof Sample, from: number, to: number) =>
-      Math.max(...samples.slice(from, to).map((sample) => sample[key]));
-    for (const key of ['memory', 'log', 'database'] as const)
-      expect(most(key, SAMPLES / 2, SAMPLES), key).toBeLessThan(1.5 * most(key, 0, SAMPLES / 2));
+test(
+  `${WRITES.toLocaleString('en')} writes: memory and disk stay flat, restarts are quick, and a follower catches up`,
+  { tags: TAGS, timeout: 7_200_000 },
+  async () => {
+    const dataFolder = mkdtempSync(join(tmpdir(), 'windtunnel-endurance-'));
+    let running: NodeCluster | undefined;
+    try {
+      const samples = await load(dataFolder);
+      const most = (key: keyof Sample, from: number, to: number) =>
+        Math.max(...samples.slice(from, to).map((sample) => sample[key]));
+      for (const key of ['memory', 'log', 'database'] as const)
+        expect(most(key, SAMPLES / 2, SAMPLES), key).toBeLessThan(1.5 * most(key, 0, SAMPLES / 2));
 
-    const { cluster, bringBack } = await launchWithout(AWAY, dataFolder);
-    running = cluster;
-    await cluster.roles.waitForLeader(30_000);
-    const before = await measureService(cluster, () => new Promise((resolve) => systemClock.schedule(3_000, resolve)));
-    let caughtUpSeconds = 0;
-    const meanwhile = await measureService(cluster, async () => {
-      const startMs = systemClock.now();
-      await bringBack();
-      await vi.waitFor(
-        async () => {
-          const indexes = await appliedIndexes(cluster);
-          // The other nodes continue meanwhile.
-          expect(indexes.get(AWAY)).toBeGreaterThan(Math.max(...indexes.values()) - 1_000);
-        },
-        { timeout: 300_000, interval: 20 },
-      );
-      caughtUpSeconds = secondsSince(startMs);
-    });
-    const snapshots = cluster.reports.all.filter((event) => event.type === 'got-snapshot');
-    expect(snapshots.map(({ member }) => member)).toEqual([AWAY]);
-    say(
-      `${AWAY} missed ${MISSED.toLocaleString('en')} writes, and caught up in ${caughtUpSeconds.toFixed(1)} s, its start included, ` +
-        `with a copy of ${formatBytes(snapshots[0]?.bytes ?? 0)}`,
-    );
-    for (const [when, { perSecond, longestPauseMs }] of Object.entries({ before, meanwhile }))
-      say(`  ${when}: ${perSecond.toLocaleString('en')} writes/s, and never none for more than ${longestPauseMs} ms`);
-
-    for (const [how, end] of [
-      ['killed', (id: string) => cluster.processes.crash(id)],
-      ['ended in good order', (id: string) => cluster.processes.shutDown(id)],
-    ] as const) {
-      const seconds: string[] = [];
-      for (const id of isNightly ? IDS : [AWAY]) {
-        await end(id);
+      const { cluster, bringBack } = await launchWithout(AWAY, dataFolder);
+      running = cluster;
+      await cluster.roles.waitForLeader(30_000);
+      const before = await measureService(cluster, () => new Promise((resolve) => systemClock.schedule(3_000, resolve)));
+      let caughtUpSeconds = 0;
+      const meanwhile = await measureService(cluster, async () => {
         const startMs = systemClock.now();
-        await cluster.processes.restart(id);
-        seconds.push(secondsSince(startMs).toFixed(2));
-        await cluster.roles.waitForLeader(30_000);
+        await bringBack();
+        await vi.waitFor(
+          async () => {
+            const indexes = await appliedIndexes(cluster);
+            // The other nodes continue meanwhile.
+            expect(indexes.get(AWAY)).toBeGreaterThan(Math.max(...indexes.values()) - 1_000);
+          },
+          { timeout: 300_000, interval: 20 },
+        );
+        caughtUpSeconds = secondsSince(startMs);
+      });
+      const snapshots = cluster.reports.all.filter((event) => event.type === 'got-snapshot');
+      expect(snapshots.map(({ member }) => member)).toEqual([AWAY]);
+      say(
+        `${AWAY} missed ${MISSED.toLocaleString('en')} writes, and caught up in ${caughtUpSeconds.toFixed(1)} s, its start included, ` +
+          `with a copy of ${formatBytes(snapshots[0]?.bytes ?? 0)}`,
+      );
+      for (const [when, { perSecond, longestPauseMs }] of Object.entries({ before, meanwhile }))
+        say(`  ${when}: ${perSecond.toLocaleString('en')} writes/s, and never none for more than ${longestPauseMs} ms`);
+
+      for (const [how, end] of [
+        ['killed', (id: string) => cluster.processes.crash(id)],
+        ['ended in good order', (id: string) => cluster.processes.shutDown(id)],
+      ] as const) {
+        const seconds: string[] = [];
+        for (const id of IDS) {
+          await end(id);
+          const startMs = systemClock.now();
+          await cluster.processes.restart(id);
+          seconds.push(secondsSince(startMs).toFixed(2));
+          await cluster.roles.waitForLeader(30_000);
+        }
+        say(`restart of a node that was ${how}: ${seconds.join(', ')} s`);
       }
-      say(`restart of a node that was ${how}: ${seconds.join(', ')} s`);
+      await expectAlike(cluster);
+    } finally {
+      await running?.stop();
+      rmSync(dataFolder, { recursive: true, force: true });
     }
-    await expectAlike(cluster);
-  } finally {
-    await running?.stop();
-    rmSync(dataFolder, { recursive: true, force: true });
-  }
-}, 7_200_000);
+  },
+);

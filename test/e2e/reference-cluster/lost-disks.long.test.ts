@@ -32,7 +32,7 @@ async function stop(): Promise<void> {
 
 const query = async (sql: string) => (await windtunnel('query', '--data', folder, '--timeout', '30s', sql)).out;
 
-test('five nodes recover from two lost disks, and from the next two', async () => {
+test('five nodes recover from two lost disks, and from the next two', { tags: 'nightly', timeout: 240_000 }, async () => {
   await up();
   await query('create table t (a)');
   await query('insert into t values (42)');
@@ -46,4 +46,4 @@ test('five nodes recover from two lost disks, and from the next two', async () =
     for (const id of lost) await cluster.printed(new RegExp(`^${id} has all data again`, 'm'));
     expect(await query('select a from t')).toContain('42');
   }
-}, 240_000);
+});

@@ -6,12 +6,12 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Run } from '../../../src/harness/result/schema.ts';
 import { whyNoShop, writeShop } from '../../../src/harness/systems/compose/testing/shop.ts';
-import { composeVersions, leftOf } from '../../../src/harness/systems/compose/testing/versions.ts';
+import { leftOf, whyNoCompose } from '../../../src/harness/systems/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 
 const image = await baseImage();
-const problem = image.problem ?? whyNoShop() ?? (composeVersions().length === 0 ? 'there is no Docker Compose' : undefined);
+const problem = image.problem ?? whyNoShop() ?? whyNoCompose();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: no run against a compose file: ${problem}\n\n`);
 
 const API = 'Shop_api.v1';
@@ -26,7 +26,7 @@ export default defineScenario({
   system: compose('compose.yaml', { '${API}': { metrics: '/metrics' } }),
   warmup: '0s',
   recovery: '1s',
-  loads: { pages: { executor: 'constant-arrival-rate', rate: 10, duration: '14s', preAllocatedVUs: 60, workload: { kind: 'http', url: '/' } } },
+  loads: { pages: { executor: 'constant-arrival-rate', rate: 10, duration: '14s', preAllocatedVUs: 20, maxVUs: 140, workload: { kind: 'http', url: '/' } } },
   faults: [{ kind: 'crash', target: '${target}', at: '2s', duration: '1s' }],
   thresholds: { operations_failed: ['rate<1'] },
 });`;
@@ -46,8 +46,7 @@ test.skipIf(problem !== undefined)(
     expect((await run('migrate')).err).toMatch(/target must be one of .*Shop_api.v1-2, cache, client-1, not 'migrate'/);
 
     const { code, err, all } = await run(`${API}-1`);
-    // A busy machine may make the generator late.
-    expect([0, 96], all).toContain(code);
+    expect(code, all).toBe(0);
     expect(err).toContain(`requests by path go to ${API}, port 8080`);
     expect(err).toContain('compose.override.yaml is not used');
     const [path = ''] = globSync(join(cwd, 'results/*/run.json'));

@@ -9,11 +9,11 @@ import { known } from '../../../src/runtime/assert.ts';
 import { dockerEngine } from '../../../src/harness/systems/docker/docker-engine.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const TIMEOUT_MS = 300_000;
 const PATIENCE = { timeout: 60_000, interval: 100 };
-/** A line of progress. The table of a failed run has an "ok/s" too. */
-const UNDER_LOAD = /\d+\/s .*failed \d+/;
 
 const engine: ContainerRuntimeClient | undefined = await dockerEngine().catch(() => undefined);
 if (engine === undefined)
@@ -46,15 +46,16 @@ async function remains(scenario: string): Promise<string[]> {
 
 describe.skipIf(engine === undefined)('containers as a target', () => {
   const folder = scenarioFolder('docker');
+  const results = () => join(folder.path, 'results');
   const launch = (path: string, ...args: string[]) =>
-    folder.start(['run', path, '--target', 'docker', '--results', join(folder.path, 'results'), ...args]);
+    folder.start(['run', path, '--target', 'docker', '--results', results(), ...args]);
 
   test(
     'faults of containers and of links are proven, what cannot be had is skipped with its reason, and nothing is left',
     async () => {
       const path = folder.write({
         duration: '28s',
-        more: `system: { kind: 'reference', containers: { netAdmin: true } }, faults: [
+        more: `system: { kind: 'reference', containers: { netAdmin: true } }, thresholds: ${JSON.stringify(ALLOW_OUTAGES)}, faults: [
           { kind: 'disconnect', target: 'leader', at: '3s', duration: '5s' },
           { kind: 'partition', shape: 'isolate-leader', at: '12s', duration: '5s' },
           { kind: 'drop-packets', target: 'leader', at: '21s', duration: '5s' },
@@ -62,8 +63,8 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
       });
       const run = launch(path, '--net-admin', '--cpus', '1', '--memory', '512MiB');
       const { code } = await run.ended;
-      expect([0, 96, 99], run.out() + run.err()).toContain(code);
-      const { scenarios } = await folder.resultOf(join(folder.path, 'results'));
+      expect(code, run.out() + run.err()).toBe(0);
+      const { scenarios } = await folder.resultOf(results());
       const [result] = scenarios;
       expect(result).toMatchObject({ target: 'docker' });
       const limits = { cores: 1, memoryBytes: 512 * 2 ** 20 };
@@ -86,30 +87,26 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
     TIMEOUT_MS,
   );
 
+  test('Ctrl-C keeps what was measured and removes everything', { tags: 'nightly', timeout: TIMEOUT_MS }, async () => {
+    const run = launch(folder.write({ duration: '10m' }));
+    await waitForSuccess(run, results());
+    expect(await remains(folder.scenario)).not.toEqual([]);
+    run.child.kill('SIGINT');
+    expect((await run.ended).code).toBe(105);
+    expect(await remains(folder.scenario)).toEqual([]);
+    expect((await folder.resultOf(results())).scenarios).toHaveLength(1);
+  });
+
   test(
-    'Ctrl-C keeps what was measured and removes everything',
+    'nodes end by themselves when the harness is killed, and doctor --clean removes what is left of them',
     async () => {
-      const run = launch(folder.write({ duration: '60s' }));
-      await run.printed(UNDER_LOAD);
-      expect(await remains(folder.scenario)).not.toEqual([]);
+      const run = launch(folder.write({ duration: '10m' }));
+      await waitForSuccess(run, results());
       const { CgroupDriver: driver } = (await known(engine, 'it is there').container.dockerode.info()) as {
         CgroupDriver: string;
       };
       // A shared group would have the CPU share of a single process.
       if (driver === 'cgroupfs') expect(await controlGroups(folder.scenario)).toEqual(new Set(['/']));
-      run.child.kill('SIGINT');
-      expect((await run.ended).code).toBe(105);
-      expect(await remains(folder.scenario)).toEqual([]);
-      expect((await folder.resultOf(join(folder.path, 'results'))).scenarios).toHaveLength(1);
-    },
-    TIMEOUT_MS,
-  );
-
-  test(
-    'nodes end by themselves when the harness is killed, and doctor --clean removes what is left of them',
-    async () => {
-      const run = launch(folder.write({ duration: '60s' }));
-      await run.printed(UNDER_LOAD);
       run.child.kill('SIGKILL');
       await run.ended;
       await vi.waitFor(async () => {

@@ -16,7 +16,8 @@ import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
 import { light } from '../../../src/cli/testing/scenario-folder.ts';
-import { atNight } from '../../../src/runtime/testing/loud-skips.ts';
+import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const TIMEOUT_MS = 240_000;
 const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -75,6 +76,7 @@ function scenarioFile(seconds: number, faults: readonly Fault[] = []): string {
       bank: load({ kind: 'bank', accounts: 4 }),
     },
     faults,
+    thresholds: ALLOW_OUTAGES,
   };
   writeFileSync(path, `export default ${JSON.stringify(scenario)};\n`);
   return path;
@@ -102,6 +104,15 @@ async function resultOf(): Promise<{ result: ScenarioResult; base: string }> {
 
 const observationsOf = (result: ScenarioResult) => result.faults.map(({ proof }) => proof.observations.join('; '));
 
+/** Resolves with the ids of the servers' processes when the load runs and one of them is paused. */
+async function waitForPause(run: Running): Promise<number[]> {
+  await waitForSuccess(run, join(folder, 'results'));
+  const isEtcd = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith(etcd as string);
+  const pids = processesNaming(`${NAME}-`).filter(isEtcd);
+  await vi.waitFor(() => expect(pids.filter(isStopped)).toHaveLength(1), PATIENCE);
+  return pids;
+}
+
 describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (skipped: ${skipped})`}`, () => {
   test(
     'every fault of processes befalls its server, and all that etcd answered is right',
@@ -116,8 +127,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
         'etcd',
       );
       const { code } = await run.ended;
-      // Late elections on a busy machine may make the run invalid. The processes' behaviour counts.
-      expect([0, 96, 99], run.out() + run.err()).toContain(code);
+      expect(code, run.out() + run.err()).toBe(0);
       const { result, base } = await resultOf();
       expect(result).toMatchObject({ target: 'etcd', status: 'complete', nodes: ['n1', 'n2', 'n3'] });
       const [crash, pause, restart] = observationsOf(result);
@@ -138,6 +148,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
 
   test(
     'partitions of ordered pairs and slow links are carried out, proven and undone',
+    { tags: 'nightly', timeout: TIMEOUT_MS },
     async () => {
       const run = launch(
         scenarioFile(23, [
@@ -149,7 +160,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
         'etcd',
       );
       const { code } = await run.ended;
-      expect([0, 96, 99], run.out() + run.err()).toContain(code);
+      expect(code, run.out() + run.err()).toBe(0);
       const { result } = await resultOf();
       const [isolated, oneWay, slow] = observationsOf(result);
       expect(isolated).toMatch(/n\d cut off from n\d, n\d.*not one byte passed the links during it.*bytes? waited/);
@@ -157,14 +168,14 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
       expect(slow).toMatch(/n3->n1 took .* before and .* during it.*n2->n3 took .* during it/);
       expect(result.verdicts.correct, run.out()).toBe('valid');
     },
-    TIMEOUT_MS,
   );
 
-  test.runIf(atNight('Ctrl-C with a paused etcd'))(
+  test(
     'Ctrl-C, while one is paused, keeps what was measured and leaves nothing',
+    { tags: 'nightly', timeout: TIMEOUT_MS },
     async () => {
       const run = launch(scenarioFile(600, [{ kind: 'pause', target: 'leader', at: '2s', duration: '5m' }]), '--target', 'etcd');
-      await run.printed(/pause leader/);
+      await waitForPause(run);
       run.child.kill('SIGINT');
       expect(await run.ended).toMatchObject({ code: 105 });
       expect(processesNaming(`${NAME}-`)).toEqual([]);
@@ -172,7 +183,6 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
       expect(result).toMatchObject({ status: 'interrupted' });
       expect(result.totals.ok).toBeGreaterThan(0);
     },
-    TIMEOUT_MS,
   );
 
   test(
@@ -185,11 +195,8 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
         '--links',
         'off',
       );
-      await run.printed(/pause n2/);
-      const isEtcd = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith(etcd as string);
-      const pids = processesNaming(`${NAME}-`).filter(isEtcd);
+      const pids = await waitForPause(run);
       expect(pids).toHaveLength(3);
-      await vi.waitFor(() => expect(pids.filter(isStopped)).toHaveLength(1), PATIENCE);
       run.child.kill('SIGKILL');
       await run.ended;
       await vi.waitFor(() => expect(pids.filter((pid) => existsSync(`/proc/${pid}`))).toEqual([]), PATIENCE);
@@ -213,7 +220,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
       servers.push(server);
       const aim = ['--target', 'external', '--protocol', 'etcd', '--endpoint', `127.0.0.1:${port}`];
       const run = launch(scenarioFile(3), ...aim);
-      expect([0, 96, 99], run.out() + run.err()).toContain((await run.ended).code);
+      expect((await run.ended).code, run.out() + run.err()).toBe(0);
       const { result } = await resultOf();
       expect(result).toMatchObject({ target: 'external', nodes: [`127.0.0.1:${port}`], verdicts: { correct: 'valid' } });
       expect((await fetch(`http://127.0.0.1:${port}/health`)).status).toBe(200);

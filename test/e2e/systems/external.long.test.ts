@@ -7,7 +7,8 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
-import { type Running, start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { type Running, start, windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { ALLOW_OUTAGES } from '../testing/outages.ts';
 
 const TIMEOUT_MS = 180_000;
 
@@ -25,11 +26,13 @@ afterEach(async () => {
 
 function scenarioFile(): string {
   const path = join(folder, 'short.ts');
-  const load = (workload: string) => `{ executor: 'constant-vus', vus: 2, duration: '3s', workload: ${workload} }`;
+  const load = (workload: string) =>
+    `{ executor: 'constant-arrival-rate', rate: 20, duration: '3s', preAllocatedVUs: 2, workload: ${workload} }`;
   writeFileSync(
     path,
     `export default {
       name: 'short', description: 'For a test.', warmup: '500ms', warmupLimit: '1s', operationTimeout: '10s',
+      thresholds: ${JSON.stringify(ALLOW_OUTAGES)},
       loads: {
         registers: ${load("{ kind: 'registers', keys: 3 }")}, elements: ${load("{ kind: 'set' }")},
         lists: ${load("{ kind: 'append' }")}, bank: ${load("{ kind: 'bank', accounts: 3 }")},
@@ -54,9 +57,9 @@ test(
     const results = join(folder, 'results');
     const path = scenarioFile();
     for (const round of [1, 2]) {
-      const { code, out, err } = await windtunnel('run', path, ...aim, '--results', results, '--seed', '7');
-      // Exit code 96: the machine was too busy to measure.
-      expect([0, 96, 99], out + err).toContain(code);
+      const { code, out, err } = await windtunnel('run', path, ...aim, '--results', results, '--seed', '7', '--verbose');
+      expect(code, out + err).toBe(0);
+      // Only the steps show a warm-up, which would leave its own tables in the cluster.
       expect(err).not.toContain('warming up');
       const runs = readdirSync(results).sort();
       expect(runs).toHaveLength(round);
@@ -66,9 +69,9 @@ test(
       expect(result?.checks.map(({ checker }) => checker)).not.toContain('raft-invariants');
       expect(result?.loads?.filter(({ ok }) => ok === 0)).toEqual([]);
     }
-    expect(await windtunnel('query', '--data', data, '--timeout', '30s', 'select 1')).toMatchObject({ code: 0 });
+    expect(await windtunnelHere('query', '--data', data, '--timeout', '30s', 'select 1')).toMatchObject({ code: 0 });
     expect(readFileSync(join(data, 'endpoints.json'), 'utf8')).toContain(endpoints[0]);
-    const faulty = await windtunnel('run', 'leader-crash', ...aim);
+    const faulty = await windtunnelHere('run', 'leader-crash', ...aim);
     expect(faulty).toMatchObject({ code: 104, err: expect.stringContaining('(crash) needs a system that is launched') });
   },
   TIMEOUT_MS,

@@ -18,6 +18,7 @@ import { attempt } from '../../../src/runtime/attempt.ts';
 import { listen } from '../../../src/runtime/listen.ts';
 import { openCollector } from '../../../src/telemetry/testing/collector.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const TIMEOUT_MS = 240_000;
 const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -84,7 +85,7 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
     const observers = ['--ui', '--metrics-port=0', `--traces=otlp=${collector.origin}`, '--sample=1'];
     const file = scenario('10m', `{ kind: 'disconnect', target: 'store', at: '1s', duration: '2500ms' }`);
     const run = folder.start(['run', file, '--results', results(), ...observers]);
-    await run.printed(/\bafter\b/);
+    await waitForSuccess(run, results(), 'after');
     expect(readlinkSync(`/proc/${run.child.pid}/ns/net`)).not.toBe(readlinkSync('/proc/self/ns/net'));
     expect(machine()).toEqual(before);
     const printed = (pattern: RegExp) => pattern.exec(run.err())?.[1] ?? '';
@@ -92,13 +93,6 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
     const page = printed(/live page: (\S+)/);
     expect(await (await fetch(page)).text()).toContain('on a private network');
     const events = (await fetch(`${page}events`)).text();
-    // The phase is printed when it begins, which may be before any request of it was sent.
-    await vi.waitFor(async () => {
-      const [soFar] = (await folder.resultOf(results())).scenarios;
-      expect(soFar?.statistics.filter(({ count }) => count > 0)).toContainEqual(
-        expect.objectContaining({ phase: 'after', outcome: 'ok' }),
-      );
-    }, PATIENCE);
 
     run.child.kill('SIGINT');
     expect(await run.ended, run.err()).toEqual({ code: 105, signal: null });
@@ -136,8 +130,8 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
       loads: { none: { executor: 'constant-arrival-rate', rate: 5, duration: '10m', preAllocatedVUs: 5, workload: { kind: 'http', url: '/' } } }`);
     const traces = [`--traces=jaeger=udp://localhost:${udp.address().port}`, '--sample=1'];
     const run = folder.start(['run', file, '--results', results(), ...traces], { env: { TMPDIR: temporary } });
-    await run.printed(/warmup|baseline/);
-    await spans;
+    await Promise.race([spans, run.ended]);
+    expect(run.child.exitCode, run.out() + run.err()).toBeNull();
     const own = process.getuid?.();
     expect(logOf('plain')).toMatch(new RegExp(`^I am plain, user ${own}$`, 'm'));
     expect(logOf('other')).toMatch(new RegExp(`^I am other, user ${isRoot() ? 65_534 : own}$`, 'm'));
@@ -159,7 +153,7 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
     await vi.waitFor(() => expect([...inside(), ...processesNaming(temporary)]).toEqual([]), PATIENCE);
   });
 
-  test('the gate plays each side on a private network, with the system of its commit', async () => {
+  test('the gate plays each side on a private network, with the system of its commit', { tags: 'nightly' }, async () => {
     using repository = new GatedRepository();
     const seen = join(folder.path, 'seen');
     const commit = (side: string) => {

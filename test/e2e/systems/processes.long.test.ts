@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const TIMEOUT_MS = 180_000;
 const PROGRAM = join(import.meta.dirname, '../../../src/harness/systems/testing/member-program.ts');
@@ -32,7 +33,7 @@ const scenario = (duration: string, faults: string) => `
   warmup: '500ms', recovery: '500ms',
   loads: {
     values: {
-      executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 100,
+      executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 20, maxVUs: 240,
       workload: { kind: 'http', url: '/peer' },
     },
   },
@@ -49,7 +50,7 @@ test(
       { kind: 'pause', target: 'front-2', at: '6500ms', duration: '1s' },
       { kind: 'wipe', target: 'store', at: '9s', duration: '500ms' },`;
     const run = folder.start(['run', folder.writeOwn(scenario('12s', faults)), '--results', results]);
-    await run.ended;
+    expect((await run.ended).code, run.out() + run.err()).toBe(0);
     const [result] = (await folder.resultOf(results)).scenarios;
     expect(result?.status, run.out()).toBe('complete');
     expect(result?.nodes).toEqual(['store', 'front-1', 'front-2']);
@@ -71,15 +72,19 @@ test(
   TIMEOUT_MS,
 );
 
-test.each(['SIGINT', 'SIGKILL'] as const)(
+test.each([
+  ['SIGINT', 105],
+  ['SIGKILL', null],
+] as const)(
   'when the run ends by %s, so do its members',
-  async (signal) => {
-    const run = folder.start(['run', folder.writeOwn(scenario('10m', '')), '--results', join(folder.path, 'results')]);
-    await run.printed(/baseline/);
+  async (signal, code) => {
+    const results = join(folder.path, 'results');
+    const run = folder.start(['run', folder.writeOwn(scenario('10m', '')), '--results', results]);
+    await waitForSuccess(run, results);
     // Three members and the links. `afterEach` waits until they have ended.
     expect(processesNaming(`${folder.scenario}-`)).toHaveLength(4);
     run.child.kill(signal);
-    await run.ended;
+    expect((await run.ended).code, run.err()).toBe(code);
   },
   TIMEOUT_MS,
 );

@@ -15,13 +15,15 @@ import {
 } from '../../../src/harness/systems/docker/testing/remote-engine.ts';
 import { imageOfCheckout } from '../../../src/harness/systems/reference/image.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
-import { atNight } from '../../../src/runtime/testing/loud-skips.ts';
+import { nightly } from '../../../src/runtime/testing/nightly.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import type { Running } from '../../../src/cli/testing/windtunnel.ts';
+import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const CHECKOUT = resolve(import.meta.dirname, '../../..');
 const PATIENCE = { timeout: 60_000, interval: 300 };
-const UNDER_LOAD = /\d+\/s .*failed \d+/;
+const THRESHOLDS = `thresholds: ${JSON.stringify(ALLOW_OUTAGES)}`;
 
 const { name: image, problem: noImage } = await baseImage();
 const problem = noImage ?? whyNoRemoteEngine();
@@ -43,7 +45,7 @@ const FRONT = `require('node:http').createServer((_, response) =>
   fetch(process.env.STORE, { signal: AbortSignal.timeout(500) }).then(() => response.end(), () => response.writeHead(503).end())).listen(80)`;
 
 function load(duration: string): string {
-  return `warmup: '0s', thresholds: { operations_failed: ['rate<1'] },
+  return `warmup: '0s', ${THRESHOLDS},
     loads: { requests: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 100, workload: { kind: 'http', url: '/' } } }`;
 }
 
@@ -77,7 +79,7 @@ const FAULTS = `${load('9s')}, faults: [
 /** Expects that the load arrived, and that these faults were proven. */
 async function expectWorked(run: Running, ...faults: string[]) {
   const { code } = await run.ended;
-  expect([0, 96], run.out() + run.err()).toContain(code);
+  expect(code, run.out() + run.err()).toBe(0);
   const [result] = (await folder.resultOf(join(folder.path, 'results'))).scenarios;
   const proven = result?.faults.filter(({ proof }) => proof.proven).map(({ kind }) => kind);
   expect(proven, run.out()).toEqual(faults);
@@ -108,7 +110,7 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     const forwarded = { DOCKER_HOST: `unix://${engine.socket}`, TESTCONTAINERS_HOST_OVERRIDE: ENGINE_ADDRESS };
     const args = ['--seed=1', '--links=on', '--results', join(folder.path, 'first')];
     const first = start(['run', writeScenario('links', load('10m')), ...args], forwarded);
-    await first.printed(UNDER_LOAD);
+    await waitForSuccess(first, join(folder.path, 'first'));
     const published = await engine.docker('ps', '--format', '{{.Ports}}');
     expect(published.split('\n').map((line) => line.split(':')[0])).toEqual([ENGINE_ADDRESS, ENGINE_ADDRESS]);
     await expectWorked(start(['run', writeScenario('packets', FAULTS), '--seed=1', ...results()]), 'partition', 'crash');
@@ -125,7 +127,7 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     return [...new Set(JSON.parse(run.out()))];
   }
 
-  test('a port that is free here and taken there is replaced', async () => {
+  test('a port that is free here and taken there is replaced', { tags: 'nightly' }, async () => {
     expect(await endpointsOfTwo('containers', image)).toHaveLength(4);
     expect(await remains()).toEqual([]);
   });
@@ -147,19 +149,22 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     await engine.docker('rm', '--force', id);
   });
 
-  test.each([
+  test.each<[Record<string, string>, RegExp]>([
     [{ DOCKER_HOST: `tcp://${ENGINE_ADDRESS}:1` }, /no Docker engine responds at tcp:.*:1 \(DOCKER_HOST\).*ECONNREFUSED/],
-    [{ DOCKER_TLS_VERIFY: '', DOCKER_CERT_PATH: '' }, /certificate.*With TLS, set DOCKER_TLS_VERIFY=1/],
-    [{ TESTCONTAINERS_HOST_OVERRIDE: 'tcp://docker:2376' }, /TESTCONTAINERS_HOST_OVERRIDE must be a host name/],
-    [{ DOCKER_HOST: `ssh://ci@${ENGINE_ADDRESS}` }, /only unix:.*forward the engine's socket/],
+    ...nightly<[Record<string, string>, RegExp]>(
+      [{ DOCKER_TLS_VERIFY: '', DOCKER_CERT_PATH: '' }, /certificate.*With TLS, set DOCKER_TLS_VERIFY=1/],
+      [{ TESTCONTAINERS_HOST_OVERRIDE: 'tcp://docker:2376' }, /TESTCONTAINERS_HOST_OVERRIDE must be a host name/],
+      [{ DOCKER_HOST: `ssh://ci@${ENGINE_ADDRESS}` }, /only unix:.*forward the engine's socket/],
+    ),
   ])('with %o the cause is named, and no other engine is used', async (env, message) => {
     const run = start(['doctor', '--clean'], { ...engine.env, ...env });
-    await run.ended;
+    expect((await run.ended).code).toBe(1);
     expect(run.err()).toMatch(message);
   });
 
-  test.runIf(atNight('the reference cluster on a remote engine'))(
+  test(
     'the reference cluster runs there, also if ports are taken; doctor --clean cleans up',
+    { tags: 'nightly', timeout: 300_000 },
     async () => {
       const built = await imageOfCheckout(await dockerEngine(), () => {});
       await engine.load(built);
@@ -168,11 +173,11 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
       expect(await remains()).toEqual([]);
       const target = ['--target', 'docker', '--image', built, '--seed=1'];
       const first = start(['run', folder.write({ duration: '10m' }), ...target, '--results', join(folder.path, 'first')]);
-      await first.printed(UNDER_LOAD);
+      await waitForSuccess(first, join(folder.path, 'first'));
       first.child.kill('SIGKILL');
       const file = folder.write({
         duration: '7s',
-        more: `faults: [{ kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' }]`,
+        more: `${THRESHOLDS}, faults: [{ kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' }]`,
       });
       const result = await expectWorked(start(['run', file, ...target, ...results()]), 'partition');
       expect(result?.verdicts.correct).toBe('valid');
@@ -181,7 +186,6 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
       await start(['doctor', '--clean']).ended;
       expect(await remains()).toEqual([]);
     },
-    300_000,
   );
 });
 
@@ -189,15 +193,26 @@ const socket = /^unix:\/\/(.+)/.exec(process.env['DOCKER_HOST'] ?? '')?.[1];
 const isHere = problem === undefined && socket !== undefined && (await enginePlace(await dockerEngine())).kind === 'here';
 if (!isHere) process.stderr.write('\n!!! SKIPPED: a run in a container was NOT tested: it needs an engine on this machine\n\n');
 
-test.skipIf(!isHere)("a run in a container, with the engine's socket mounted, reaches the containers beside it", async () => {
-  const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' }).trim();
-  const mounts = [`${socket}:/var/run/docker.sock`, `${folder.path}:${folder.path}`];
-  const sources = [CHECKOUT, realpathSync(join(CHECKOUT, 'node_modules'))].map((path) => `${path}:${path}:ro`);
-  const before = ['docker', 'run', '--rm', '--hostname=job', ...[...mounts, ...sources].map((each) => `--volume=${each}`), image];
-  await expectWorked(
-    folder.start(['run', writeScenario('links', FAULTS), ...results()], { before, node: 'node' }),
-    'partition',
-    'crash',
-  );
-  expect(docker('network', 'ls', '--quiet', '--filter', `name=windtunnel-${folder.scenario}`)).toBe('');
-});
+test.skipIf(!isHere)(
+  "a run in a container, with the engine's socket mounted, reaches the containers beside it",
+  { tags: 'nightly' },
+  async () => {
+    const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' }).trim();
+    const mounts = [`${socket}:/var/run/docker.sock`, `${folder.path}:${folder.path}`];
+    const sources = [CHECKOUT, realpathSync(join(CHECKOUT, 'node_modules'))].map((path) => `${path}:${path}:ro`);
+    const before = [
+      'docker',
+      'run',
+      '--rm',
+      '--hostname=job',
+      ...[...mounts, ...sources].map((each) => `--volume=${each}`),
+      image,
+    ];
+    await expectWorked(
+      folder.start(['run', writeScenario('links', FAULTS), ...results()], { before, node: 'node' }),
+      'partition',
+      'crash',
+    );
+    expect(docker('network', 'ls', '--quiet', '--filter', `name=windtunnel-${folder.scenario}`)).toBe('');
+  },
+);

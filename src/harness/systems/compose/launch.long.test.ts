@@ -14,12 +14,11 @@ import { askCompose, installedCompose } from './compose-program.ts';
 import { type ComposeFileOptions, launchComposeFile } from './launch.ts';
 import { compose, type ComposeFiles, composeFileSchema, type ComposeMember } from './options.ts';
 import { whyNoShop, writeShop } from './testing/shop.ts';
-import { composeVersions, docker, leftOf } from './testing/versions.ts';
+import { type ComposeVersion, composeVersions, docker, leftOf, whyNoCompose } from './testing/versions.ts';
 
 const image = await baseImage();
-const problem = image.problem ?? whyNoShop();
+const problem = image.problem ?? whyNoShop() ?? whyNoCompose();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: compose files were NOT tested: ${problem}\n\n`);
-const versions = composeVersions();
 
 const TIMEOUT_MS = 240_000;
 const PATIENT = { timeout: 60_000 };
@@ -87,8 +86,14 @@ async function takenPort(): Promise<{ port: number; free: () => Promise<unknown>
   return { port: (server.address() as AddressInfo).port, free: () => once(server.close(), 'close') };
 }
 
-describe.skipIf(problem !== undefined).each(versions)('with $name', ({ env }) => {
-  beforeEach(() => Object.entries(env).forEach(([name, value]) => vi.stubEnv(name, value)));
+for (const version of composeVersions())
+  describe.skipIf(problem !== undefined)(`with ${version.name}`, { tags: version.tags }, () => testVersion(version));
+
+function testVersion({ env, problem: missing }: ComposeVersion): void {
+  beforeEach(({ skip }) => {
+    skip(missing !== undefined, missing);
+    for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  });
 
   test(
     'an ordinary project is started, each fault acts on it, and nothing is left',
@@ -243,9 +248,9 @@ networks: { front: { name: ${name} } }
     },
     TIMEOUT_MS,
   );
-});
+}
 
-describe.skipIf(problem !== undefined || versions.length === 0)('with any version', () => {
+describe.skipIf(problem !== undefined)('with any version', () => {
   test(
     'a service may end until it gets going, and one may turn out to be a job',
     async () => {
@@ -264,6 +269,7 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
 
   test(
     'if the scenario only lists ports, the other services do not fail the launch',
+    { tags: 'nightly', timeout: TIMEOUT_MS },
     async () => {
       writeServices({
         api: { run: serving(80) },
@@ -291,7 +297,6 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
       // Only its first end could be the work of a fault.
       expect(system.events.filter((event) => event.member === 'looping' && 'mayBeDone' in event)).toHaveLength(1);
     },
-    TIMEOUT_MS,
   );
 
   test(

@@ -1,7 +1,7 @@
 // Faults of the network in a compose project, as its Redis sees them. Needs what launch.long.test.ts needs.
 
 import { rmSync } from 'node:fs';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
@@ -12,20 +12,18 @@ import { baseImage } from '../testing/base-image.ts';
 import { launchComposeFile } from './launch.ts';
 import { compose, composeFileSchema } from './options.ts';
 import { whyNoShop, writeShop } from './testing/shop.ts';
-import { composeVersions, docker, leftOf } from './testing/versions.ts';
+import { docker, leftOf, whyNoCompose } from './testing/versions.ts';
 
 const image = await baseImage();
-const problem = image.problem ?? whyNoShop();
+const problem = image.problem ?? whyNoShop() ?? whyNoCompose();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: network faults in compose files were NOT tested: ${problem}\n\n`);
 
-describe.skipIf(problem !== undefined).each(composeVersions().slice(0, 1))('with $name', ({ env }) => {
+describe.skipIf(problem !== undefined)('a compose project', () => {
   test('one replica is cut off, also after a crash and after its store was made anew', { timeout: 240_000 }, async () => {
-    for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
     const [folder, systemId] = [makeTemporaryFolder('test'), `cut${process.pid}`];
     onTestFinished(() => {
       rmSync(folder, { recursive: true, force: true });
       expect(leftOf(systemId)).toEqual([]);
-      vi.unstubAllEnvs();
     });
     writeShop(folder, image.name, systemId);
     const { running: system } = await launchComposeFile({

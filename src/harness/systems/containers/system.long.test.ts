@@ -38,7 +38,10 @@ function launch(
 
 const packetFaults = { mechanisms: [], problems: [] };
 
-describe.skipIf(problem !== undefined).each(['links', 'packets'])('containers on %s', (network) => {
+describe.skipIf(problem !== undefined)('containers on packets', () => testContract('packets'));
+describe.skipIf(problem !== undefined)('containers on links', { tags: 'nightly' }, () => testContract('links'));
+
+function testContract(network: 'links' | 'packets'): void {
   systemContract(network, {
     launch: (options) =>
       launch(
@@ -86,7 +89,7 @@ describe.skipIf(problem !== undefined).each(['links', 'packets'])('containers on
       return names.filter((name) => name.includes(`windtunnel-${systemId}-`));
     },
   });
-});
+}
 
 describe.skipIf(problem !== undefined)('containers', () => {
   test('faults act on links where they cannot act on packets, unless the scenario insists', async () => {

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { beginFault } from '../../faults/scheduling/begin-fault.ts';
@@ -153,19 +154,20 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       TIMEOUT_MS,
     );
 
-    test(
-      'a node whose data was deleted has it again when it has caught up',
-      async () => {
-        const node = cluster.members.map(({ id }) => id).find((id) => id !== cluster.roles.leader()) as string;
-        expect(cluster.data === undefined).toBe(launcher.cannotWipe === true);
-        if (cluster.data === undefined) return;
-        expect(await cluster.data.wipe(node)).toBe('SIGKILL');
-        await cluster.processes.restart(node);
-        await cluster.data.waitForRejoin?.(node, PATIENCE.timeout);
-        await everywhere('after all that');
-      },
-      TIMEOUT_MS,
-    );
+    if (launcher.cannotWipe) test('the data of a node cannot be deleted', () => expect(cluster.data).toBeUndefined());
+    else
+      test(
+        'a node whose data was deleted has it again when it has caught up',
+        async () => {
+          const node = cluster.members.map(({ id }) => id).find((id) => id !== cluster.roles.leader()) as string;
+          const data = known(cluster.data, 'the launcher can delete data');
+          expect(await data.wipe(node)).toBe('SIGKILL');
+          await cluster.processes.restart(node);
+          await data.waitForRejoin?.(node, PATIENCE.timeout);
+          await everywhere('after all that');
+        },
+        TIMEOUT_MS,
+      );
 
     test(
       'a partition around the leader lets nothing through, and the others elect another one',

@@ -4,31 +4,38 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findProgram } from '../../members/find-program.ts';
+import { composeProgram } from '../compose-program.ts';
 
 export interface ComposeVersion {
   readonly name: string;
   /** Variables with which a run chooses it. */
   readonly env: Readonly<Record<string, string>>;
+  /** Why this machine cannot use it. */
+  readonly problem: string | undefined;
+  /** Tags for the tests that every version repeats. */
+  readonly tags: string[];
 }
 
-/** Says loudly which of the two is missing. The newer one comes first. */
-export function composeVersions(): ComposeVersion[] {
+/** Returns both versions, whether or not they are installed. The older one is second, and is tested at night. */
+export function composeVersions(): [ComposeVersion, ComposeVersion] {
   const withoutPlugins = { DOCKER_CONFIG: join(tmpdir(), 'windtunnel-no-docker-config') };
-  const versionOf = (env: object) =>
-    spawnSync('docker', ['compose', 'version', '--short'], { env: { ...process.env, ...env }, encoding: 'utf8' });
-  const plugin = versionOf({});
-  const isAlone =
-    findProgram('docker-compose', process.env['PATH'] ?? '', '.') !== undefined && versionOf(withoutPlugins).status !== 0;
-  const skipped = (what: string): [] => (
-    process.stderr.write(`\n!!! SKIPPED: compose files were NOT tested with ${what}\n\n`),
-    []
-  );
+  const hasPlugin = (env: object) =>
+    spawnSync('docker', ['compose', 'version'], { env: { ...process.env, ...env } }).status === 0;
+  const isAlone = findProgram('docker-compose', process.env['PATH'] ?? '', '.') !== undefined && !hasPlugin(withoutPlugins);
   return [
-    ...(plugin.status === 0
-      ? [{ name: `docker compose ${plugin.stdout.trim()}`, env: {} }]
-      : skipped('the plugin `docker compose`')),
-    ...(isAlone ? [{ name: 'docker-compose', env: withoutPlugins }] : skipped('the program docker-compose')),
+    { name: 'docker compose', env: {}, problem: hasPlugin({}) ? undefined : 'there is no plugin `docker compose`', tags: [] },
+    {
+      name: 'docker-compose',
+      env: withoutPlugins,
+      problem: isAlone ? undefined : 'there is no program docker-compose, or a plugin for all users takes its place',
+      tags: ['nightly'],
+    },
   ];
+}
+
+/** Returns why no version of Compose can be used, or undefined. */
+export function whyNoCompose(): string | undefined {
+  return composeProgram() === undefined ? 'there is no Docker Compose' : undefined;
 }
 
 export function docker(...args: string[]): string {
