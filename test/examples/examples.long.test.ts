@@ -76,7 +76,7 @@ test('each has a test, and is short', () => {
 });
 
 for (const { title, scenario, server, environment = {}, violated, tags = [] } of CASES)
-  test(title, { tags }, async ({ skip }) => {
+  test(`${scenario}: ${title}`, { tags }, async ({ skip }) => {
     const missing = missingFor(server);
     skip(missing !== undefined, missing);
     const folder = mkdtempSync(join(results, 'run-'));

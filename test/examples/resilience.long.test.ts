@@ -63,7 +63,8 @@ const PLANTED = [
 
 describe.skipIf(!isReady)('fragile-shop', { timeout: TIMEOUT_MS }, () => {
   test('a replica that dies is named, also on a busy machine', async () => {
-    await expectNamed('dies', 'db:restart');
+    const [command] = await expectNamed('dies', 'db:restart');
+    expect(command).toBe('run');
   });
 
   test.for(PLANTED)('$weakness is named, and its scenario repeats it', { tags: 'nightly' }, async ({ weakness, rows }) => {

@@ -65,7 +65,7 @@ for (const [shop, cases] of Object.entries(CASES)) {
 
   describe.skipIf(missing !== undefined)(`the shop in ${shop}`, () => {
     for (const [cause, kind, sentence] of cases)
-      test(cause, { timeout: 240_000, tags: DAILY.has(`${shop} ${cause}`) ? [] : ['nightly'] }, async () => {
+      test(`with CAUSE=${cause}`, { timeout: 240_000, tags: DAILY.has(`${shop} ${cause}`) ? [] : ['nightly'] }, async () => {
         const folder = mkdtempSync(join(results, 'run-'));
         const flags = ['--results', folder, ...(cause === 'cpu' ? ['--cpu-profile'] : [])];
         const command = start(['run', join(SHOP, `${shop}.scenario.ts`), ...flags], { env: { CAUSE: cause } });

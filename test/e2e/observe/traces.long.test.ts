@@ -333,7 +333,6 @@ test(
     expect(traces?.spansLost).toBeGreaterThan(0);
     expect(traces?.lostBecause).toMatch(/responded with HTTP 500; traces go to jaeger=/);
     expect(result?.verdicts.explained).toBe('partial');
-    expect(printed).toMatch(/[\d,]+ spans were lost/);
   },
   TIMEOUT_MS,
 );

@@ -87,7 +87,9 @@ async function takenPort(): Promise<{ port: number; free: () => Promise<unknown>
 }
 
 for (const version of composeVersions())
-  describe.skipIf(problem !== undefined)(`with ${version.name}`, { tags: version.tags }, () => testVersion(version));
+  describe.skipIf(problem !== undefined)(`with ${version.name}`, { tags: version.tags }, () => {
+    testVersion(version);
+  });
 
 function testVersion({ env, problem: missing }: ComposeVersion): void {
   beforeEach(({ skip }) => {

@@ -46,9 +46,9 @@ const CONNECT = "net.connect(JSON.parse(fs.readFileSync('/tmp/to')), () => fs.wr
 const CALLER = ['sh', '-c', 'until [ -s /tmp/to ]; do sleep 0.1; done; exec node -e "$$0"', CONNECT];
 
 for (const version of composeVersions())
-  describe.skipIf(problem !== undefined)(`with ${version.name}`, { tags: version.tags, timeout: 240_000 }, () =>
-    testVersion(version),
-  );
+  describe.skipIf(problem !== undefined)(`with ${version.name}`, { tags: version.tags, timeout: 240_000 }, () => {
+    testVersion(version);
+  });
 
 function testVersion({ env, problem: missing }: ComposeVersion): void {
   beforeEach(({ skip }) => {

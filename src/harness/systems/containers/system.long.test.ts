@@ -38,8 +38,12 @@ function launch(
 
 const packetFaults = { mechanisms: [], problems: [] };
 
-describe.skipIf(problem !== undefined)('containers on packets', () => testContract('packets'));
-describe.skipIf(problem !== undefined)('containers on links', { tags: 'nightly' }, () => testContract('links'));
+describe.skipIf(problem !== undefined)('containers on packets', () => {
+  testContract('packets');
+});
+describe.skipIf(problem !== undefined)('containers on links', { tags: 'nightly' }, () => {
+  testContract('links');
+});
 
 function testContract(network: 'links' | 'packets'): void {
   systemContract(network, {
