@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
 import { uncomment } from '../../src/cli/testing/uncomment.ts';
 import { composeProgram } from '../../src/harness/systems/compose/compose-program.ts';
@@ -22,9 +22,9 @@ function whatIsMissing(): string | undefined {
 }
 
 const missing = whatIsMissing();
-if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: the example compose was NOT run: ${missing}\n\n`);
 
 const folder = scenarioFolder('compose-example');
+beforeEach(({ skip }) => skip(missing !== undefined, missing));
 
 /** A copy in which the API's packages are installed, because its build reaches no registry. */
 function copyOfExample(): string {
@@ -56,7 +56,7 @@ async function resultOf(scenario: string) {
   return { result, output, proven: result?.faults.filter(({ proof }) => proof.proven).map(({ kind }) => kind) };
 }
 
-test.skipIf(missing !== undefined)(
+test(
   'PostgreSQL confirms the partition and the latency, and no order is lost',
   async () => {
     const { result, output, proven } = await resultOf(join(copyOfExample(), 'orders.scenario.ts'));
@@ -78,7 +78,7 @@ function initFromTwoFiles() {
   return windtunnel(...INIT, '--compose-profile', 'mail');
 }
 
-test.skipIf(missing !== undefined)(
+test(
   'init --compose writes a scenario from several files with a profile, and overwrites nothing',
   async () => {
     const written = await initFromTwoFiles();
@@ -93,13 +93,9 @@ test.skipIf(missing !== undefined)(
   TIMEOUT_MS,
 );
 
-test.skipIf(missing !== undefined)(
-  'the scenario of init --compose runs with its commented faults',
-  { tags: 'nightly', timeout: TIMEOUT_MS },
-  async () => {
-    expect(await initFromTwoFiles()).toMatchObject({ code: 0 });
-    expect(uncomment(join(folder.path, 'load/shop.scenario.ts'))).toBe(3);
-    const { proven, output } = await resultOf(join(folder.path, 'load/shop.scenario.ts'));
-    expect(proven?.toSorted(), output).toEqual(['crash', 'latency', 'partition']);
-  },
-);
+test('the scenario of init --compose runs with its commented faults', { tags: 'nightly', timeout: TIMEOUT_MS }, async () => {
+  expect(await initFromTwoFiles()).toMatchObject({ code: 0 });
+  expect(uncomment(join(folder.path, 'load/shop.scenario.ts'))).toBe(3);
+  const { proven, output } = await resultOf(join(folder.path, 'load/shop.scenario.ts'));
+  expect(proven?.toSorted(), output).toEqual(['crash', 'latency', 'partition']);
+});

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
 import type { Running } from '../../src/cli/testing/windtunnel.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
@@ -14,9 +14,9 @@ const EXAMPLE = resolve(import.meta.dirname, '../../examples', 'shop-flow');
 const SCENARIO = join(EXAMPLE, 'shop.scenario.ts');
 
 const isInstalled = existsSync(join(EXAMPLE, '../node_modules/express-session'));
-if (!isInstalled) process.stderr.write('\n!!! SKIPPED: the example shop-flow was NOT run: npm ci --prefix examples\n\n');
 
 const folder = scenarioFolder('shop');
+beforeEach(({ skip }) => skip(!isInstalled, 'its packages are missing: npm ci --prefix examples'));
 
 interface Counts {
   readonly logins: Readonly<Record<string, number>>;
@@ -83,18 +83,18 @@ async function expectEqualCounts(args: readonly string[]): Promise<ScenarioResul
   return result;
 }
 
-test.skipIf(!isInstalled)("with two agents, the shop's counts equal ours", { tags: 'nightly' }, async () => {
+test("with two agents, the shop's counts equal ours", { tags: 'nightly' }, async () => {
   const result = await expectEqualCounts([...(await startAgents()), '--generators', '1']);
   expect(result.instrument.agents).toHaveLength(2);
 });
 
-test.skipIf(!isInstalled)("with two generators, the shop's counts equal ours", async () => {
+test("with two generators, the shop's counts equal ours", async () => {
   await expectEqualCounts(['--generators', '2']);
   const [traces = ''] = globSync(join(folder.path, 'results/*/*/traces.jsonl'));
   expect(readFileSync(traces, 'utf8')).toMatch(/"name":"buy"/);
 });
 
-test.skipIf(!isInstalled)('--once starts the shop, and prints each request and answer without secrets', async () => {
+test('--once starts the shop, and prints each request and answer without secrets', async () => {
   const running = folder.start(['run', SCENARIO, '--once'], { cwd: folder.path });
   expect(await running.ended, running.out() + running.err()).toMatchObject({ code: 0 });
   const out = running
@@ -126,7 +126,7 @@ function scenarioOn(address: string, load: string, hooks = HOOKS): string {
     loads: { a: { executor: 'constant-vus', vus: 3, duration: '10m', ${load} } }`);
 }
 
-test.skipIf(!isInstalled)('a mix uses each row once in two generators, and the load ends with the last', async () => {
+test('a mix uses each row once in two generators, and the load ends with the last', async () => {
   const shop = await startShop();
   const ids = Array.from({ length: 31 }, (_, at) => `0${at}`);
   writeFileSync(
@@ -149,7 +149,7 @@ test.skipIf(!isInstalled)('a mix uses each row once in two generators, and the l
   );
 });
 
-test.skipIf(!isInstalled)('teardown runs after Ctrl-C', async () => {
+test('teardown runs after Ctrl-C', async () => {
   const shop = await startShop();
   const login = "await http.post('/login', { form: { customer: 'a', password: 'tea for a' } }); await pause('200ms');";
   const running = run(scenarioOn(shop.address, `workload: { kind: 'function', async run({ http, pause }) { ${login} } }`));
@@ -159,7 +159,7 @@ test.skipIf(!isInstalled)('teardown runs after Ctrl-C', async () => {
   expect(await shop.counts()).toMatchObject({ opened: 1, closed: 1, logins: { a: countOf(result, 'POST /login') } });
 });
 
-test.skipIf(!isInstalled)('teardown runs after a flow has ended its generator', { tags: 'nightly' }, async () => {
+test('teardown runs after a flow has ended its generator', { tags: 'nightly' }, async () => {
   const shop = await startShop();
   const result = await resultOf(
     run(scenarioOn(shop.address, "workload: { kind: 'function', run: () => process.exit(3) }")),
@@ -169,7 +169,7 @@ test.skipIf(!isInstalled)('teardown runs after a flow has ended its generator', 
   expect(await shop.counts()).toMatchObject({ opened: 1, closed: 1 });
 });
 
-test.skipIf(!isInstalled)('no load begins after a setup that failed', async () => {
+test('no load begins after a setup that failed', async () => {
   const shop = await startShop();
   const load = "workload: { kind: 'function', run: ({ http }) => http.post('/sale') }";
   const result = await resultOf(run(scenarioOn(shop.address, load, HOOKS.replace('/sale', '/orders'))), EXIT.error);

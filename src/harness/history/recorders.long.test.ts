@@ -57,9 +57,8 @@ public static void main(String[] arguments) throws Exception {
 
 for (const { language, command, file, program, arguments: args } of LANGUAGES) {
   const isThere = spawnSync(command, [command === 'go' ? 'version' : '-version']).error === undefined;
-  if (!isThere)
-    process.stderr.write(`\n!!! SKIPPED: the recorder in ${language} was NOT tried: there is no ${command} on PATH\n\n`);
-  test.skipIf(!isThere)(`in ${language}`, { timeout: 120_000, tags: language === 'python' ? [] : ['nightly'] }, async () => {
+  test(`in ${language}`, { timeout: 120_000, tags: language === 'python' ? [] : ['nightly'] }, async ({ skip }) => {
+    skip(!isThere, `there is no ${command} on the PATH`);
     const folder = mkdtempSync(join(tmpdir(), 'windtunnel-recorder-'));
     try {
       writeFileSync(join(folder, file), program);

@@ -114,7 +114,7 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
   expect(refused?.around, out).toMatchObject({ kind: 'fault', what: 'crash redis', why: 'new' });
   expect(read(refused?.file ?? '').match(/Z Error: connect ECONNREFUSED/g)).toHaveLength(refused?.count ?? 0);
   expect(result.logPatterns?.find(({ pattern }) => pattern.startsWith('old API'))).toMatchObject({ level: 'warning' });
-  expect(out).toContain('api: Error: connect ECONNREFUSED <*>');
+  expect(out).toContain('api logged: Error: connect ECONNREFUSED <*>');
 
   expect(result.profiles?.map(({ member }) => member)).toEqual(['api']);
   expect(result.profiles?.[0]?.hottest).toContainEqual(
@@ -124,6 +124,7 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
 }, 120_000);
 
 function profileEtcd() {
+  // One scrape decides each threshold on etcd's metrics, so a scrape that times out leaves no doubt.
   const path = folder.writeOwn(`
     system: { kind: 'processes', services: { etcd: {
       ports: ['peer'],
@@ -135,7 +136,7 @@ function profileEtcd() {
     ${load('4s', '/metrics')},
     thresholds: {
       'metric{name:process_resident_memory_bytes}': ['max>0'], memory: ['max>0'],
-      'metric{name:process_open_fds}': ['min>0'], open_files: ['min>0'],
+      'metric{name:process_open_fds}': ['min<1000'], open_files: ['min>0'],
     }`);
   return recorded(0, 'run', path, '--cpu-profile', '--links', 'off');
 }

@@ -191,12 +191,12 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
 
 const socket = /^unix:\/\/(.+)/.exec(process.env['DOCKER_HOST'] ?? '')?.[1];
 const isHere = problem === undefined && socket !== undefined && (await enginePlace(await dockerEngine())).kind === 'here';
-if (!isHere) process.stderr.write('\n!!! SKIPPED: a run in a container was NOT tested: it needs an engine on this machine\n\n');
 
-test.skipIf(!isHere)(
+test(
   "a run in a container, with the engine's socket mounted, reaches the containers beside it",
   { tags: 'nightly' },
-  async () => {
+  async ({ skip }) => {
+    skip(!isHere, 'it needs a Docker engine on this machine');
     const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' }).trim();
     const mounts = [`${socket}:/var/run/docker.sock`, `${folder.path}:${folder.path}`];
     const sources = [CHECKOUT, realpathSync(join(CHECKOUT, 'node_modules'))].map((path) => `${path}:${path}:ro`);
