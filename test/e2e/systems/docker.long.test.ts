@@ -114,7 +114,8 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
         expect(left.filter((line) => line.startsWith('container'))).toHaveLength(4);
         expect(left.filter((line) => line.endsWith('running'))).toEqual([]);
       }, PATIENCE);
-      expect((await windtunnel('doctor')).out).toMatch(/! Docker engine .*have left .*4 containers.*doctor --clean/);
+      // The count includes what other runs have left in the engine.
+      expect((await windtunnel('doctor')).out).toMatch(/! Docker engine .*have left .*\d+ containers.*doctor --clean/);
       const cleaned = await windtunnel('doctor', '--clean');
       expect(cleaned.code, cleaned.err).toBe(0);
       expect(cleaned.out).toContain(`removed the network windtunnel-${folder.scenario}-`);
