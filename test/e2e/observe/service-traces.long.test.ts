@@ -57,7 +57,7 @@ test(
       shares: expect.arrayContaining([expect.objectContaining({ part: INVOICES, calls: 3 })]),
       exceptions: [{ type: 'RangeError', message: 'no such invoice', at: expect.stringContaining('traced-service.ts') }],
     });
-    expect(printed).toContain('api: GET /fail recorded RangeError: no such invoice');
+    expect(printed).toContain('`api` fails with `RangeError: no such invoice`');
   },
   TIMEOUT_MS,
 );
