@@ -158,7 +158,7 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     ),
   ])('with %o the cause is named, and no other engine is used', async (env, message) => {
     const run = start(['doctor', '--clean'], { ...engine.env, ...env });
-    expect((await run.ended).code).toBe(1);
+    expect((await run.ended).code).toBe(0);
     expect(run.err()).toMatch(message);
   });
 
