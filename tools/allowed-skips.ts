@@ -18,4 +18,9 @@ export const ALLOWED_SKIPS: readonly AllowedSkip[] = [
     name: /IPv6/,
     reason: 'some kernels of CI machines have no IPv6',
   },
+  {
+    file: 'test/e2e/observe/jaeger.long.test.ts',
+    name: /over otlp/,
+    reason: "conda-forge's Jaeger is too old to take OTLP; the workflow `stack` tests that",
+  },
 ];

@@ -8,7 +8,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
 import { uncomment } from '../../src/cli/testing/uncomment.ts';
 import { composeProgram } from '../../src/harness/systems/compose/compose-program.ts';
-import { ALLOW_OUTAGES } from '../e2e/testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../src/cli/testing/outages.ts';
 
 const EXAMPLES = resolve(import.meta.dirname, '../../examples');
 const PACKAGES = join(EXAMPLES, 'node_modules');

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, vi } from 'vitest';
 import { readRun } from '../../harness/result/storage/files.ts';
 import type { Run } from '../../harness/result/schema.ts';
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
+import { ALLOW_OUTAGES } from './outages.ts';
 import { type Running, start } from './windtunnel.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -57,7 +58,7 @@ export const LONG_TIMEOUT = '10m';
  * at once, whatever their timeout, and an overloaded machine may need any time to recover.
  */
 export const ALLOW_COST_OF_FAULTS = `recovery: '1h',
-  thresholds: { operations_failed: ['rate<1'], dropped_iterations: ['count>=0'] },`;
+  thresholds: ${JSON.stringify(ALLOW_OUTAGES)},`;
 
 /** Waits until a run that is under way has saved a result that meets the condition, and returns that result. */
 export function waitUntilSaved(results: string, isReached: (run: Run) => boolean): Promise<Run> {

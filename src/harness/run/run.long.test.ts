@@ -52,8 +52,8 @@ test('a history that cannot be read leaves the measurements, and the verdict unk
   const [scenario] = (await loadScenarios([join(import.meta.dirname, '../testing/small-store.scenario.ts')], '.')) as [
     ValidScenario,
   ];
-  const onStep = (step: string): void => {
-    if (step !== 'checking the history') return;
+  const onStep = (_: string, stage: string): void => {
+    if (stage !== 'checking') return;
     rmSync(join(folder, scenario.name, 'history-set.jsonl'), { force: true });
     mkdirSync(join(folder, scenario.name, 'history-set.jsonl'));
   };

@@ -1,15 +1,9 @@
 // Conditions for `test.runIf` that say what is not tested, and why.
 
-import { isNightly } from './nightly.ts';
-
 /** Returns `isMet`. @param need such as 'Linux' @param subject what the test is about */
 export function needing(need: string, isMet: boolean, subject: string): boolean {
   if (!isMet) process.stderr.write(`\n!!! SKIPPED: ${subject} was NOT tested: that needs ${need}\n\n`);
   return isMet;
-}
-
-export function atNight(subject: string): boolean {
-  return needing('NIGHTLY=1', isNightly, subject);
 }
 
 export function onLinux(subject: string): boolean {

@@ -10,7 +10,7 @@ import { jaegerPath } from '../../../src/harness/observe/traces/testing/jaeger-p
 import { type Jaeger, jaegerMissing, startJaeger, takesOtlp } from './testing/jaeger.ts';
 import { INVOICES, runningService, TRACED_SERVICE } from './testing/running-service.ts';
 import { light, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 
 const TIMEOUT_MS = 120_000;
 const skipped = jaegerMissing();

@@ -12,7 +12,7 @@ import { sampleRun } from '../../../src/harness/result/testing/sample-run.ts';
 import { METRICS, type MetricName } from '../../../src/telemetry/catalogue.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 
 const folder = scenarioFolder('metrics');
 

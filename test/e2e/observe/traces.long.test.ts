@@ -18,7 +18,7 @@ import { type SpanName, SPANS } from '../../../src/telemetry/catalogue.ts';
 import { openCollector } from '../../../src/telemetry/testing/collector.ts';
 import { ThriftReader, type ThriftStruct } from '../../../src/telemetry/testing/thrift.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 
 const TIMEOUT_MS = 120_000;
 /**

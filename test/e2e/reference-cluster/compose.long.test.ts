@@ -16,7 +16,7 @@ import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
 import { light } from '../../../src/cli/testing/scenario-folder.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 import { known } from '../../../src/runtime/assert.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');

@@ -1,5 +1,5 @@
 // A node as seen by a standard client without our .proto files. Needs `grpcurl` on PATH, which
-// .ci/run installs if there is Go.
+// .ci/run installs.
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

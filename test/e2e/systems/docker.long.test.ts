@@ -9,7 +9,7 @@ import { known } from '../../../src/runtime/assert.ts';
 import { dockerEngine } from '../../../src/harness/systems/docker/docker-engine.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const TIMEOUT_MS = 300_000;

@@ -16,7 +16,7 @@ import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
 import { light } from '../../../src/cli/testing/scenario-folder.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const TIMEOUT_MS = 240_000;

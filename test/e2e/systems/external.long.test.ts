@@ -8,7 +8,7 @@ import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { type Running, start, windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 
 const TIMEOUT_MS = 180_000;
 

@@ -18,7 +18,7 @@ import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { nightly } from '../../../src/runtime/testing/nightly.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import type { Running } from '../../../src/cli/testing/windtunnel.ts';
-import { ALLOW_OUTAGES } from '../testing/outages.ts';
+import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 import { waitForSuccess } from '../testing/wait-for-success.ts';
 
 const CHECKOUT = resolve(import.meta.dirname, '../../..');

@@ -43,8 +43,9 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
     for (const report of [text, page()]) {
       expect(report).toMatch(/store acknowledged [\d,]+ writes and never synced/);
       expect(report).toContain('syncfs');
-      expect(report).toContain('the disks were simulated');
     }
+    expect(text).toContain('simulated disks');
+    expect(page()).toContain('the disks were simulated');
   });
 });
 
