@@ -200,9 +200,8 @@ describe('scenarios', () => {
     const write = (delayMs: number) => {
       writeFileSync(
         join(repository.folder, 'server.cjs'),
-        `const { scheduler } = require('node:timers/promises');
-         require('node:fs').appendFileSync(${JSON.stringify(starts)}, '.');
-         const answer = (_, response) => scheduler.wait(${delayMs}).then(() => response.end());
+        `require('node:fs').appendFileSync(${JSON.stringify(starts)}, '.');
+         const answer = (_, response) => AbortSignal.timeout(${delayMs}).addEventListener('abort', () => response.end());
          require('node:http').createServer(answer).listen(process.env.PORT, '127.0.0.1');`,
       );
       return repository.commit(before);

@@ -45,7 +45,7 @@ import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-
 import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 import { defaultThresholds } from '../verdict/default-thresholds.ts';
-import { judgeGenerators, type LatenessInput } from '../verdict/lateness.ts';
+import { findSpoiled, judgeGenerators, type LatenessInput } from '../verdict/lateness.ts';
 
 /** Everything measured while the load ran. */
 export interface Measured {
@@ -111,7 +111,9 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
   const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
   const { problems = [], hasUnsent = false } = parts.lateness ?? {};
-  const late = judgeGenerators({ problems, hasUnsent, thresholds: own, seeksKnee: saturation !== undefined });
+  const [errors, configuration] = [recorder.errors(), configurationOf(scenario)];
+  const spoiled = findSpoiled({ thresholds, errors, configuration, instrument: parts.instrument });
+  const late = judgeGenerators({ problems, hasUnsent, spoiled, seeksKnee: saturation !== undefined });
   const invalid = [...late.invalid, ...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
   const checked = checkedOperations(scenario, recorder);
   const nodes = nodesVerdict(checks);
@@ -124,7 +126,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     seed: parts.seed,
     ...(variables.length > 0 && { variables }),
     nodes: [...parts.members],
-    configuration: configurationOf(scenario),
+    configuration,
     startedAt: new Date(parts.startedWallMs).toISOString(),
     durationMs,
     phases,
@@ -141,7 +143,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),
     roles: parts.watch.roles(parts.startedWallMs),
-    errors: recorder.errors(),
+    errors,
     failures: recorder.failures(),
     ...(lost !== undefined && { operationsLost: lost }),
     instrument: parts.instrument,

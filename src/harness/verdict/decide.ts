@@ -1,14 +1,13 @@
 // Decides whether a scenario has passed. The exit code, every report and `hunt` are based on these reasons.
 
-import { known } from '../../runtime/assert.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
 import type { Reason } from '../result/parts/reasons.ts';
-import type { ScenarioResult } from '../result/schema.ts';
+import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
 import { hasTooManyFailures } from './default-thresholds.ts';
 import { doubtfulThresholds } from './doubtful-thresholds.ts';
-import { dependsOnTiming, isLateness } from './lateness.ts';
+import { findSpoiled, isLateness } from './lateness.ts';
 import { findLimits } from './limits.ts';
 import { noProgress } from './no-progress.ts';
 import { judgeRecovery } from './recovery.ts';
@@ -42,10 +41,13 @@ export function decide(scenario: ScenarioResult): Reason[] {
   if (scenario.status === 'failed') return [...violations, ...broken, { kind: 'failed', exitCode: EXIT.error }, ...late];
   const found = [...judgeMembers(scenario), ...judgeLoads(scenario), ...judgeSubjects(scenario), ...doubtfulThresholds(scenario)];
   const missed = judgeThresholds(scenario);
-  const certain = late.length === 0 ? missed : missed.filter((reason) => !isSpoiledByLateness(reason, scenario));
+  const spoiled = late.length > 0 ? findSpoiled(scenario) : [];
+  const isTrusted = (result: ThresholdResult | undefined): boolean => !spoiled.some((each) => each === result);
+  const certain = missed.filter((reason) => !('threshold' in reason) || isTrusted(scenario.thresholds[reason.threshold]));
   const doubts = [...(broken.length > 0 ? broken : unprovenFaults(scenario)), ...judgeChecks(scenario, 'unknown')];
   const all = [...doubts, ...found, ...certain, ...judgeEnding(scenario, missed), ...late, ...warnOfLateness(scenario)];
-  const hasFailures = found.some(({ exitCode }) => exitCode === EXIT.thresholds) || scenario.thresholds.some(hasTooManyFailures);
+  const hasFailures =
+    found.some(({ exitCode }) => exitCode === EXIT.thresholds) || scenario.thresholds.filter(isTrusted).some(hasTooManyFailures);
   return [...violations, ...(hasFailures ? failuresFirst(all) : all)];
 }
 
@@ -72,10 +74,6 @@ function judgeChecks({ checks, verdicts }: ScenarioResult, verdict: 'violated' |
 function warnOfLateness({ lateness = [], invalid }: ScenarioResult): Reason[] {
   const isWarned = lateness.length > 0 && !lateness.some((text) => invalid.includes(text));
   return isWarned ? [{ kind: 'late-generator', exitCode: EXIT.passed }] : [];
-}
-
-function isSpoiledByLateness(reason: Reason, { thresholds }: ScenarioResult): boolean {
-  return 'threshold' in reason && dependsOnTiming(known(thresholds[reason.threshold], 'the threshold of a reason'));
 }
 
 function judgeMembers({ casualties = [] }: ScenarioResult): Reason[] {

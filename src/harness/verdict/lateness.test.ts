@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { exitOf } from '../report/text/verdict/exit.ts';
 import { decide } from './decide.ts';
-import { judgeGenerators } from './lateness.ts';
+import { findSpoiled, judgeGenerators } from './lateness.ts';
 import { countedScenario } from './testing/counted-scenario.ts';
 import { decideInWords } from './testing/sentences.ts';
 
@@ -11,16 +11,17 @@ const PROBLEMS = ['the generator started operations late. Lower the rate', "the 
 function late(thresholds = [], { failed = 0, hasUnsent = false, seeksKnee = false, ...more } = {}) {
   const scenario = countedScenario({ tries: [{ kind: 'iteration', ok: 20, failed }] });
   const own = thresholds.map(([metric, threshold, passed]) => ({ metric, threshold, passed, observed: 1, aborted: false }));
-  const judged = judgeGenerators({ problems: PROBLEMS, thresholds: own, hasUnsent, seeksKnee });
-  const result = { ...scenario, thresholds: [...own, ...scenario.thresholds], ...judged, ...more };
+  const measured = { ...scenario, thresholds: [...own, ...scenario.thresholds], ...more };
+  const result = {
+    ...measured,
+    ...judgeGenerators({ problems: PROBLEMS, spoiled: findSpoiled(measured), hasUnsent, seeksKnee }),
+  };
   return { ...result, reasons: decide(result) };
 }
 const exit = (...scenarios) => exitOf({ status: 'complete', microbenchmarks: [], scenarios });
 
 test('lateness is a warning if nothing is judged by a time or a rate', () => {
-  expect(decideInWords(late())).toEqual([
-    `0 the times and rates of this run are unreliable, but the verdict on its responses holds: ${PROBLEMS[0]}`,
-  ]);
+  expect(decideInWords(late())).toEqual([`0 the times and rates of this run are unreliable: ${PROBLEMS[0]}`]);
 });
 
 test.each([
@@ -66,7 +67,17 @@ test('every wrong result outranks lateness', () => {
   expect(exit(late(slow), countedScenario({ tries: [{ ok: 10, failed: 10 }] })).code).toBe(99);
 });
 
+test.each([
+  [2_300, ['deadline-exceeded'], 96],
+  [300, ['deadline-exceeded'], 99],
+  [2_300, ['deadline-exceeded', 'HTTP_500'], 99],
+])('after a stall of %i ms with a timeout of 2 s, the failures %j give %i', (max, codes, expected) => {
+  const errors = codes.map((code) => ({ code, outcome: 'info', count: 5 }));
+  const instrument = { ...late().instrument, lag: { p50: 200, max } };
+  expect(exit(late([], { failed: 10, errors, instrument, configuration: { operationTimeoutMs: 2_000 } })).code).toBe(expected);
+});
+
 test('generators that were on time add nothing', () => {
-  const thresholds = [{ metric: 'response_time', threshold: 'p(99)<100', passed: false, aborted: false }];
-  expect(judgeGenerators({ problems: [], thresholds, hasUnsent: true, seeksKnee: true })).toEqual({ lateness: [], invalid: [] });
+  const spoiled = [{ metric: 'response_time', threshold: 'p(99)<100', passed: false, aborted: false }];
+  expect(judgeGenerators({ problems: [], spoiled, hasUnsent: true, seeksKnee: true })).toEqual({ lateness: [], invalid: [] });
 });

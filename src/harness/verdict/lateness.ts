@@ -5,6 +5,7 @@ import { hasShare, isTime, metricNameOf } from '../result/metric-names.ts';
 import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { parseExpression, parseMetric } from '../scenario/thresholds.ts';
+import { DEADLINE_EXCEEDED } from '../workloads/http/answer.ts';
 
 /** Metrics that are a rate whatever their aggregation. A flow's own trend counts too, because most trends are times. */
 const RATES: ReadonlySet<string> = new Set(['event_rate', 'knee', 'cpu', 'disk_read', 'disk_written', 'trend']);
@@ -12,12 +13,27 @@ const RATES: ReadonlySet<string> = new Set(['event_rate', 'knee', 'cpu', 'disk_r
 /** Metrics that count how much load was sent. A late generator can make their thresholds fail, but cannot make them hold. */
 const AMOUNTS: ReadonlySet<string> = new Set(['operations', 'requests', 'events', 'dropped_iterations']);
 
-/** Whether a late generator may have decided a threshold. */
-export function dependsOnTiming({
-  metric,
-  threshold,
-  passed,
-}: Pick<ThresholdResult, 'metric' | 'threshold' | 'passed'>): boolean {
+/** Metrics that count failed operations, of which some may have timed out. */
+const FAILURES: ReadonlySet<string> = new Set(['operations_failed', 'requests_failed', 'errors']);
+
+type JudgedThresholds = Pick<ScenarioResult, 'thresholds' | 'errors' | 'instrument' | 'configuration'>;
+
+/** Returns the thresholds that may have been decided by the generators, if those were late. */
+export function findSpoiled(result: JudgedThresholds): ThresholdResult[] {
+  const areOurs = mayHaveCausedTimeouts(result);
+  return result.thresholds.filter(
+    (each) => dependsOnTiming(each) || (areOurs && !each.passed && FAILURES.has(metricNameOf(each.metric))),
+  );
+}
+
+/** Whether all failures are timeouts, and a generator stalled for so long that operations timed out before they were sent. */
+function mayHaveCausedTimeouts({ errors, instrument, configuration }: JudgedThresholds): boolean {
+  const stallMs = Math.max(instrument.lag.max, instrument.eventLoopDelay.max);
+  const isTimeoutsOnly = errors.length > 0 && errors.every(({ code }) => code === DEADLINE_EXCEEDED);
+  return isTimeoutsOnly && stallMs >= Number(configuration['operationTimeoutMs']);
+}
+
+function dependsOnTiming({ metric, threshold, passed }: ThresholdResult): boolean {
   const name = metricNameOf(metric);
   if (isTime(name) || RATES.has(name)) return true;
   if (hasShare(name)) return false;
@@ -30,7 +46,8 @@ export function dependsOnTiming({
 export interface LatenessInput {
   /** Sentences that say how the generators were late. The first has the remedy. Empty if all were on time. */
   readonly problems: readonly string[];
-  readonly thresholds: readonly ThresholdResult[];
+  /** The result of `findSpoiled`. */
+  readonly spoiled: readonly ThresholdResult[];
   /** Whether arrivals were never sent, although the scenario does not allow that. */
   readonly hasUnsent: boolean;
   /** Whether the scenario searches for the highest rate that the system sustains. */
@@ -38,21 +55,20 @@ export interface LatenessInput {
 }
 
 /** Returns the fields `lateness` and `invalid` that late generators add to a result. `invalid` gets at most one sentence. */
-export function judgeGenerators({ problems, thresholds, hasUnsent, seeksKnee }: LatenessInput): {
+export function judgeGenerators({ problems, spoiled, hasUnsent, seeksKnee }: LatenessInput): {
   readonly lateness: string[];
   readonly invalid: string[];
 } {
   const [first, ...others] = problems;
   if (first === undefined) return { lateness: [], invalid: [] };
-  const timed = thresholds.filter(dependsOnTiming);
-  const spoiled = describeSpoiled(timed, hasUnsent, seeksKnee);
-  if (spoiled === undefined) return { lateness: [...problems], invalid: [] };
-  const reason = `${spoiled}, because ${first}`;
+  const loss = describeLoss(spoiled, hasUnsent, seeksKnee);
+  if (loss === undefined) return { lateness: [...problems], invalid: [] };
+  const reason = `${loss}, because ${first}`;
   return { lateness: [reason, ...others], invalid: [reason] };
 }
 
-function describeSpoiled(timed: readonly ThresholdResult[], hasUnsent: boolean, seeksKnee: boolean): string | undefined {
-  const [first, ...others] = timed;
+function describeLoss(spoiled: readonly ThresholdResult[], hasUnsent: boolean, seeksKnee: boolean): string | undefined {
+  const [first, ...others] = spoiled;
   if (first !== undefined) {
     const name = `${first.metric} ${first.threshold}`;
     return `${others.length === 0 ? `the threshold ${name}` : `the thresholds ${name} and ${others.length} more`} cannot be judged`;

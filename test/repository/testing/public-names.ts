@@ -13,7 +13,7 @@ const ROOT = resolve(import.meta.dirname, '../../..');
 const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
 
 export const ADVICE =
-  "bring back what was removed, and record what is unlisted: UPDATE_NAMES=1 npm run unit -- src/releases -t 'only grow'";
+  "bring back what was removed, and record what is unlisted: UPDATE_NAMES=1 npm run unit -- test/repository/releases -t 'only grow'";
 
 /**
  * Compares today's names with a list in releases/names/. UPDATE_NAMES=1 adds the new ones to the

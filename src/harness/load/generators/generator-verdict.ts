@@ -95,8 +95,9 @@ function adviseOnLateness({ cpu }: GeneratorInstrument, functions: readonly stri
   const inFunctions = `the functions of ${functions.join(', ')}`;
   if (cpu >= IDLE_CPU)
     return functions.length > 0
-      ? `It also runs ${inFunctions}: take slow synchronous work out of them, lower the rate, or raise --generators`
+      ? `Take slow synchronous work out of ${inFunctions}, lower the rate, or raise --generators`
       : 'Lower the rate, or raise --generators';
-  const others = `It used ${cpu.toFixed(2)} of a core, so it was kept waiting: stop other work on its machine`;
-  return functions.length > 0 ? `${others}, or look for blocking calls in ${inFunctions}` : `${others}, or use agents`;
+  return functions.length > 0
+    ? `It was kept waiting: avoid blocking calls in ${inFunctions}, or stop other work on its machine`
+    : 'It was kept waiting: stop other work on its machine, or use agents';
 }

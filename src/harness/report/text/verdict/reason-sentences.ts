@@ -62,7 +62,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'no-progress':
       return describeNoProgress(reason, scenario);
     case 'late-generator':
-      return `the times and rates of this run are unreliable, but the verdict on its responses holds: ${scenario.lateness?.[0]}`;
+      return `the times and rates of this run are unreliable: ${scenario.lateness?.[0]}`;
     case 'failed':
       return describeBreakdown(scenario);
     case 'aborted':
