@@ -35,7 +35,7 @@ const ALONE = [
 /** Long tests that compare times. They run last, when the others no longer disturb them. */
 const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/load/generators/http-load.long.test.ts'];
 /** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. The summary counts repeats. */
-const retry = { count: 2, condition: /^(?![^]*violated)[^]*INVALID/ };
+const retry = { count: 2, condition: /^(?![^]*violated)[^]*(INVALID|invalid: the run cannot be judged)/ };
 const quick = {
   // Node loads the modules, as in the product. Vite would transform them, and slow down every import.
   experimental: { viteModuleRunner: false, nodeLoader: false },

@@ -58,6 +58,7 @@ async function resultOf(scenario: string) {
 
 test(
   'PostgreSQL confirms the partition and the latency, and no order is lost',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
   async () => {
     const { result, output, proven } = await resultOf(join(copyOfExample(), 'orders.scenario.ts'));
     expect(proven?.toSorted(), output).toEqual(['count-orders', 'crash', 'latency', 'partition', 'time-transactions']);
@@ -65,7 +66,6 @@ test(
     expect(counted?.proof.observations.join()).toMatch(/it got 0 from it, and [1-9]\d* from the others/);
     expect(result?.verdicts.correct, output).toBe('valid');
   },
-  TIMEOUT_MS,
 );
 
 const EXTRA =

@@ -90,17 +90,21 @@ test('with fencing it has two holders too, but no stale write', async (context) 
   expect(logged('redis.log', /refused the token/g)).toHaveLength(counts['fenced'] ?? 0);
 });
 
-test('JetStream keeps its log and its queue across a crash, and delivers some jobs again', async (context) => {
-  const { outcome, output, path, check, logged } = await run('nats-delivery/crash.scenario.ts', 'nats-server', {}, context);
-  expect(outcome, output).toEqual([0, 'valid']);
-  expect(check('log')).toMatchObject({ strongest: 'exactly-once', counts: { lost: 0, unread: 0 } });
-  expect(check('queue')).toMatchObject({ strongest: 'at-least-once', counts: { missing: 0 } });
-  expect(check('queue').counts['duplicated']).toBeGreaterThan(0);
-  expect(await checkFile(path('history-queue.jsonl'), { consistency: 'exactly-once' })).toMatchObject({ verdict: 'violated' });
-  // The server says how many records it found after the crash. The next append gets the next offset.
-  const [, restored] = logged('nats.log', /Restored (\d+) messages for stream '\$G > events'/);
-  const events = logged('history-log.jsonl', /"type":"(ok|fail|info)","f":"append","key":"0","value":\d+/g);
-  const afterCrash = events.slice(events.findLastIndex((event) => !event.includes('"ok"')) + 1);
-  expect(events).toContainEqual(expect.stringMatching(`"ok".*:${Number(restored) + 1}$`));
-  expect(Math.min(...afterCrash.map((event) => Number(event.split(':').at(-1))))).toBeGreaterThan(Number(restored));
-});
+test(
+  'JetStream keeps its log and its queue across a crash, and delivers some jobs again',
+  { tags: 'nightly' },
+  async (context) => {
+    const { outcome, output, path, check, logged } = await run('nats-delivery/crash.scenario.ts', 'nats-server', {}, context);
+    expect(outcome, output).toEqual([0, 'valid']);
+    expect(check('log')).toMatchObject({ strongest: 'exactly-once', counts: { lost: 0, unread: 0 } });
+    expect(check('queue')).toMatchObject({ strongest: 'at-least-once', counts: { missing: 0 } });
+    expect(check('queue').counts['duplicated']).toBeGreaterThan(0);
+    expect(await checkFile(path('history-queue.jsonl'), { consistency: 'exactly-once' })).toMatchObject({ verdict: 'violated' });
+    // The server says how many records it found after the crash. The next append gets the next offset.
+    const [, restored] = logged('nats.log', /Restored (\d+) messages for stream '\$G > events'/);
+    const events = logged('history-log.jsonl', /"type":"(ok|fail|info)","f":"append","key":"0","value":\d+/g);
+    const afterCrash = events.slice(events.findLastIndex((event) => !event.includes('"ok"')) + 1);
+    expect(events).toContainEqual(expect.stringMatching(`"ok".*:${Number(restored) + 1}$`));
+    expect(Math.min(...afterCrash.map((event) => Number(event.split(':').at(-1))))).toBeGreaterThan(Number(restored));
+  },
+);

@@ -270,23 +270,27 @@ describe.each(['22.19.0', ...nightly(...VERSIONS.slice(1))])('on Node %s', (vers
   }, 120_000);
 });
 
-test('a scenario with nodes of our own runs, with its workers, protocol files and page', async () => {
-  expect(await windtunnel('24.15.0', 'init', '--reference', 'store.scenario.ts')).toMatchObject({ code: 0, err: '' });
-  checkTypes();
-  put(
-    'any-speed.scenario.mjs',
-    "import store from './store.scenario.ts'; export default { ...store, thresholds: { operations_failed: ['rate<1'] } };",
-  );
-  const { code, out, err } = await windtunnel('24.15.0', 'run', './any-speed.scenario.mjs', '--duration', '9s');
-  expect(code, out + err).toBe(0);
-  expect(await latestScenario()).toMatchObject({ verdicts: { correct: 'valid' }, faults: [{ proof: { proven: true } }] });
-  // The page's assets are in other places here than in the repository.
-  const page = /^ *page +(\S+)$/m.exec(out)?.[1] ?? 'no page';
-  expect(readFileSync(join(project, page), 'utf8')).toMatch(/--surface: [^]*var uPlot=[^]*function createChart\(/);
-  // The next start uses the compile cache.
-  expect(readdirSync(join(folder, 'node-compile-cache'), { recursive: true }).length).toBeGreaterThan(0);
-  expect((await windtunnel('24.15.0', 'run', '--list')).out).toMatch(/steady[^]*leader-crash|leader-crash[^]*steady/);
-}, 120_000);
+test(
+  'a scenario with nodes of our own runs, with its workers, protocol files and page',
+  { tags: 'nightly', timeout: 120_000 },
+  async () => {
+    expect(await windtunnel('24.15.0', 'init', '--reference', 'store.scenario.ts')).toMatchObject({ code: 0, err: '' });
+    checkTypes();
+    put(
+      'any-speed.scenario.mjs',
+      "import store from './store.scenario.ts'; export default { ...store, thresholds: { operations_failed: ['rate<1'] } };",
+    );
+    const { code, out, err } = await windtunnel('24.15.0', 'run', './any-speed.scenario.mjs', '--duration', '9s');
+    expect(code, out + err).toBe(0);
+    expect(await latestScenario()).toMatchObject({ verdicts: { correct: 'valid' }, faults: [{ proof: { proven: true } }] });
+    // The page's assets are in other places here than in the repository.
+    const page = /^ *page +(\S+)$/m.exec(out)?.[1] ?? 'no page';
+    expect(readFileSync(join(project, page), 'utf8')).toMatch(/--surface: [^]*var uPlot=[^]*function createChart\(/);
+    // The next start uses the compile cache.
+    expect(readdirSync(join(folder, 'node-compile-cache'), { recursive: true }).length).toBeGreaterThan(0);
+    expect((await windtunnel('24.15.0', 'run', '--list')).out).toMatch(/steady[^]*leader-crash|leader-crash[^]*steady/);
+  },
+);
 
 test('the tutorial works word for word', () => {
   const empty = mkdtempSync(join(folder, 'tickets-'));

@@ -105,7 +105,7 @@ test(
   },
 );
 
-test('one stands still for a while: the run goes on, is INVALID, and names it', async () => {
+test('one stands still for a while: the run goes on, is INVALID, and names it', { tags: 'nightly' }, async () => {
   // Only a threshold on a time makes a late generator an invalid run. The load is large enough for a p99 of its lag.
   const running = run('10s', "response_time: ['max<600000']");
   const stoppedMs = (await waitUntilSaved(results, isUnderLoad)).scenarios[0]?.durationMs ?? 0;

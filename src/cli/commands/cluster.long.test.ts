@@ -136,30 +136,34 @@ test('an operator chooses who leads, and a node that is asked to end hands over 
   expect(log).not.toMatch(new RegExp(`"role":"pre-candidate","term":${term}`));
 }, 120_000);
 
-test('a cluster grows by a node that lost its data, and shrinks by its leader, under load', async () => {
-  const cluster = await up('--nodes', '4', '--voters', '3');
-  const change = (...args: string[]) => windtunnel('cluster', ...args, '--data', folder);
-  const refusal = (...args: string[]) => windtunnelHere('cluster', ...args, '--data', folder);
-  expect(await refusal('promote', 'n4')).toMatchObject({ code: 1, err: expect.stringContaining('add it first') as string });
-  await query('create table t (a)');
-  const over = new AbortController();
-  let written = 0;
-  const load = (async () => {
-    while (!over.signal.aborted) {
-      expect((await query('insert into t values (?)', String(++written))).out).toBe('1 row affected\n');
-    }
-  })();
-  expect((await change('add', 'n4')).out).toBe('voters: n1, n2, n3; without a vote: n4\n');
-  expect((await change('promote', 'n4')).out).toBe('voters: n1, n2, n3, n4\n');
-  const leader = leaderOf(cluster.out());
-  const left = ['n1', 'n2', 'n3', 'n4'].filter((node) => node !== leader).join(', ');
-  expect((await change('remove', leader)).out).toBe(`voters: ${left}\n`);
-  await vi.waitFor(() => expect(leaderOf(cluster.out())).not.toBe(leader), PATIENCE);
-  over.abort();
-  await load;
-  expect((await refusal('remove', 'n9')).err).toContain('there is no node n9; the nodes are n1, n2, n3, n4');
-  expect(await rows('select count(*) from t')).toEqual([[written]]);
-}, 240_000);
+test(
+  'a cluster grows by a node that lost its data, and shrinks by its leader, under load',
+  { tags: 'nightly', timeout: 240_000 },
+  async () => {
+    const cluster = await up('--nodes', '4', '--voters', '3');
+    const change = (...args: string[]) => windtunnel('cluster', ...args, '--data', folder);
+    const refusal = (...args: string[]) => windtunnelHere('cluster', ...args, '--data', folder);
+    expect(await refusal('promote', 'n4')).toMatchObject({ code: 1, err: expect.stringContaining('add it first') as string });
+    await query('create table t (a)');
+    const over = new AbortController();
+    let written = 0;
+    const load = (async () => {
+      while (!over.signal.aborted) {
+        expect((await query('insert into t values (?)', String(++written))).out).toBe('1 row affected\n');
+      }
+    })();
+    expect((await change('add', 'n4')).out).toBe('voters: n1, n2, n3; without a vote: n4\n');
+    expect((await change('promote', 'n4')).out).toBe('voters: n1, n2, n3, n4\n');
+    const leader = leaderOf(cluster.out());
+    const left = ['n1', 'n2', 'n3', 'n4'].filter((node) => node !== leader).join(', ');
+    expect((await change('remove', leader)).out).toBe(`voters: ${left}\n`);
+    await vi.waitFor(() => expect(leaderOf(cluster.out())).not.toBe(leader), PATIENCE);
+    over.abort();
+    await load;
+    expect((await refusal('remove', 'n9')).err).toContain('there is no node n9; the nodes are n1, n2, n3, n4');
+    expect(await rows('select count(*) from t')).toEqual([[written]]);
+  },
+);
 
 test(
   'one damaged node does not stop the others; when its folder is deleted, it catches up before it votes',

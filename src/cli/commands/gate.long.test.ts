@@ -61,55 +61,63 @@ test('twice the work is slower, a message more is a regression, and a reviewed f
   expect(leftovers()).toEqual(there);
 }, 600_000);
 
-test('when the time is over, what is not known is undecided, and that is not green', async () => {
-  using repository = new GatedRepository();
-  repository.commit({ steps: 300, messages: 40 });
-  const { code, result } = await gate(repository, '--base', 'HEAD', '--budget', '1s');
-  expect(code).toBe(96);
-  const reason = expect.stringMatching(/^cut short by the budget after \d rounds? of the 10 that it takes at least$/) as string;
-  expect(result.subjects).toMatchObject([{ verdict: 'undecided', reason }]);
-  expect(readFileSync(join(repository.folder, 'results', result.id, 'gate.md'), 'utf8')).toContain('cut short by the budget');
-  // The gate must remove the compiled code of its checkouts, because their paths are new each time.
-  const compiled = () => readdirSync(join(repository.folder, 'compile-cache'), { recursive: true }).length;
-  const there = compiled();
-  expect(there).toBeGreaterThan(0);
-  expect((await gate(repository, '--base', 'HEAD', '--budget', '1s')).code).toBe(96);
-  expect(compiled()).toBe(there);
-}, 100_000);
+test(
+  'when the time is over, what is not known is undecided, and that is not green',
+  { tags: 'nightly', timeout: 100_000 },
+  async () => {
+    using repository = new GatedRepository();
+    repository.commit({ steps: 300, messages: 40 });
+    const { code, result } = await gate(repository, '--base', 'HEAD', '--budget', '1s');
+    expect(code).toBe(96);
+    const reason = expect.stringMatching(/^cut short by the budget after \d rounds? of the 10 that it takes at least$/) as string;
+    expect(result.subjects).toMatchObject([{ verdict: 'undecided', reason }]);
+    expect(readFileSync(join(repository.folder, 'results', result.id, 'gate.md'), 'utf8')).toContain('cut short by the budget');
+    // The gate must remove the compiled code of its checkouts, because their paths are new each time.
+    const compiled = () => readdirSync(join(repository.folder, 'compile-cache'), { recursive: true }).length;
+    const there = compiled();
+    expect(there).toBeGreaterThan(0);
+    expect((await gate(repository, '--base', 'HEAD', '--budget', '1s')).code).toBe(96);
+    expect(compiled()).toBe(there);
+  },
+);
 
-test('the first benchmarks run on the code of BASE, built there, and a profile names the function that got slower', async () => {
-  using repository = new GatedRepository();
-  const put = (path: string, text: string) => writeFileSync(join(repository.folder, path), text);
-  const commit = () => {
-    repository.git('add', '--all');
-    repository.git('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'x');
-  };
-  const sum = (steps: number) => `export function addUp() {
+test(
+  'the first benchmarks run on the code of BASE, built there, and a profile names the function that got slower',
+  { tags: 'nightly', timeout: 600_000 },
+  async () => {
+    using repository = new GatedRepository();
+    const put = (path: string, text: string) => writeFileSync(join(repository.folder, path), text);
+    const commit = () => {
+      repository.git('add', '--all');
+      repository.git('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'x');
+    };
+    const sum = (steps: number) => `export function addUp() {
     let sum = 0;
     for (let step = 0; step < ${steps}; step++) sum += Math.sqrt(step);
     return sum;
   }`;
-  put('.gitignore', 'built.mjs\nresults\n');
-  put('source.mjs', sum(300));
-  commit();
-  put('source.mjs', sum(1_500));
-  put(
-    'bench/sums.mjs',
-    "import { addUp } from '../built.mjs'; export default { prepare: () => ({ benchmarks: [{ name: 'add', operation: addUp }] }) };",
-  );
-  commit();
-  const args = ['--base', 'HEAD~1', '--prepare', 'cp source.mjs built.mjs'];
-  const without = await gate(repository, ...args);
-  expect([without.code, without.result.subjects, without.result.added]).toEqual([0, [], ['sums/add']]);
-  const { code, result } = await gate(repository, ...args, '--suites', 'head', '--cpu-profile');
-  expect(code).toBe(94);
-  expect(result.subjects[0]).toMatchObject({ id: 'sums/add', verdict: 'slower' });
-  expect(result.subjects[0]?.grown?.[0]?.name).toBe('addUp built.mjs');
-  const files = readdirSync(join(repository.folder, 'results', result.id));
-  expect(files).toEqual(expect.arrayContaining(['sums-add-base.cpuprofile', 'sums-add-head.cpuprofile']));
-}, 600_000);
+    put('.gitignore', 'built.mjs\nresults\n');
+    put('source.mjs', sum(300));
+    commit();
+    put('source.mjs', sum(1_500));
+    put(
+      'bench/sums.mjs',
+      "import { addUp } from '../built.mjs'; export default { prepare: () => ({ benchmarks: [{ name: 'add', operation: addUp }] }) };",
+    );
+    commit();
+    const args = ['--base', 'HEAD~1', '--prepare', 'cp source.mjs built.mjs'];
+    const without = await gate(repository, ...args);
+    expect([without.code, without.result.subjects, without.result.added]).toEqual([0, [], ['sums/add']]);
+    const { code, result } = await gate(repository, ...args, '--suites', 'head', '--cpu-profile');
+    expect(code).toBe(94);
+    expect(result.subjects[0]).toMatchObject({ id: 'sums/add', verdict: 'slower' });
+    expect(result.subjects[0]?.grown?.[0]?.name).toBe('addUp built.mjs');
+    const files = readdirSync(join(repository.folder, 'results', result.id));
+    expect(files).toEqual(expect.arrayContaining(['sums-add-base.cpuprofile', 'sums-add-head.cpuprofile']));
+  },
+);
 
-test('what a killed gate leaves behind, the next one takes away', async () => {
+test('what a killed gate leaves behind, the next one takes away', { tags: 'nightly', timeout: 100_000 }, async () => {
   using repository = new GatedRepository();
   repository.commit({ steps: 300, messages: 40 });
   const there = leftovers();
@@ -121,7 +129,7 @@ test('what a killed gate leaves behind, the next one takes away', async () => {
   await gate(repository, '--base', 'HEAD', '--budget', '1s');
   expect(leftovers()).toEqual(there);
   expect(repository.git('worktree', 'list').split('\n')).toHaveLength(1);
-}, 100_000);
+});
 
 test('a validation does not count a gate that was cut short', async () => {
   using repository = new GatedRepository();

@@ -94,22 +94,26 @@ test('the page shows the load, second by second, then the verdicts, and the proc
   await expect(fetch(address)).rejects.toThrow(/fetch failed/);
 }, 120_000);
 
-test('the page shows each microbenchmark as it ends, and the next one as it begins', async () => {
-  const { run, address } = await show('micro', 'breaker/', '--time', '500ms');
-  const events = follow(address);
-  expect((await run.ended).code, run.out() + run.err()).toBe(0);
-  await waitUntilOver(events);
-  const counts = events.map(({ body }) => body.match(/>breaker\/[\w-]+<\/th>/g)?.length ?? 0);
-  expect(counts.at(-1)).toBeGreaterThan(3);
-  // They came one by one.
-  expect(new Set(counts).size).toBeGreaterThan(2);
-  expect(counts).toEqual(counts.toSorted((a, b) => a - b));
-  const naming = /<span role="status">microbenchmark breaker\/[\w-]+ \(/;
-  const running = events.filter(({ isOver }) => !isOver);
-  const first = running.findIndex(({ body }) => naming.test(body));
-  expect(first).toBeGreaterThanOrEqual(0);
-  for (const { body } of running.slice(first)) expect(body).toMatch(naming);
-}, 120_000);
+test(
+  'the page shows each microbenchmark as it ends, and the next one as it begins',
+  { tags: 'nightly', timeout: 120_000 },
+  async () => {
+    const { run, address } = await show('micro', 'breaker/', '--time', '500ms');
+    const events = follow(address);
+    expect((await run.ended).code, run.out() + run.err()).toBe(0);
+    await waitUntilOver(events);
+    const counts = events.map(({ body }) => body.match(/>breaker\/[\w-]+<\/th>/g)?.length ?? 0);
+    expect(counts.at(-1)).toBeGreaterThan(3);
+    // They came one by one.
+    expect(new Set(counts).size).toBeGreaterThan(2);
+    expect(counts).toEqual(counts.toSorted((a, b) => a - b));
+    const naming = /<span role="status">microbenchmark breaker\/[\w-]+ \(/;
+    const running = events.filter(({ isOver }) => !isOver);
+    const first = running.findIndex(({ body }) => naming.test(body));
+    expect(first).toBeGreaterThanOrEqual(0);
+    for (const { body } of running.slice(first)) expect(body).toMatch(naming);
+  },
+);
 
 test('Ctrl-C ends the run as without a page, and who looks on sees that', { tags: 'nightly' }, async () => {
   const { run, address } = await begin('10m', '9m');

@@ -112,7 +112,7 @@ describe('interrupted', () => {
     expect(run.out()).toContain('interrupted');
   }, 120_000);
 
-  test('Ctrl-C in the microbenchmarks keeps those that finished', async () => {
+  test('Ctrl-C in the microbenchmarks keeps those that finished', { tags: 'nightly', timeout: 120_000 }, async () => {
     const results = join(folder.path, 'results');
     const bench = folder.start(['bench', '--results', results]);
     await waitUntilSaved(results, ({ microbenchmarks }) => microbenchmarks.length > 0);
@@ -122,7 +122,7 @@ describe('interrupted', () => {
     expect(written).toMatchObject({ status: 'interrupted', exit: { code: 105 }, scenarios: [] });
     expect(written.microbenchmarks).not.toEqual([]);
     expect(readFileSync(join(results, written.id, 'report.html'), 'utf8')).toContain('✗</span> interrupted</strong>');
-  }, 120_000);
+  });
 });
 
 test('a cluster that cannot start is a failed scenario that says why', async () => {

@@ -4,6 +4,7 @@ import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXIT } from '../../../src/runtime/exit-code.ts';
+import { nightly } from '../../../src/runtime/testing/nightly.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import type { Running } from '../../../src/cli/testing/windtunnel.ts';
 
@@ -74,7 +75,7 @@ require('node:http').createServer(async (request, response) => {
   systemClock.schedule(30, () => response.setHeader('set-cookie', 'sid=' + session).writeHead(400).end(got + ' ' + session));
 }).listen(process.env.PORT, '127.0.0.1');`;
 
-test.each(['threads', 'an agent'])('values of data files, tokens and cookies are hidden, with %s', async (where) => {
+test.each(['threads', ...nightly('an agent')])('values of data files, tokens and cookies are hidden, with %s', async (where) => {
   writeFileSync(join(folder.path, 'shop.cjs'), SHOP);
   const rows = Array.from({ length: 30_000 }, (_, at) => `u${at}@shop.example,ZQ word/${at}!\n`);
   writeFileSync(join(folder.path, 'accounts.csv'), `email,password\n${rows.join('')}`);

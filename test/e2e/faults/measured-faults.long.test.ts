@@ -63,13 +63,16 @@ test('a run that is killed during a partition leaves nothing behind', { tags: 'n
   run.child.kill('SIGKILL');
 });
 
-test('a threshold on what a fault costs ends the run when it is crossed: exit 99', async () => {
-  const results = join(folder.path, 'results');
-  const path = folder.write({
-    duration: '10m',
-    nodes: 1,
-    timeout: LONG_TIMEOUT,
-    more: `faults: [{ kind: 'crash', target: 'leader', at: '1s', duration: '1s' }],
+test(
+  'a threshold on what a fault costs ends the run when it is crossed: exit 99',
+  { tags: 'nightly', timeout: 120_000 },
+  async () => {
+    const results = join(folder.path, 'results');
+    const path = folder.write({
+      duration: '10m',
+      nodes: 1,
+      timeout: LONG_TIMEOUT,
+      more: `faults: [{ kind: 'crash', target: 'leader', at: '1s', duration: '1s' }],
      thresholds: {
        'write_gap{fault:crash}': [{ threshold: 'max<1', abortOnFail: true }],
        first_write: ['max<0.001'],
@@ -77,21 +80,22 @@ test('a threshold on what a fault costs ends the run when it is crossed: exit 99
        'errors{code:session-window}': ['count==0'],
        operations_failed: ['rate<=1'],
      }`,
-  });
-  const { code, out } = await windtunnel('run', path, '--results', results);
-  expect(code, out).toBe(99);
-  const [result] = (await folder.resultOf(results)).scenarios;
-  expect(result?.status).toBe('aborted');
-  expect(result?.thresholds.map(({ metric, passed, aborted }) => [metric, passed, aborted])).toEqual([
-    ['write_gap{fault:crash}', false, true],
-    ['first_write', false, false],
-    ['operations_lost', true, false],
-    ['errors{code:session-window}', true, false],
-    ['operations_failed', true, false],
-  ]);
-  const [crash] = result?.faults ?? [];
-  expect(result?.thresholds[0]?.observed).toBe(crash?.longestWriteGapMs);
-  expect(crash?.operations).toBeGreaterThan(0);
-  expect(crash?.windowEndMs).toBeLessThanOrEqual(result?.durationMs ?? 0);
-  expect(result?.operationsLost).toBe(0);
-}, 120_000);
+    });
+    const { code, out } = await windtunnel('run', path, '--results', results);
+    expect(code, out).toBe(99);
+    const [result] = (await folder.resultOf(results)).scenarios;
+    expect(result?.status).toBe('aborted');
+    expect(result?.thresholds.map(({ metric, passed, aborted }) => [metric, passed, aborted])).toEqual([
+      ['write_gap{fault:crash}', false, true],
+      ['first_write', false, false],
+      ['operations_lost', true, false],
+      ['errors{code:session-window}', true, false],
+      ['operations_failed', true, false],
+    ]);
+    const [crash] = result?.faults ?? [];
+    expect(result?.thresholds[0]?.observed).toBe(crash?.longestWriteGapMs);
+    expect(crash?.operations).toBeGreaterThan(0);
+    expect(crash?.windowEndMs).toBeLessThanOrEqual(result?.durationMs ?? 0);
+    expect(result?.operationsLost).toBe(0);
+  },
+);

@@ -40,6 +40,7 @@ async function run(faults: readonly Fault[], seconds: number, canary?: string) {
 
 test(
   'a slow disk, skewed clocks, a planned restart and a full disk each befall their nodes, and nothing acknowledged is lost',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
   async () => {
     // Faults that need running nodes come first, because a busy machine restarts nodes slowly.
     // A disk fault shows only if the node writes meanwhile, so it must outlast a stall and an election.
@@ -63,18 +64,17 @@ test(
     // A node that the harness stopped must not count as ended by itself.
     expect(result?.invalid.join()).not.toContain('by itself (');
   },
-  TIMEOUT_MS,
 );
 
 test(
   'a node that lost its data catches up and votes again, and nothing acknowledged is lost',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
   async () => {
     const { code, result, printed } = await run([{ kind: 'wipe', target: 'leader', at: '1s', duration: '3s' }], 6);
     expect(code, printed).toBe(0);
     expect(result?.faults[0]?.proof.observations.join('; ')).toMatch(/its data was deleted.*caught up from nothing/);
     expect(result?.verdicts.correct, printed).toBe('valid');
   },
-  TIMEOUT_MS,
 );
 
 /** The nodes come back after the load, in time for the final reads. */
@@ -87,13 +87,17 @@ test('when all nodes are killed at once, nothing acknowledged is lost', { tags: 
   expect(result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
 });
 
-test('nodes that lied about their disks lose writes when all are killed at once: exit 95', { timeout: TIMEOUT_MS }, async () => {
-  const { code, result, printed } = await run(CRASH_OF_ALL, 4, 'ack-before-fsync');
-  expect(code, printed).toBe(95);
-  expect(result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
-  expect(result?.checks.find(({ checker }) => checker === 'acknowledged-writes')).toMatchObject({ verdict: 'violated' });
-  expect(result?.checks[1]?.counts['lost']).toBeGreaterThan(0);
-});
+test(
+  'nodes that lied about their disks lose writes when all are killed at once: exit 95',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
+  async () => {
+    const { code, result, printed } = await run(CRASH_OF_ALL, 4, 'ack-before-fsync');
+    expect(code, printed).toBe(95);
+    expect(result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
+    expect(result?.checks.find(({ checker }) => checker === 'acknowledged-writes')).toMatchObject({ verdict: 'violated' });
+    expect(result?.checks[1]?.counts['lost']).toBeGreaterThan(0);
+  },
+);
 
 test(
   'nodes that apply a repeated write again are found when a leader gives up writes that were committed: exit 95',

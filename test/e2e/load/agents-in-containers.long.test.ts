@@ -1,6 +1,7 @@
 // Four agents, each in a container with its own network interface. One is cut off from the others,
 // and one is killed. Needs a Docker engine, the Dockerfile's base image and the image of this
 // checkout. .ci/run provides them.
+// @module-tag nightly
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -85,6 +85,7 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
 
   test(
     'of a service that already runs is read back, and gets the side of the load',
+    { tags: 'nightly', timeout: TIMEOUT_MS },
     async () => {
       const origin = await runningService({ JAEGER_URL: `http://${jaeger.thrift}/api/traces` });
       const flags = [
@@ -104,7 +105,6 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       expect(traces?.criticalPaths.at(-1)?.shares).toContainEqual(expect.objectContaining({ part: INVOICES, calls: 3 }));
       await expectWhole('load-running', traces?.kept ?? Infinity);
     },
-    TIMEOUT_MS,
   );
 
   const ways: [string, () => string][] = [

@@ -141,17 +141,21 @@ function profileEtcd() {
   return recorded(0, 'run', path, '--cpu-profile', '--links', 'off');
 }
 
-test('etcd uses what its metrics say, and its profile names its functions', async (context) => {
-  needs('etcd', context);
-  const { result, out } = await profileEtcd();
-  const [ownMemory = 0, memory = 0, ownFiles = 0, files = 0] = result.thresholds.map(({ observed }) => observed);
-  expect(memory / ownMemory, out).toBeCloseTo(1, 0);
-  expect(files).toBeGreaterThanOrEqual(ownFiles - 5);
-  expect(Object.keys(figuresOf(result, 'etcd').figures)).toEqual(expect.arrayContaining(['heapBytes', 'gcMsPerSecond']));
+test(
+  'etcd uses what its metrics say, and its profile names its functions',
+  { tags: 'nightly', timeout: 120_000 },
+  async (context) => {
+    needs('etcd', context);
+    const { result, out } = await profileEtcd();
+    const [ownMemory = 0, memory = 0, ownFiles = 0, files = 0] = result.thresholds.map(({ observed }) => observed);
+    expect(memory / ownMemory, out).toBeCloseTo(1, 0);
+    expect(files).toBeGreaterThanOrEqual(ownFiles - 5);
+    expect(Object.keys(figuresOf(result, 'etcd').figures)).toEqual(expect.arrayContaining(['heapBytes', 'gcMsPerSecond']));
 
-  const profile = known(result.profiles?.[0], JSON.stringify(result.notes));
-  expect(profile.functions.map(({ name }) => name)).toContain('net/http.(*conn).serve');
-}, 120_000);
+    const profile = known(result.profiles?.[0], JSON.stringify(result.notes));
+    expect(profile.functions.map(({ name }) => name)).toContain('net/http.(*conn).serve');
+  },
+);
 
 // Newer versions of Go compile the tool at its first use, which takes a minute.
 test("etcd's profile is what Go's own tool reads", { tags: 'nightly', timeout: 240_000 }, async (context) => {

@@ -164,6 +164,7 @@ test(
 
 test(
   'a fault is named by the requests that it met, with when it began or ended meanwhile',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
   async () => {
     const faults: Fault[] = [{ kind: 'pause', target: 'leader', at: '3s', duration: '1s' }];
     // Requests that the pause holds may end just before its end is recorded. One of these is always
@@ -186,7 +187,6 @@ test(
     expect(before.length).toBeGreaterThan(0);
     expect(before.every((root) => !met.includes(root))).toBe(true);
   },
-  TIMEOUT_MS,
 );
 
 test(

@@ -138,6 +138,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
 
   test(
     'are killed, paused and stopped under load, and left as they were found',
+    { tags: 'nightly', timeout: RUN_TIMEOUT_MS },
     async () => {
       const before = await containers();
       const path = scenarioFile('disturbed', 26, [
@@ -172,7 +173,6 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
       expect(await containers()).toEqual(before);
       await ready();
     },
-    RUN_TIMEOUT_MS,
   );
 
   test('keep their data, which the next run does not meet', { tags: 'nightly', timeout: RUN_TIMEOUT_MS }, async () => {

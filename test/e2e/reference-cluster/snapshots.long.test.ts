@@ -1,5 +1,6 @@
 // A follower was away until no log had its missing entries. It gets a copy of the database while
 // the cluster serves, although both it and the sender are killed during the transfer.
+// @module-tag nightly
 
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';

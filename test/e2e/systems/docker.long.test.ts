@@ -99,6 +99,7 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
 
   test(
     'nodes end by themselves when the harness is killed, and doctor --clean removes what is left of them',
+    { tags: 'nightly', timeout: TIMEOUT_MS },
     async () => {
       const run = launch(folder.write({ duration: '10m' }));
       await waitForSuccess(run, results());
@@ -121,11 +122,11 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
       expect(cleaned.out).toContain(`removed the network windtunnel-${folder.scenario}-`);
       expect(await remains(folder.scenario)).toEqual([]);
     },
-    TIMEOUT_MS,
   );
 
   test(
     'a node that needs more memory than it may have is said to be out of memory',
+    { tags: 'nightly', timeout: TIMEOUT_MS },
     async () => {
       // Far too little. Just below its need, a node may live on and do nothing but wait for pages.
       const run = launch(folder.write({ duration: '5s' }), '--memory', '24MiB');
@@ -134,6 +135,5 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
       expect(run.out().replaceAll(/\s+/g, ' ')).toContain('out of memory: its limit is too low');
       expect(await remains(folder.scenario)).toEqual([]);
     },
-    TIMEOUT_MS,
   );
 });

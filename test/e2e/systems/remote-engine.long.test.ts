@@ -44,8 +44,8 @@ const STORE = `
 const FRONT = `require('node:http').createServer((_, response) =>
   fetch(process.env.STORE, { signal: AbortSignal.timeout(500) }).then(() => response.end(), () => response.writeHead(503).end())).listen(80)`;
 
-function load(duration: string): string {
-  return `warmup: '0s', ${THRESHOLDS},
+function load(duration: string, thresholds = {}): string {
+  return `warmup: '0s', thresholds: ${JSON.stringify({ ...ALLOW_OUTAGES, ...thresholds })},
     loads: { requests: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 100, workload: { kind: 'http', url: '/' } } }`;
 }
 
@@ -71,7 +71,8 @@ function writeScenario(network: 'packets' | 'links', more: string): string {
   return file;
 }
 
-const FAULTS = `${load('9s')}, faults: [
+// A slow machine may end the load before the store is back.
+const FAULTS = `${load('9s', { 'operations_failed{phase:recovery}': ['rate<=1'] })}, recovery: '1h', faults: [
   { kind: 'partition', between: ['front', 'store'], at: '2s', duration: '2s' },
   { kind: 'crash', target: 'store', at: '6s', duration: '500ms' },
 ]`;

@@ -80,10 +80,10 @@ test('a file that an earlier benchmark built from a changed one counts as change
   expect([files, notes.at(-1)]).toEqual([[], 'bench/b.js is measured, because it uses built.']);
 });
 
-const file = (module: string) => `import { test } from 'vitest'; import value from '../../${module}';
+const file = (module: string) => `import { test } from 'vitest'; import value from '../${module}';
   test('t', ({ bench }) => bench('b', () => value).run());`;
 
-test('with vitest, modules that Vite reads count, and a new file does not', { timeout: 180_000 }, async () => {
+test('with vitest, modules that Vite reads count, and a new file does not', { tags: 'nightly', timeout: 180_000 }, async () => {
   const common = {
     'bench/a.bench.js': file('work.js'),
     'bench/b.bench.js': file('work.js'),

@@ -93,7 +93,7 @@ function testVersion({ env, problem: missing }: ComposeVersion): void {
   });
 }
 
-test.skipIf(problem !== undefined)('connections around the switch are found', { timeout: 240_000 }, async () => {
+test.skipIf(problem !== undefined)('connections around the switch are found', { tags: 'nightly', timeout: 240_000 }, async () => {
   const volumes = ['sockets:/sockets'];
   const store = {
     ...script("net.createServer().listen('/sockets/store', () => net.createServer().listen(7000))"),

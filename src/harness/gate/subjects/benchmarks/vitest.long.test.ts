@@ -14,7 +14,7 @@ import { outcomesOf, Project } from '../../../benchmarks/micro/testing/project.t
 import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
 
 const OURS = '5';
-const VERSIONS = process.env['VITESTS']?.split(',') ?? ['3.2.4', ...nightly('4.1.9'), OURS];
+const VERSIONS = process.env['VITESTS']?.split(',') ?? [...nightly('3.2.4', '4.1.9'), OURS];
 
 const FILES = {
   'vitest.config.js': `export default {

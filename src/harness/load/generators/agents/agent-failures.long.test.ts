@@ -130,7 +130,7 @@ test('Ctrl-C ends the wait for one that does not answer', async () => {
   await expect(running).rejects.toThrow('had not responded when the run was interrupted');
 });
 
-test('one stands still: the same, as soon as it has been silent for too long', async () => {
+test('one stands still: the same, as soon as it has been silent for too long', { tags: 'nightly' }, async () => {
   const agents = await two();
   const stalled = agents[1];
   const result = await run(agents, '90s', { onLoad: () => stalled.child.kill('SIGSTOP') });
