@@ -31,6 +31,11 @@ export class InFlight<Key extends number | string, Value extends object> {
     return value;
   }
 
+  /** Yields the values, oldest first. Values may be taken meanwhile. */
+  *values(): Generator<Value, void> {
+    for (const { value } of this.#boxes.values()) yield value as Value;
+  }
+
   /** Removes and yields one value after the other, oldest first. */
   *takeAll(): Generator<Value, void> {
     for (const key of this.#boxes.keys()) yield this.take(key) as Value;

@@ -13,7 +13,8 @@ import { encodeRequest, findMethod } from '../grpc/method.ts';
 import { decodeMessage } from '../grpc/protobuf-decode.ts';
 import type { Method } from '../grpc/protobuf-schema.ts';
 import { Replies } from '../grpc/replies.ts';
-import { createGrpcTransport, encodeMetadata, type GrpcTransport } from '../grpc/transport.ts';
+import { encodeMetadata } from '../grpc/request-headers.ts';
+import { createGrpcTransport, type GrpcTransport } from '../grpc/transport.ts';
 import { markSource } from '../error-sources.ts';
 import { findMissingValue } from '../hints.ts';
 import { shownJson, withTags } from '../measures.ts';
@@ -61,7 +62,7 @@ export class GrpcCalls {
     const name = nameIn(options) ?? path;
     const measures = withTags(this.#context.measures, options.tags);
     const metadata = { ...clients?.grpc?.metadata, ...options.metadata };
-    const headers = encodeMetadata(metadata);
+    const headers = usable(() => encodeMetadata(metadata));
     use.hints?.addMissingValue(name, findMissingValue('', metadata));
     const trace = RequestTrace.begin(tracer, grpc.requestSpan as RequestSpan, name);
     const traceparent = sentTraceparent(trace?.context);

@@ -1,7 +1,5 @@
 // One gRPC call of any kind.
 
-import { type ClientHttp2Stream, constants, type OutgoingHttpHeaders } from 'node:http2';
-import { status as grpcStatus } from '@grpc/grpc-js';
 import { onAbort } from '../../../runtime/abort-listeners.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -9,7 +7,12 @@ import type { Exchange } from '../operation.ts';
 import type { GrpcChannel, Waiting } from './channel.ts';
 import type { GrpcConnection } from './connection.ts';
 import { FrameError, FrameReader } from './frames.ts';
+import type { HeaderField } from './http2/header-table.ts';
+import { HTTP2_ERROR } from './http2/protocol.ts';
+import type { Http2Stream, StreamListener } from './http2/stream.ts';
+import type { RequestHeaders } from './request-headers.ts';
 import {
+  readHeaders,
   type ResponseHeaders,
   type Status,
   statusOfBreak,
@@ -17,6 +20,7 @@ import {
   statusOfReset,
   statusOfTrailers,
 } from './status.ts';
+import { GRPC_STATUS } from './status-names.ts';
 
 export interface GrpcCallOptions {
   readonly channel: GrpcChannel;
@@ -26,7 +30,7 @@ export interface GrpcCallOptions {
   /** Path of the method: '/package.Service/Method'. */
   readonly path: string;
   /** Request headers, with names in lower case. */
-  readonly headers: OutgoingHttpHeaders;
+  readonly headers: RequestHeaders;
   /** The messages to send, each with its prefix. */
   readonly frames: readonly Buffer[];
   /**
@@ -55,7 +59,7 @@ export function callGrpc(options: GrpcCallOptions): Promise<GrpcResult> {
 }
 
 /** One call. States: waiting (for a connection) -> sent -> ended. */
-class GrpcCall implements Waiting {
+class GrpcCall implements Waiting, StreamListener {
   readonly #options: GrpcCallOptions;
   readonly #resolve: (result: GrpcResult) => void;
   readonly #beganMs: number;
@@ -65,12 +69,11 @@ class GrpcCall implements Waiting {
   #attempts = 0;
   #connection: GrpcConnection | undefined;
   #connectionTimes: Pick<Exchange, 'connectMs' | 'tlsMs'> = {};
-  #stream: ClientHttp2Stream | undefined;
+  #stream: Http2Stream | undefined;
   readonly #frames: FrameReader;
   #headers: ResponseHeaders | undefined;
   /** The trailers. In a trailers-only response, these are the headers. */
   #trailers: ResponseHeaders | undefined;
-  #errorCode: string | undefined;
   #sentMs = 0;
   #firstByteMs: number | undefined;
   #bytesSent = 0;
@@ -101,76 +104,49 @@ class GrpcCall implements Waiting {
     // connection does not count.
     if (connection.beganMs >= this.#beganMs) this.#connectionTimes = connection.takeTimes();
     const leftMs = Math.max(1, Math.ceil(timeoutMs - (this.#sentMs - this.#beganMs)));
-    const stream = connection.request({
-      ':method': 'POST',
-      ':path': path,
-      te: 'trailers',
-      'content-type': 'application/grpc',
-      'grpc-accept-encoding': 'identity,gzip,deflate',
-      'grpc-timeout': leftMs < 1e8 ? `${leftMs}m` : `${Math.ceil(leftMs / 1_000)}S`,
-      'user-agent': 'windtunnel',
-      ...headers,
-    });
-    this.#stream = stream;
-    stream.on('response', (received, flags) => this.#beginAnswer(received, flags));
-    stream.on('trailers', (received) => (this.#trailers = received));
-    stream.on('data', (chunk: Buffer) => this.#receive(chunk));
-    stream.on('end', () => this.#maybeFinish());
-    // Only remember the error's code. The stream always closes after an error, and #close handles the error then.
-    stream.on('error', (error: NodeJS.ErrnoException) => (this.#errorCode = error.code));
-    stream.on('close', () => this.#close(stream));
-    for (const [at, frame] of frames.entries()) {
-      if (at < frames.length - 1) stream.write(frame);
-      this.#bytesSent += frame.length;
-    }
-    // Pass the last message to `end`, so that the message shares an HTTP/2 frame with the end of the stream.
-    stream.end(frames.at(-1));
+    for (const frame of frames) this.#bytesSent += frame.length;
+    this.#stream = connection.request({ path, timeoutMs: leftMs, headers }, frames, this);
   }
 
   refuse(reason: string): void {
-    this.#end({ code: grpcStatus.UNAVAILABLE, message: `no connection: ${reason}` });
+    this.#end({ code: GRPC_STATUS.UNAVAILABLE, message: `no connection: ${reason}` });
   }
 
-  #beginAnswer(headers: ResponseHeaders, flags: number): void {
+  onHeaders(fields: readonly HeaderField[], endsStream: boolean): void {
+    const headers = readHeaders(fields);
+    if (endsStream) this.#trailers = headers;
+    if (this.#headers !== undefined) return;
     this.#headers = headers;
-    if ((flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0) this.#trailers = headers;
     // End the call if the response is not gRPC, such as a proxy's error page. Its body holds no messages, and may never end.
     const other = statusOfOtherAnswer(headers);
     if (other !== undefined) this.#cancel(other.code, other.message);
   }
 
-  #receive(chunk: Buffer): void {
-    if (this.#hasEnded) return;
+  onData(chunk: Buffer): void {
     this.#firstByteMs ??= this.#options.clock.now();
     this.#bytesReceived += chunk.length;
     try {
-      for (const message of this.#frames.read(chunk, this.#headers?.['grpc-encoding']?.toString() ?? 'identity'))
-        if (this.#options.onMessage(message)) return this.#cancel(grpcStatus.OK, '');
+      for (const message of this.#frames.read(chunk, this.#headers?.encoding ?? 'identity'))
+        if (this.#options.onMessage(message)) return this.#cancel(GRPC_STATUS.OK, '');
     } catch (error) {
-      const code = error instanceof FrameError && error.tooLarge ? grpcStatus.RESOURCE_EXHAUSTED : grpcStatus.INTERNAL;
+      const code = error instanceof FrameError && error.tooLarge ? GRPC_STATUS.RESOURCE_EXHAUSTED : GRPC_STATUS.INTERNAL;
       this.#cancel(code, error instanceof FrameError ? error.message : `the reply cannot be read: ${errorMessage(error)}`);
     }
   }
 
-  #maybeFinish(): void {
-    if (this.#hasEnded || this.#trailers === undefined) return;
-    if (this.#frames.isWithinMessage) this.#end({ code: grpcStatus.INTERNAL, message: 'the last message is incomplete' });
+  onEnd(): void {
+    if (this.#trailers === undefined) this.#finish(statusOfReset(HTTP2_ERROR.none));
+    else if (this.#frames.isWithinMessage) this.#end({ code: GRPC_STATUS.INTERNAL, message: 'the last message is incomplete' });
     else this.#finish(statusOfTrailers(this.#trailers));
   }
 
-  /**
-   * Handles the close of a stream.
-   * @param stream may belong to an earlier attempt
-   */
-  #close(stream: ClientHttp2Stream): void {
-    if (this.#hasEnded || stream !== this.#stream) return;
-    this.#maybeFinish();
-    if (this.#hasEnded) return;
-    const { rstCode } = stream;
-    if (rstCode === constants.NGHTTP2_REFUSED_STREAM && this.#headers === undefined) return this.#sendAgain();
-    // When the connection breaks, Node makes up a reset code for each stream, such as CANCEL. Ignore that code.
-    if (this.#connection?.isBroken === true) return this.#end(statusOfBreak(this.#errorCode));
-    this.#finish(statusOfReset(rstCode));
+  onReset(code: number, problem?: string): void {
+    if (code === HTTP2_ERROR.refusedStream && this.#headers === undefined) this.#sendAgain();
+    else this.#finish(problem === undefined ? statusOfReset(code) : { code: GRPC_STATUS.INTERNAL, message: problem });
+  }
+
+  onBreak(problem: string | undefined): void {
+    this.#end(statusOfBreak(problem));
   }
 
   /**
@@ -178,7 +154,7 @@ class GrpcCall implements Waiting {
    */
   #finish(status: Status): void {
     const { clock, timeoutMs } = this.#options;
-    if (status.code !== grpcStatus.OK && clock.now() - this.#beganMs >= timeoutMs) this.#expire();
+    if (status.code !== GRPC_STATUS.OK && clock.now() - this.#beganMs >= timeoutMs) this.#expire();
     else this.#end(status);
   }
 
@@ -187,25 +163,25 @@ class GrpcCall implements Waiting {
     this.#stream = undefined;
     this.#bytesSent = 0;
     if (this.#attempts < MAX_ATTEMPTS) this.#options.channel.enqueue(this);
-    else this.#end({ code: grpcStatus.UNAVAILABLE, message: `the server refused the call ${MAX_ATTEMPTS} times` });
+    else this.#end({ code: GRPC_STATUS.UNAVAILABLE, message: `the server refused the call ${MAX_ATTEMPTS} times` });
   }
 
   #expire(): void {
     const seconds = this.#options.timeoutMs / 1_000;
     if (this.#stream === undefined)
-      return this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `not sent within ${seconds} s: no connection was ready for the call`);
+      return this.#cancel(GRPC_STATUS.DEADLINE_EXCEEDED, `not sent within ${seconds} s: no connection was ready for the call`);
     if (this.#firstByteMs === undefined) this.#connection?.suspect();
-    this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `no response within ${seconds} s`);
+    this.#cancel(GRPC_STATUS.DEADLINE_EXCEEDED, `no response within ${seconds} s`);
   }
 
   abort(): void {
-    this.#cancel(grpcStatus.CANCELLED, 'the load has ended');
+    this.#cancel(GRPC_STATUS.CANCELLED, 'the load has ended');
   }
 
-  #cancel(code: grpcStatus, message: string): void {
+  #cancel(code: number, message: string): void {
     this.#end({ code, message });
     this.#options.channel.withdraw(this);
-    this.#stream?.close(constants.NGHTTP2_CANCEL);
+    if (this.#stream !== undefined) this.#connection?.cancel(this.#stream);
   }
 
   #end(status: Status): void {

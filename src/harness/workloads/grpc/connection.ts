@@ -1,10 +1,13 @@
 // One HTTP/2 connection to a gRPC server.
 
-import { type ClientHttp2Session, type ClientHttp2Stream, connect, type OutgoingHttpHeaders } from 'node:http2';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { plainMessage, type TlsClientOptions } from '../tls.ts';
+import { ConnectionError } from './http2/protocol.ts';
+import { Http2Session } from './http2/session.ts';
+import type { Http2Stream, StreamListener } from './http2/stream.ts';
+import { addRequestHeaders, type CallHead } from './request-headers.ts';
 
 export interface GrpcConnectionOptions {
   /** host:port */
@@ -27,21 +30,16 @@ const CONNECT_TIMEOUT_MS = 5_000;
 /** Time for the server to acknowledge a probe, which is sent after a call has timed out. Also the minimum time between probes. */
 const PROBE_TIMEOUT_MS = 5_000;
 
-/** Flow-control windows for one stream and for the whole connection. Large enough not to slow the server. */
-const STREAM_WINDOW_BYTES = 1 << 20;
-const CONNECTION_WINDOW_BYTES = 16 << 20;
-
 const CLOSED = 'the connection was closed';
 
 /** One connection. States: connecting -> ready -> gone, or connecting -> gone. */
 export class GrpcConnection {
   readonly #options: GrpcConnectionOptions;
-  readonly #session: ClientHttp2Session;
+  readonly #socket: Socket;
+  readonly #session: Http2Session;
   readonly #cancelTimeout: Cancel;
   readonly beganMs: number;
   #state: 'connecting' | 'ready' | 'gone' = 'connecting';
-  #streams = 0;
-  #maxStreams = Infinity;
   #connectedMs = 0;
   #securedMs = 0;
   #readyMs: number | undefined;
@@ -49,29 +47,31 @@ export class GrpcConnection {
   #reason: string | undefined;
   #cancelProbe: Cancel | undefined;
   #wasSilent = false;
-  #wasDrained = false;
 
   constructor(options: GrpcConnectionOptions) {
     this.#options = options;
-    const { endpoint, tls, clock } = options;
+    const { clock } = options;
     this.beganMs = clock.now();
-    const session = connect(`${tls === undefined ? 'http' : 'https'}://${endpoint}`, {
-      createConnection: () => this.#connect(),
-      settings: { enablePush: false, initialWindowSize: STREAM_WINDOW_BYTES },
-      // This limit is in megabytes. Node refuses calls once the session uses more memory, so the limit is set high: only the
-      // scenario should limit concurrent calls.
-      maxSessionMemory: 1_000_000,
+    const socket = (this.#socket = this.#connect());
+    this.#session = new Http2Session({
+      write: (bytes) => void (socket.writable && socket.write(bytes)),
+      hasBacklog: () => socket.writableLength > 0,
+      onSettings: () => this.#settle(),
+      onStreamClosed: () => (this.#state === 'ready' ? options.onRoom(this) : this.#closeIfDrained()),
+      onDraining: () => this.#drain(),
     });
-    this.#session = session;
     this.#cancelTimeout = clock.schedule(CONNECT_TIMEOUT_MS, () => {
       this.#wasSilent = true;
       this.#reason = `no HTTP/2 server responded within ${CONNECT_TIMEOUT_MS / 1_000} s`;
       this.destroy();
     });
-    session.on('remoteSettings', ({ maxConcurrentStreams = Infinity }) => this.#settle(maxConcurrentStreams));
-    session.on('goaway', () => this.#leave(undefined));
-    session.on('error', (error) => this.#fail(error));
-    session.on('close', () => this.#leave(this.#reason ?? this.#closed));
+    const onClose = (): void => {
+      this.#reason ??= this.#closed;
+      this.destroy();
+    };
+    socket.on('data', (bytes: Buffer) => this.#receive(bytes));
+    socket.on('error', (error) => this.#fail(error));
+    socket.on('end', onClose).on('close', onClose);
   }
 
   /** Whether the connection ever accepted calls. */
@@ -84,23 +84,17 @@ export class GrpcConnection {
     return this.#wasSilent;
   }
 
-  /** Whether the calls in flight can no longer get a response. */
-  get isBroken(): boolean {
-    return this.#session.destroyed && !this.#wasDrained;
-  }
-
   get streams(): number {
-    return this.#streams;
+    return this.#session.streams;
   }
 
   /** Number of concurrent calls that the server allows. Infinity until the server sets a limit. */
   get maxStreams(): number {
-    return this.#maxStreams;
+    return this.#session.maxStreams;
   }
 
   get hasRoom(): boolean {
-    // Also check the session's `closed` and `destroyed` flags, which are set slightly before its events fire.
-    return this.#state === 'ready' && !this.#session.closed && !this.#session.destroyed && this.#streams < this.#maxStreams;
+    return this.#state === 'ready' && this.streams < this.maxStreams;
   }
 
   /**
@@ -115,15 +109,12 @@ export class GrpcConnection {
   }
 
   /** Opens a stream. Call it only if `hasRoom`. */
-  request(headers: OutgoingHttpHeaders): ClientHttp2Stream {
-    const stream = this.#session.request(headers);
-    this.#streams++;
-    stream.once('close', () => {
-      this.#streams--;
-      if (this.#state === 'ready') this.#options.onRoom(this);
-      else this.#closeIfDrained();
-    });
-    return stream;
+  request(head: CallHead, body: readonly Buffer[], listener: StreamListener): Http2Stream {
+    return this.#session.open({ addHeaders: (encoder) => addRequestHeaders(encoder, this.#options, head), body }, listener);
+  }
+
+  cancel(stream: Http2Stream): void {
+    this.#session.cancel(stream);
   }
 
   /**
@@ -132,27 +123,42 @@ export class GrpcConnection {
    * connection after a few pings (gRPC proposal A8).
    */
   suspect(): void {
-    if (this.#cancelProbe !== undefined || this.#state !== 'ready' || this.#session.destroyed) return;
+    if (this.#cancelProbe !== undefined || this.#state !== 'ready') return;
     let isAnswered = false;
     this.#cancelProbe = this.#options.clock.scheduleBackground(PROBE_TIMEOUT_MS, () => {
       this.#cancelProbe = undefined;
-      if (isAnswered) return;
-      this.#leave(undefined);
-      this.#closeIfDrained();
+      if (!isAnswered) this.#drain();
     });
-    this.#session.settings({}, () => (isAnswered = true));
+    this.#session.probe(() => (isAnswered = true));
   }
 
-  destroy(): void {
-    this.#session.destroy();
+  /** @param error the server's violation of the protocol, if that is the cause */
+  destroy(error?: ConnectionError): void {
+    // Leave the channel first, so that no call is sent on this connection while its calls are being ended.
     this.#leave(this.#reason ?? CLOSED);
+    this.#session.close(error);
+    this.#socket.destroy();
+  }
+
+  #receive(bytes: Buffer): void {
+    try {
+      this.#session.receive(bytes);
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      this.#reason ??= this.wasReady ? error.message : 'the server does not speak HTTP/2, so it is not a gRPC server';
+      this.destroy(error);
+    }
+  }
+
+  /** Takes no more calls, and lets those in flight finish. */
+  #drain(): void {
+    this.#leave(undefined);
+    this.#closeIfDrained();
   }
 
   /** Destroys the connection after its last stream, because a frozen server would never close its side. */
   #closeIfDrained(): void {
-    if (this.#streams > 0 || this.#session.destroyed) return;
-    this.#wasDrained = true;
-    this.destroy();
+    if (this.streams === 0) this.destroy();
   }
 
   get #closed(): string {
@@ -179,30 +185,22 @@ export class GrpcConnection {
           });
     socket.once('connect', () => (this.#connectedMs = clock.now()));
     socket.once('secureConnect', () => (this.#securedMs = clock.now()));
-    // Watch the socket too. If a server rejects the client's certificate after the handshake, the HTTP/2 session never closes.
-    socket.once('error', (error) => {
-      this.#fail(error);
-      this.destroy();
-    });
-    return socket;
+    return socket.setNoDelay();
   }
 
   /** Keeps the first error as the reason. Later errors are its consequences. */
   #fail(error: NodeJS.ErrnoException): void {
-    if (error.code === 'ERR_HTTP2_ERROR' && this.#state === 'connecting')
-      this.#reason ??= 'the server does not speak HTTP/2, so it is not a gRPC server';
     // Fall back to the code, because Node's error for a host name with several addresses has no message.
     this.#reason ??= plainMessage(error) || error.code || error.name;
+    this.destroy();
   }
 
-  #settle(maxStreams: number): void {
-    this.#maxStreams = maxStreams;
+  #settle(): void {
     if (this.#state === 'ready') this.#options.onRoom(this);
     if (this.#state !== 'connecting') return;
     this.#state = 'ready';
     this.#readyMs = this.#options.clock.now();
     this.#cancelTimeout();
-    this.#session.setLocalWindowSize(CONNECTION_WINDOW_BYTES);
     this.#options.onReady(this);
   }
 

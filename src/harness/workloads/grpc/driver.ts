@@ -1,6 +1,5 @@
 // Makes gRPC calls as operations. There are no retries, because they would distort the measurement.
 
-import type { OutgoingHttpHeaders } from 'node:http2';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
@@ -21,7 +20,8 @@ import { callGrpc } from './call.ts';
 import type { GrpcChannel } from './channel.ts';
 import { frameOf } from './frames.ts';
 import { Replies } from './replies.ts';
-import { createGrpcTransport, type DescribedServices, encodeMetadata, type GrpcTransport } from './transport.ts';
+import { encodeMetadata, type RequestHeaders } from './request-headers.ts';
+import { createGrpcTransport, type DescribedServices, type GrpcTransport } from './transport.ts';
 import { findMissingValue, Hints } from '../hints.ts';
 import { findCheckProblem, isThenable } from '../http/check.ts';
 import { inTurn, serversOf } from '../addresses.ts';
@@ -32,7 +32,7 @@ interface Prepared {
   readonly tracer: Tracer | undefined;
   readonly workload: ValidGrpc;
   readonly method: Method;
-  readonly headers: OutgoingHttpHeaders;
+  readonly headers: RequestHeaders;
   readonly nextChannel: () => GrpcChannel;
   /** All calls on a channel share one RequestLine, so that the RequestLine is sent to the main thread only once. */
   readonly lines: ReadonlyMap<GrpcChannel, RequestLine>;
@@ -147,7 +147,7 @@ async function describeServices(
 }
 
 /** Adds the trace context, if any. */
-function traced(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
+function traced(headers: RequestHeaders): RequestHeaders {
   const context = currentContext();
   const traceparent = sentTraceparent(context);
   if (context === undefined || traceparent === undefined) return headers;
@@ -159,7 +159,7 @@ function traced(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
 async function call(
   { clock, tracer, workload, method, nextChannel, lines, framesOf, check }: Prepared,
   operation: NumberedAction,
-  headers: OutgoingHttpHeaders,
+  headers: RequestHeaders,
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<Answer> {

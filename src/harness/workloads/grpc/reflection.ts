@@ -4,7 +4,6 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fromBinary } from '@bufbuild/protobuf';
 import { type FileDescriptorProto, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
-import { status as grpcStatus } from '@grpc/grpc-js';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { decodeMessage } from './protobuf-decode.ts';
@@ -15,6 +14,7 @@ import type { Method, Services } from './protobuf-schema.ts';
 import { callGrpc } from './call.ts';
 import type { GrpcChannel } from './channel.ts';
 import { frameOf } from './frames.ts';
+import { GRPC_STATUS, GRPC_STATUSES } from './status-names.ts';
 
 /** The error for a server that does not describe its services. */
 class ReflectionError extends Error {
@@ -105,8 +105,9 @@ class Reflection {
         timeoutMs: TIMEOUT_MS,
         signal: new AbortController().signal,
       });
-      if (code === grpcStatus.UNIMPLEMENTED) continue;
-      if (code !== grpcStatus.OK) throw new ReflectionError(`server reflection failed: ${grpcStatus[code]} ${message}`.trim());
+      if (code === GRPC_STATUS.UNIMPLEMENTED) continue;
+      if (code !== GRPC_STATUS.OK)
+        throw new ReflectionError(`server reflection failed: ${GRPC_STATUSES[code]} ${message}`.trim());
       this.#method = method;
       return answer;
     }

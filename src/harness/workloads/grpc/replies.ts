@@ -1,6 +1,5 @@
 // Receives the replies of one gRPC call within their limits, and decides the outcome of the call.
 
-import { status as grpcStatus } from '@grpc/grpc-js';
 import { known } from '../../../runtime/assert.ts';
 import { TRUNCATED_STREAM } from '../clients/stream-times.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
@@ -9,6 +8,7 @@ import type { GrpcResult } from './call.ts';
 import { FrameError } from './frames.ts';
 import { checkMessage, decodeMessage } from './protobuf-decode.ts';
 import type { Method } from './protobuf-schema.ts';
+import { GRPC_STATUS, GRPC_STATUSES } from './status-names.ts';
 
 /** Options that a `grpc` workload and a call in a flow both have. */
 export interface ReplyLimits {
@@ -24,15 +24,15 @@ const MAX_KEPT_BYTES = DEFAULT_MAX_ANSWER_BYTES;
 const OVERHEAD_BYTES = 100;
 
 /** Statuses that mean that the server refused the call without side effects. */
-const REFUSALS: ReadonlySet<grpcStatus> = new Set([
-  grpcStatus.INVALID_ARGUMENT,
-  grpcStatus.NOT_FOUND,
-  grpcStatus.ALREADY_EXISTS,
-  grpcStatus.PERMISSION_DENIED,
-  grpcStatus.FAILED_PRECONDITION,
-  grpcStatus.OUT_OF_RANGE,
-  grpcStatus.UNIMPLEMENTED,
-  grpcStatus.UNAUTHENTICATED,
+const REFUSALS: ReadonlySet<number> = new Set([
+  GRPC_STATUS.INVALID_ARGUMENT,
+  GRPC_STATUS.NOT_FOUND,
+  GRPC_STATUS.ALREADY_EXISTS,
+  GRPC_STATUS.PERMISSION_DENIED,
+  GRPC_STATUS.FAILED_PRECONDITION,
+  GRPC_STATUS.OUT_OF_RANGE,
+  GRPC_STATUS.UNIMPLEMENTED,
+  GRPC_STATUS.UNAUTHENTICATED,
 ]);
 
 export class Replies {
@@ -71,11 +71,11 @@ export class Replies {
   /** Returns the outcome of the call that has ended with `result`. */
   judge({ code, message, isStated, wasSent, exchange }: GrpcResult): Answer {
     const { replies = 0 } = this.#limits;
-    if (code === grpcStatus.OK && this.#method.replyStream && this.#count < replies) {
+    if (code === GRPC_STATUS.OK && this.#method.replyStream && this.#count < replies) {
       const problem = `the stream ended after ${this.#count} of the ${replies} replies that the option replies asks for`;
       return { outcome: 'info', code: TRUNCATED_STREAM, message: problem, exchange };
     }
-    if (code === grpcStatus.OK)
+    if (code === GRPC_STATUS.OK)
       return this.#count === 0 && !this.#method.replyStream
         ? { outcome: 'info', code: 'INTERNAL', message: 'the server sent the status OK and no reply', exchange }
         : { outcome: 'ok', exchange };
@@ -83,7 +83,7 @@ export class Replies {
     const isRefusal = !wasSent || (isStated === true && this.#count === 0 && REFUSALS.has(code));
     return {
       outcome: isRefusal ? 'fail' : 'info',
-      code: known(grpcStatus[code], 'a status'),
+      code: known(GRPC_STATUSES[code], 'a status'),
       ...(message !== '' && { message }),
       exchange,
     };

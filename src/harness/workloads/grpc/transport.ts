@@ -1,7 +1,6 @@
 // The channels through which gRPC calls are sent, and the description of the servers' methods. Each
 // `grpc` workload has one transport, and the clients of a generator's flows share another.
 
-import type { OutgoingHttpHeaders } from 'node:http2';
 import type { Clock } from '../../../runtime/clock.ts';
 import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
 import { GrpcChannel } from './channel.ts';
@@ -76,12 +75,4 @@ export class GrpcTransport {
   close(): void {
     for (const channel of this.#channelsByEndpoint.values()) channel.close();
   }
-}
-
-/** Returns the HTTP/2 headers that carry a call's metadata. */
-export function encodeMetadata(metadata: Readonly<Record<string, string>>): OutgoingHttpHeaders {
-  // gRPC sends binary values without base64 padding.
-  return Object.fromEntries(
-    Object.entries(metadata).map(([key, value]) => [key, key.endsWith('-bin') ? value.replace(/=+$/, '') : value]),
-  );
 }

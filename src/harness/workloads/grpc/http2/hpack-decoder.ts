@@ -1,0 +1,97 @@
+// Decodes the header blocks of one connection. Source: RFC 7541, sections 5 and 6.
+
+import { DEFAULT_TABLE_BYTES, DynamicTable, type HeaderField, sizeOfField } from './header-table.ts';
+import { decodeHuffman } from './huffman.ts';
+import { ConnectionError, HTTP2_ERROR } from './protocol.ts';
+
+/** Limit for the headers or trailers of a response, both as sent and decoded. */
+export const MAX_HEADER_BYTES = 64 * 2 ** 10;
+/** No valid length or index needs more than four continuation bytes, of seven bits each. */
+const MAX_INTEGER_SHIFT = 21;
+
+export function headersTooLarge(): ConnectionError {
+  return new ConnectionError(
+    HTTP2_ERROR.enhanceYourCalm,
+    `headers or a status message of more than ${MAX_HEADER_BYTES >> 10} KiB`,
+  );
+}
+
+export class HpackDecoder {
+  readonly #table = new DynamicTable();
+  #at = 0;
+  #end = 0;
+
+  /**
+   * Decodes one whole block. Every block must be decoded, also that of a cancelled stream, because each may change the table.
+   * @throws ConnectionError
+   */
+  decode(bytes: Buffer, start: number, end: number): HeaderField[] {
+    const fields: HeaderField[] = [];
+    let size = 0;
+    this.#at = start;
+    this.#end = end;
+    while (this.#at < end) {
+      const first = bytes[this.#at] as number;
+      if ((first & 0xe0) === 0x20) {
+        this.#resize(this.#readInteger(bytes, 0x1f), fields);
+        continue;
+      }
+      const field = first >= 0x80 ? this.#lookUp(this.#readInteger(bytes, 0x7f)) : this.#readLiteral(bytes, first >= 0x40);
+      size += sizeOfField(field.name, field.value);
+      if (size > MAX_HEADER_BYTES) throw headersTooLarge();
+      fields.push(field);
+    }
+    return fields;
+  }
+
+  #resize(maxBytes: number, fieldsSoFar: readonly HeaderField[]): void {
+    if (fieldsSoFar.length > 0) throw invalid('a table size after a field');
+    if (maxBytes > DEFAULT_TABLE_BYTES)
+      throw invalid(`a table size of ${maxBytes} bytes, above the limit of ${DEFAULT_TABLE_BYTES}`);
+    this.#table.resize(maxBytes);
+  }
+
+  #lookUp(index: number): HeaderField {
+    const field = this.#table.at(index);
+    if (field === undefined) throw invalid(`the unknown index ${index}`);
+    return field;
+  }
+
+  #readLiteral(bytes: Buffer, isIndexed: boolean): HeaderField {
+    const index = this.#readInteger(bytes, isIndexed ? 0x3f : 0x0f);
+    const name = index === 0 ? this.#readString(bytes) : this.#lookUp(index).name;
+    const field = { name, value: this.#readString(bytes) };
+    if (isIndexed) this.#table.add(field);
+    return field;
+  }
+
+  #readString(bytes: Buffer): string {
+    const isHuffman = (bytes[this.#at] as number) >= 0x80;
+    const length = this.#readInteger(bytes, 0x7f);
+    const start = this.#at;
+    this.#at += length;
+    if (this.#at > this.#end) throw invalid('an incomplete field');
+    return isHuffman ? decodeHuffman(bytes, start, this.#at) : bytes.toString('latin1', start, this.#at);
+  }
+
+  /** @param prefix the bits of the first byte that belong to the integer */
+  #readInteger(bytes: Buffer, prefix: number): number {
+    let value = this.#readByte(bytes) & prefix;
+    if (value < prefix) return value;
+    for (let shift = 0; shift <= MAX_INTEGER_SHIFT; shift += 7) {
+      const byte = this.#readByte(bytes);
+      value += (byte & 0x7f) << shift;
+      if (byte < 0x80) return value;
+    }
+    throw invalid('an integer that is too large');
+  }
+
+  #readByte(bytes: Buffer): number {
+    if (this.#at >= this.#end) throw invalid('an incomplete field');
+    return bytes[this.#at++] as number;
+  }
+}
+
+function invalid(what: string): ConnectionError {
+  return new ConnectionError(HTTP2_ERROR.compression, `a header block with ${what}`);
+}

@@ -1,0 +1,58 @@
+// The numbers of HTTP/2. Source: RFC 9113, sections 4, 6 and 7.
+
+export const FRAME_HEADER_BYTES = 9;
+/** Largest payload of a frame, unless its receiver has announced more. This client announces no more. */
+export const DEFAULT_FRAME_BYTES = 16_384;
+/** Size of every flow-control window until SETTINGS or WINDOW_UPDATE changes it. */
+export const DEFAULT_WINDOW_BYTES = 65_535;
+/** Largest flow-control window, and largest stream id. */
+export const MAX_31_BITS = 2 ** 31 - 1;
+
+export const FRAME = {
+  data: 0,
+  headers: 1,
+  priority: 2,
+  reset: 3,
+  settings: 4,
+  pushPromise: 5,
+  ping: 6,
+  goAway: 7,
+  windowUpdate: 8,
+  continuation: 9,
+} as const;
+
+export const FLAG = { endStream: 0x1, ack: 0x1, endHeaders: 0x4, padded: 0x8, priority: 0x20 } as const;
+
+export const SETTING = {
+  headerTableSize: 1,
+  enablePush: 2,
+  maxConcurrentStreams: 3,
+  initialWindowSize: 4,
+  maxFrameSize: 5,
+} as const;
+
+export const HTTP2_ERROR = {
+  none: 0,
+  protocol: 1,
+  flowControl: 3,
+  frameSize: 6,
+  refusedStream: 7,
+  cancel: 8,
+  compression: 9,
+  enhanceYourCalm: 11,
+  inadequateSecurity: 12,
+  http11Required: 13,
+} as const;
+
+/** A violation of the protocol that ends the whole connection. The message begins with 'the server'. */
+export class ConnectionError extends Error {
+  override readonly name = 'ConnectionError';
+  /** The error code for the GOAWAY frame. */
+  readonly http2Code: number;
+
+  /** @param what what the server sent */
+  constructor(http2Code: number, what: string) {
+    super(`the server sent ${what}`);
+    this.http2Code = http2Code;
+  }
+}

@@ -1,0 +1,45 @@
+// One request and its response on an HTTP/2 connection.
+
+import type { HeaderField } from './header-table.ts';
+
+/** Receives a response. After `onEnd`, `onReset` or `onBreak`, or after the stream was cancelled, no method is called. */
+export interface StreamListener {
+  /** Receives the headers, and later the trailers. Informational responses are left out. */
+  onHeaders(fields: readonly HeaderField[], endsStream: boolean): void;
+  onData(piece: Buffer): void;
+  /** Called when the server has ended its response. */
+  onEnd(): void;
+  /**
+   * Called when the stream was reset. The code for a refused stream also stands for a GOAWAY that excludes the stream.
+   * @param problem set if the client reset the stream, because the response was malformed
+   */
+  onReset(code: number, problem?: string): void;
+  /** Called when the connection has ended before the response. @param problem its cause, if the protocol shows one */
+  onBreak(problem: string | undefined): void;
+}
+
+export class Http2Stream {
+  readonly id: number;
+  readonly listener: StreamListener;
+  /** The request body. The next byte to send is `body[piece][offset]`. */
+  readonly body: readonly Buffer[];
+  piece = 0;
+  offset = 0;
+  /** Bytes that may be sent. A smaller initial window in SETTINGS can make this negative. */
+  sendWindow: number;
+  /** Bytes received since the last WINDOW_UPDATE for this stream. */
+  unacknowledgedBytes = 0;
+  hasResponse = false;
+  isOpen = true;
+
+  constructor(id: number, listener: StreamListener, body: readonly Buffer[], sendWindow: number) {
+    this.id = id;
+    this.listener = listener;
+    this.body = body;
+    this.sendWindow = sendWindow;
+  }
+
+  get isSending(): boolean {
+    return this.piece < this.body.length;
+  }
+}
