@@ -2,8 +2,6 @@
 // gate/, which run/ may not import.
 
 import { systemClock } from '../runtime/clock.ts';
-import { measureObserverCost } from '../harness/gate/observer-cost/observer-cost.ts';
-import { countMicrobenchmarks } from './count-microbenchmarks.ts';
 import type { Plan } from '../harness/run/plan/plan.ts';
 import { runPlan } from '../harness/run/plan/run-plan.ts';
 import { createTerminalDisplay, type TerminalOptions } from '../harness/run/display/terminal-display.ts';
@@ -17,15 +15,17 @@ export interface CommandPlan extends Omit<Plan, 'countInstructions' | 'measureOb
 }
 
 /** Resolves with the exit code. Throws the errors of `runPlan`. */
-export function measure({ isVerbose, instructions = false, observerRounds: rounds, ...plan }: CommandPlan): Promise<number> {
+export async function measure({ isVerbose, instructions = false, observerRounds: rounds, ...plan }: CommandPlan): Promise<number> {
   const { micro, seed } = plan;
+  const counting = instructions ? await import('./count-microbenchmarks.ts') : undefined;
+  const observing = rounds === undefined ? undefined : await import('../harness/gate/observer-cost/observer-cost.ts');
   return runPlan(
     {
       ...plan,
       countInstructions:
-        instructions && micro ? (timed, { signal, onStep }) => countMicrobenchmarks(timed, micro, signal, onStep) : undefined,
+        counting && micro ? (timed, { signal, onStep }) => counting.countMicrobenchmarks(timed, micro, signal, onStep) : undefined,
       measureObserverCost:
-        rounds === undefined ? undefined : (context) => measureObserverCost({ ...context, rounds, seed, clock: systemClock }),
+        observing && rounds !== undefined ? (context) => observing.measureObserverCost({ ...context, rounds, seed, clock: systemClock }) : undefined,
     },
     createTerminalDisplay({ isVerbose }),
   );

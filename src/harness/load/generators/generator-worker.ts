@@ -11,7 +11,6 @@ import { Random } from '../../../runtime/random.ts';
 import { collectFingerprints } from '../../../runtime/secrets.ts';
 import { generatorResource } from '../../../telemetry/resource.ts';
 import { Tracing } from '../../../telemetry/tracing.ts';
-import { takeUserSpans } from '../../../telemetry/user-spans.ts';
 import { CLIENT_METRICS, SHARED_METRICS } from '../../../telemetry/catalogue.ts';
 import { watchEventLoop } from '../../../telemetry/event-loop.ts';
 import { GENERATOR_METRICS } from '../../../telemetry/harness-metrics.ts';
@@ -40,7 +39,6 @@ import { EventBatchWriter } from './event-batch.ts';
 import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
-import { warmUp } from './warm-up.ts';
 
 /**
  * Interval between event batches. In short runs at 5,000 requests/s, the p99 was lower than with 100 ms. The cause is unknown.
@@ -127,7 +125,7 @@ class GeneratorHost {
       data.tracing && (await Tracing.start({ ...data.tracing, resource: generatorResource(data.tracing.resource, share.index) }));
     const tracer = tracing?.tracer;
     sendContext(data.tracing?.sentContext ?? 'as sampled');
-    if (tracer && runsUserCode(scenario)) await takeUserSpans(tracer);
+    if (tracer && runsUserCode(scenario)) await (await import('../../../telemetry/user-spans.ts')).takeUserSpans(tracer);
     const metrics = generatorMetrics(tracing);
     const links = { writer: new EventBatchWriter(new TagFilters(scenario)), setup: { value: undefined } };
     const connected = await connect({
@@ -199,7 +197,8 @@ class GeneratorHost {
     }
   }
 
-  #warmUp(): Promise<WarmUp> {
+  async #warmUp(): Promise<WarmUp> {
+    const { warmUp } = await import('./warm-up.ts');
     const { scenario, addresses, share } = this.#data;
     const random = this.#random.fork(`warm-up/${share.index}`);
     const { signal } = this.#stop;

@@ -2,8 +2,9 @@
 // as JSON, except that ids are bytes.
 
 import { fileURLToPath } from 'node:url';
-import protobuf from 'protobufjs';
+import type Protobuf from 'protobufjs';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { onDemand } from '../../../runtime/on-demand.ts';
 import { OtlpError } from './otlp-error.ts';
 
 export type Signal = 'traces' | 'metrics' | 'logs';
@@ -24,11 +25,12 @@ type MessageName = (typeof REQUEST_NAMES)[Signal] | 'ExportTraceServiceResponse'
  */
 const LONGS = { traces: String, metrics: Number, logs: String } as const;
 
-let root: protobuf.Root | undefined;
+const protobuf = onDemand<typeof Protobuf>('protobufjs');
+let root: Protobuf.Root | undefined;
 
 /** Loads otlp.proto on first use, because most commands never receive a request. */
-function messageType(name: MessageName): protobuf.Type {
-  root ??= protobuf.loadSync(fileURLToPath(new URL('./otlp.proto', import.meta.url)));
+function messageType(name: MessageName): Protobuf.Type {
+  root ??= protobuf().loadSync(fileURLToPath(new URL('./otlp.proto', import.meta.url)));
   return root.lookupType(`windtunnel.otlp.${name}`);
 }
 

@@ -3,7 +3,6 @@
 import { systemClock } from '../../../runtime/clock.ts';
 import { OwnTime } from '../../benchmarks/micro/own-time.ts';
 import { MachineSpeed } from '../../benchmarks/micro/yardstick.ts';
-import { measureMicrobenchmarks } from './measure-microbenchmarks.ts';
 import { measureScenario, type Surroundings } from './measure-scenario.ts';
 import type { Plan } from './plan.ts';
 import type { RunRecord } from './run-record.ts';
@@ -18,6 +17,7 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
   using machine = new MachineSpeed(ownTime.now);
   record.yardstick = await machine.summary();
   if (plan.micro) {
+    const { measureMicrobenchmarks } = await import('./measure-microbenchmarks.ts');
     record.microbenchmarks = await measureMicrobenchmarks(
       plan.micro,
       plan.scenarios.length === 0,

@@ -1,8 +1,11 @@
 // The model of a compose file, as `compose config` prints it: with `extends`, `include`, variables
 // and relative paths resolved. Compose v1 and v2 print some options in different forms.
 
-import { parseDocument, visit } from 'yaml';
+import type * as Yaml from 'yaml';
+import { onDemand } from '../../../runtime/on-demand.ts';
 import type { ComposeMount } from '../docker/mount-parts.ts';
+
+const yaml = onDemand<typeof Yaml>('yaml');
 
 type Labels = Record<string, string>;
 
@@ -77,6 +80,7 @@ export function sharedWith(service: ModelService): { option: 'network_mode' | 'p
 }
 
 export function parseComposeModel(printed: string): ComposeModel {
+  const { parseDocument, visit } = yaml();
   const document = parseDocument(printed);
   visit(document, {
     Scalar(_key, node) {

@@ -2,7 +2,7 @@
 // once, so all waiting happens in the pool, where it is measured.
 
 import type { OnReadOpts, Socket } from 'node:net';
-import { type buildConnector, Client } from 'undici';
+import type { buildConnector, Client } from 'undici';
 import type { Clock } from '../../../runtime/clock.ts';
 import { Http1Client, type RequestHandler } from './http1/client.ts';
 import type { RequestText } from './http1/request-text.ts';
@@ -10,6 +10,7 @@ import { connectorOf, type ConnectorOptions } from './connector.ts';
 import { IdleCloses } from './idle-closes.ts';
 import type { Outgoing } from './outgoing.ts';
 import { watchStreamLimit } from './stream-limit.ts';
+import { loadUndici } from './undici-parts.ts';
 
 export interface HttpConnectionOptions extends ConnectorOptions {
   readonly clock: Clock;
@@ -200,7 +201,7 @@ export class HttpConnection {
       this.#client = new Http1Client({ origin, clock, connector, onMade: () => onMade(this) });
       return;
     }
-    this.#client = new Client(origin, {
+    this.#client = new (loadUndici().Client)(origin, {
       connect: connector(),
       allowH2: true,
       h2Options: { maxConcurrentStreams: MAX_STREAMS },

@@ -2,9 +2,10 @@
 
 import { request } from 'node:http';
 import { connect as connectTcp, type OnReadOpts, type Socket } from 'node:net';
-import { buildConnector } from 'undici';
+import type { buildConnector } from 'undici';
 import { defaultSecureContext, type TlsClientOptions } from '../tls.ts';
 import { proxyHeaders } from './proxy.ts';
+import { createConnector } from './undici-parts.ts';
 
 export interface ConnectorOptions {
   /** Origin of the server, such as http://127.0.0.1:8080. */
@@ -34,7 +35,7 @@ export function connectorOf(given: ConnectorOptions, onread?: OnReadOpts): Conne
   const { origin, http2, tls, socketPath, hosts, proxy, needsTunnel = false } = given;
   const isSecure = origin.startsWith('https:');
   const isTunnel = proxy !== undefined && (isSecure || http2 || needsTunnel);
-  const build = buildConnector({
+  const build = createConnector({
     timeout: 0,
     ...(onread !== undefined && !isTunnel && { onread }),
     allowH2: http2,

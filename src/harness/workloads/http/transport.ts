@@ -7,6 +7,7 @@ import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
 import { HttpConnections } from './connections.ts';
 import { type Connector, connectorOf } from './connector.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
+import { loadUndici } from './undici-parts.ts';
 
 /** Limit on the number of different timeouts that are remembered, because users may compute one for each request. */
 const MAX_TIMEOUTS = 100;
@@ -26,6 +27,8 @@ export class HttpTransport {
   constructor(path: string, options: ValidHttpTransport, clock: Clock) {
     this.options = options;
     this.#clock = clock;
+    // Loading at the first connection would delay the load.
+    if (options.http2 === true) loadUndici();
     this.#tls = options.tls && tlsOptionsAt(`${path}.tls`, options.tls);
   }
 

@@ -4,9 +4,7 @@ import { errorMessage } from '../../../../runtime/error-message.ts';
 import { isLoopback } from '../../../../runtime/loopback.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { SystemAddresses } from '../../../systems/system-kind.ts';
-import { Agent, type AgentAddress } from './agent.ts';
-import { shipmentOf } from './agent-files.ts';
-import { judgePackages } from './agent-packages.ts';
+import type { Agent, AgentAddress } from './agent.ts';
 import { GeneratorError } from '../generator.ts';
 
 export interface AgentsOptions {
@@ -32,6 +30,8 @@ export async function connectAgents(
   clock: Clock,
   signal?: AbortSignal,
 ): Promise<readonly Agent[]> {
+  // Most runs have no agents, so grpc-js is loaded only here.
+  const { Agent } = await import('./agent.ts');
   const answers = await Promise.allSettled(addresses.map((address) => Agent.connect(address, version, clock, signal)));
   const agents = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
   const problems = answers.flatMap((answer) => (answer.status === 'rejected' ? [errorMessage(answer.reason)] : []));
@@ -62,6 +62,7 @@ export async function supplyAgents(
   agents: readonly Agent[],
   original: ValidScenario,
 ): Promise<{ readonly scenario: ValidScenario; readonly notes: readonly string[] }> {
+  const [{ shipmentOf }, { judgePackages }] = await Promise.all([import('./agent-files.ts'), import('./agent-packages.ts')]);
   const { files, packages, scenario } = await shipmentOf(original);
   const reports = await Promise.all(agents.map(async (agent) => ({ ...(await agent.send(files, packages)), agent: agent.name })));
   return { scenario, notes: judgePackages(reports, original.module) };

@@ -1,6 +1,6 @@
 // Reads the status line and the headers of an HTTP/1.1 response (RFC 9112, sections 4 to 6).
 
-import { errors } from 'undici';
+import { errors } from '../undici-parts.ts';
 
 export interface AnswerHead {
   readonly status: number;

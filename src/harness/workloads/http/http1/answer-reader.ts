@@ -1,7 +1,7 @@
 // Parses one response from the bytes of a connection, however they are split into pieces.
 
 import { maxHeaderSize } from 'node:http';
-import { errors } from 'undici';
+import { errors } from '../undici-parts.ts';
 import { type AnswerHead, answerHeadOf, notHttp } from './answer-head.ts';
 
 export interface AnswerListener {

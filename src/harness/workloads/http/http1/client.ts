@@ -3,8 +3,9 @@
 
 import { isIP, type OnReadOpts, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
-import { type buildConnector, errors } from 'undici';
+import type { buildConnector } from 'undici';
 import type { Clock } from '../../../../runtime/clock.ts';
+import { errors } from '../undici-parts.ts';
 import type { AnswerHead } from './answer-head.ts';
 import { type AnswerListener, AnswerReader } from './answer-reader.ts';
 import type { RequestText } from './request-text.ts';

@@ -1,7 +1,7 @@
 // Serializes a request for HTTP/1.1. A request is validated and serialized once, however often it is sent.
 
 import type { Readable } from 'node:stream';
-import { errors } from 'undici';
+import { errors } from '../undici-parts.ts';
 import { FIELD_VALUE, TOKEN } from './answer-head.ts';
 
 export interface RequestParts {

@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
-import { errors } from 'undici';
+import { errors } from '../undici-parts.ts';
 
 /**
  * Writes the request. Nothing is sent until the body yields data, so a file that cannot be opened sends no partial request.
