@@ -1,0 +1,92 @@
+// Part of the script `build`: bundles the sources into dist/. Node spends most of a run's start on finding and linking modules, so
+// a few large files start much sooner than one for each source. Each module is in exactly one file.
+// Entries keep their paths below dist/, and `import.meta` keeps naming a module's own path there, so that code finds programs,
+// threads and other files as it does in a checkout.
+import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { build } from 'rolldown';
+import { transformSync } from 'rolldown/utils';
+
+/** Packages that every run loads, that consist of many modules, and whose objects are not shared with users' code. */
+const BUNDLED_PACKAGES = /^zod(\/|$)/;
+/** Stack traces count this folder as Windtunnel's own. */
+const CHUNKS = 'src/harness/chunks';
+const BROWSER_CODE = 'src/harness/report/page/client/';
+/** Name of the constant with the URL of dist/ in each file. */
+const DIST = 'WINDTUNNEL_DIST';
+
+const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+const isShipped = (file) => !/\.test(-d)?\.ts$|\/(testing|testdata)\//.test(file);
+
+/** Returns the files that are loaded by their paths: exports, benchmarks, scenarios, and the programs that sources name by URL. */
+function findEntries() {
+  const programs = globSync('{src/**,bench,scenarios}/*.ts')
+    .filter(isShipped)
+    .flatMap((file) =>
+      [...readFileSync(file, 'utf8').matchAll(/new URL\(\s*'(\.[^']+\.ts)',\s*import\.meta\.url/g)].map(([, path]) =>
+        join(dirname(file), path),
+      ),
+    );
+  const exported = Object.values(manifest.exports).flatMap(({ source }) => (source === undefined ? [] : join(source)));
+  const files = ['src/cli/main.ts', ...exported, ...programs, ...globSync('{bench,scenarios}/*.ts').filter(isShipped)];
+  return Object.fromEntries(files.filter((file) => !file.startsWith(BROWSER_CODE)).map((file) => [file.slice(0, -3), file]));
+}
+
+const keepModulePaths = {
+  name: 'keep-module-paths',
+  transform(code, id) {
+    // A module that reads the query of its own URL needs the real one. It is an entry that nothing imports.
+    if (!id.endsWith('.ts') || !code.includes('import.meta.') || code.includes('import.meta.url).searchParams')) return undefined;
+    const path = relative('.', id).replace(/\.ts$/, '.js');
+    const define = {
+      'import.meta.url': `${DIST}.url('${path}')`,
+      'import.meta.dirname': `${DIST}.path('${dirname(path)}')`,
+    };
+    const { code: changed, map, errors } = transformSync(id, code, { define, sourcemap: true, typescript: { onlyRemoveTypeImports: true } });
+    if (errors.length > 0) throw new Error(`${id}: ${errors[0].message}`);
+    return { code: changed, map };
+  },
+};
+
+function defineDist({ fileName }) {
+  const up = relative(dirname(fileName), '.');
+  const url = `(path) => new URL('${up}/' + path, import.meta.url).href`;
+  const path = `(path) => process.getBuiltinModule('node:path').join(import.meta.dirname, '${up}', path)`;
+  return `const ${DIST} = { url: ${url}, path: ${path} };`;
+}
+
+/** Writes the licences of the packages whose code is in the bundle. */
+function writeLicences(output) {
+  const ids = output.flatMap(({ moduleIds = [] }) => moduleIds);
+  const folders = new Set(ids.flatMap((id) => /^\/.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(id)?.[0] ?? []));
+  const texts = [...folders].toSorted().map((folder) => {
+    const { name, version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
+    if (file === undefined) throw new Error(`${name} has no licence file, so it cannot be bundled`);
+    return `${name} ${version}\n\n${readFileSync(join(folder, file), 'utf8').trim()}\n`;
+  });
+  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', texts.join('\n\n'));
+}
+
+const { output } = await build({
+  input: findEntries(),
+  platform: 'node',
+  tsconfig: false,
+  transform: { target: 'node22.19', typescript: { onlyRemoveTypeImports: true } },
+  external: (id, importer = '') =>
+    /^[\w@]/.test(id) && importer.endsWith('.ts') && !id.startsWith('@oxc-project/') && !BUNDLED_PACKAGES.test(id),
+  plugins: [keepModulePaths],
+  preserveEntrySignatures: 'strict',
+  output: {
+    dir: 'dist',
+    chunkFileNames: `${CHUNKS}/[name]-[hash].js`,
+    intro: defineDist,
+    keepNames: true,
+    comments: false,
+    sourcemap: true,
+    sourcemapExcludeSources: true,
+    // Mapped frames must lie below dist/ too, to be recognised as Windtunnel's own.
+    sourcemapPathTransform: (source, map) => relative(dirname(map), join('dist', relative('.', resolve(dirname(map), source)))),
+  },
+});
+writeLicences(output);
