@@ -1,6 +1,7 @@
 // Decides which trace context a load sends to a service. OpenTelemetry's default sampler obeys the
 // flag in `traceparent`, so a request that says "not sampled" switches the service's tracing off.
 
+import { type BinaryTraceparent, fromBinary } from './binary-traceparent.ts';
 import { formatTraceparent, type TraceParent } from './trace-context.ts';
 
 /**
@@ -23,9 +24,10 @@ export function sentFlagOf(isSampled: boolean): boolean | undefined {
 }
 
 /** The header for a request to a service. Undefined: send none. */
-export function sentTraceparent(context: TraceParent | undefined): string | undefined {
-  if (context === undefined) return undefined;
-  const { traceId, spanId, random } = context;
-  const sampled = sentFlagOf(context.sampled);
+export function sentTraceparent(context: TraceParent | BinaryTraceparent | undefined): string | undefined {
+  if (context === undefined || sent === 'none') return undefined;
+  const parent = 'traceId' in context ? context : fromBinary(context);
+  const { traceId, spanId, random } = parent;
+  const sampled = sentFlagOf(parent.sampled);
   return sampled === undefined ? undefined : formatTraceparent({ traceId, spanId, sampled, random });
 }

@@ -1,10 +1,11 @@
 // Adds spans that users make with @opentelemetry/api to our traces. OpenTelemetry's SDK carries
 // their context through asynchronous code and hands over finished spans.
 
-import { context as apiContext, isSpanContextValid, ROOT_CONTEXT, SpanStatusCode, trace, TraceFlags } from '@opentelemetry/api';
+import { type Context, context as apiContext, isSpanContextValid, ROOT_CONTEXT, SpanStatusCode, trace, TraceFlags } from '@opentelemetry/api';
 import { errorMessage } from '../runtime/error-message.ts';
+import { fromBinary } from './binary-traceparent.ts';
 import { DistributedContext } from './context.ts';
-import { currentContext, withContext } from './current-context.ts';
+import { type AnyContext, currentAnyContext, currentContext, withContext } from './current-context.ts';
 import type { ReadableSpan } from './readable-span.ts';
 import type { AttributeValue, Span } from './span.ts';
 import { traceFlagsOf } from './trace-context.ts';
@@ -50,17 +51,49 @@ export async function takeUserSpans(tracer: Pick<Tracer, 'ended'>): Promise<() =
 
 /** Makes the current context the parent of the spans that `run` makes. Returns its result. */
 export function asParentOfUserSpans<R>(run: () => R): R {
-  const current = currentContext();
-  if (current === undefined) return run();
-  const { traceId, spanId } = current;
-  const traceFlags = traceFlagsOf(current);
-  return apiContext.with(trace.setSpanContext(ROOT_CONTEXT, { traceId, spanId, traceFlags, isRemote: true }), run);
+  const current = currentAnyContext();
+  return current === undefined ? run() : apiContext.with(new LazyParent(current), run);
+}
+
+/** OpenTelemetry's context with our span as the parent. Most operations make no user span, so it is built at the first use. */
+class LazyParent implements Context {
+  readonly #parent: AnyContext;
+  #built: Context | undefined = undefined;
+
+  constructor(parent: AnyContext) {
+    this.#parent = parent;
+  }
+
+  getValue(key: symbol): unknown {
+    return this.#context.getValue(key);
+  }
+
+  setValue(key: symbol, value: unknown): Context {
+    return this.#context.setValue(key, value);
+  }
+
+  deleteValue(key: symbol): Context {
+    return this.#context.deleteValue(key);
+  }
+
+  /** Whether this context stands for the span of the running work. */
+  get isCurrent(): boolean {
+    return this.#parent === currentAnyContext();
+  }
+
+  get #context(): Context {
+    if (this.#built !== undefined) return this.#built;
+    const parent = this.#parent instanceof DistributedContext ? this.#parent : fromBinary(this.#parent);
+    const { traceId, spanId } = parent;
+    return (this.#built = trace.setSpanContext(ROOT_CONTEXT, { traceId, spanId, traceFlags: traceFlagsOf(parent), isRemote: true }));
+  }
 }
 
 /** Runs `run` in the context of the user's active span, if there is one. Returns its result. */
 export function belowUserSpan<R>(run: () => R): R {
-  const active = trace.getSpanContext(apiContext.active());
-  // `asParentOfUserSpans` makes the current context the active span.
+  const context = apiContext.active();
+  if (context instanceof LazyParent && context.isCurrent) return run();
+  const active = trace.getSpanContext(context);
   if (active === undefined || active.spanId === currentContext()?.spanId || !isSpanContextValid(active)) return run();
   const { traceId, spanId, traceFlags } = active;
   const sampled = (traceFlags & TraceFlags.SAMPLED) !== 0;

@@ -1,8 +1,8 @@
 // Traces one request that is a part of an operation.
 
-import { fromBinary, toBinary, wordOf } from '../../../telemetry/binary-traceparent.ts';
-import type { DistributedContext } from '../../../telemetry/context.ts';
-import { currentContext } from '../../../telemetry/current-context.ts';
+import { type BinaryTraceparent, childOf, fromBinary, isSampled, toBinary, traceIdOf } from '../../../telemetry/binary-traceparent.ts';
+import { DistributedContext } from '../../../telemetry/context.ts';
+import { currentAnyContext } from '../../../telemetry/current-context.ts';
 import { orAbsent, type Row } from '../../../telemetry/rows.ts';
 import { Drawing, type PackedWork, type TracedWork, type Tracer } from '../../../telemetry/tracer.ts';
 import type { Span } from '../../../telemetry/span.ts';
@@ -27,7 +27,8 @@ type PackedRequest = Row<
 
 export class RequestTrace implements TracedWork {
   /** The trace context to send with the request. */
-  readonly context: DistributedContext;
+  readonly context: BinaryTraceparent;
+  readonly #caller: BinaryTraceparent;
   readonly #tracer: Tracer | undefined;
   readonly #describe: RequestSpan;
   readonly #name: string | undefined;
@@ -36,8 +37,9 @@ export class RequestTrace implements TracedWork {
   #error: string | undefined;
   #exchange: Exchange | undefined;
 
-  private constructor(caller: DistributedContext, tracer: Tracer | undefined, describe: RequestSpan, name: string | undefined) {
-    this.context = tracer === undefined ? caller : caller.child();
+  private constructor(caller: BinaryTraceparent, tracer: Tracer | undefined, describe: RequestSpan, name: string | undefined) {
+    this.context = tracer === undefined ? caller : childOf(caller);
+    this.#caller = caller;
     this.#tracer = tracer;
     this.#describe = describe;
     this.#name = name;
@@ -49,16 +51,16 @@ export class RequestTrace implements TracedWork {
    * @param name default: the request's method
    */
   static begin(tracer: Tracer | undefined, describe: RequestSpan, name: string | undefined): RequestTrace | undefined {
-    const caller = belowUserSpan(currentContext);
-    return caller && new RequestTrace(caller, tracer, describe, name);
+    const caller = belowUserSpan(currentAnyContext);
+    return caller && new RequestTrace(caller instanceof DistributedContext ? toBinary(caller) : caller, tracer, describe, name);
   }
 
   get traceId(): string {
-    return this.context.traceId;
+    return traceIdOf(this.context);
   }
 
   get sampled(): boolean {
-    return this.context.sampled;
+    return isSampled(this.context);
   }
 
   /**
@@ -76,20 +78,20 @@ export class RequestTrace implements TracedWork {
   pack(): PackedWork<PackedRequest> | undefined {
     const { waitMs = NaN, status = NaN, loopMs = NaN, resent = NaN, line, serverTiming } = this.#exchange ?? {};
     if (this.#error !== undefined || serverTiming !== undefined) return undefined;
-    const parent = this.context.parentSpanId as string;
     return {
-      caller: toBinary(this.context),
-      numbers: [this.#startMs, this.#endMs, wordOf(parent, 0), wordOf(parent, 1), waitMs, status, loopMs, resent],
+      caller: this.context,
+      numbers: [this.#startMs, this.#endMs, this.#caller[4], this.#caller[5], waitMs, status, loopMs, resent],
       shared: [this.#describe, this.#name, line],
       unpack,
     };
   }
 
   draw(): readonly Span[] {
-    const { spanId, parentSpanId } = this.context;
-    const drawing = new Drawing(this.context);
+    const context = fromBinary(this.context);
+    const { spanId } = context;
+    const drawing = new Drawing(context);
     const request = { spanId, startMs: this.#startMs, endMs: this.#endMs, error: this.#error, exchange: this.#exchange };
-    drawRequest(drawing, parentSpanId as string, this.#describe, { ...request, name: this.#name });
+    drawRequest(drawing, fromBinary(this.#caller).spanId, this.#describe, { ...request, name: this.#name });
     return drawing.spans;
   }
 }
