@@ -20,11 +20,12 @@ export class Random {
 
   /** @param seed an integer from 0 to 2^53 - 1. */
   constructor(seed: number) {
-    assert(Number.isSafeInteger(seed) && seed >= 0, `a seed is an integer from 0 to 2^53 - 1, not ${seed}`);
+    // The message is built only on failure, because every iteration of a flow makes a generator.
+    if (!Number.isSafeInteger(seed) || seed < 0) assert(false, `a seed is an integer from 0 to 2^53 - 1, not ${seed}`);
     this.seed = seed;
     this.#a = 0;
-    this.#b = seed >>> 0;
-    this.#c = Math.floor(seed / 2 ** 32) >>> 0;
+    this.#b = seed | 0;
+    this.#c = Math.floor(seed / 2 ** 32) | 0;
     // Discard the first numbers, which still resemble the seed. The algorithm's author prescribes at least 12 rounds.
     for (let round = 0; round < 15; round++) this.uint32();
   }
@@ -80,16 +81,38 @@ export class Random {
 
   /** Returns a generator whose numbers depend only on this one's seed and the label. */
   fork(label: string): Random {
-    // FNV-1a with two primes: both halves of the new seed depend on the whole text.
-    let high = 0x811c9dc5;
-    let low = 0x01000193;
-    for (const character of `${this.seed}/${label}`) {
-      const code = character.codePointAt(0) as number;
-      high = Math.imul(high ^ code, 0x01000193) >>> 0;
-      low = Math.imul(low ^ code, 0x85ebca6b) >>> 0;
-    }
-    return new Random((high >>> 11) * 2 ** 32 + low);
+    return forkAt(hashText(FIRST_HASH, `${this.seed}/${label}`));
   }
+}
+
+/** The two halves of a new seed. */
+type Hash = readonly [high: number, low: number];
+
+const FIRST_HASH: Hash = [0x811c9dc5, 0x01000193];
+
+/** Continues a hash: FNV-1a with two primes, so that both halves depend on the whole text. */
+function hashText(hash: Hash, text: string): Hash {
+  let [high, low] = [hash[0], hash[1]];
+  for (let at = 0; at < text.length; at++) {
+    const code = text.codePointAt(at) as number;
+    if (code > 0xffff) at++;
+    high = Math.imul(high ^ code, 0x01000193);
+    low = Math.imul(low ^ code, 0x85ebca6b);
+  }
+  return [high, low];
+}
+
+function forkAt(hash: Hash): Random {
+  return new Random((hash[0] >>> 11) * 2 ** 32 + (hash[1] >>> 0));
+}
+
+/**
+ * Returns a function that equals `random.fork(prefix + number)`, but hashes the prefix only once.
+ * @internal
+ */
+export function numberedForks(random: Random, prefix: string): (number: number) => Random {
+  const hash = hashText(FIRST_HASH, `${random.seed}/${prefix}`);
+  return (number) => forkAt(hashText(hash, String(number)));
 }
 
 /**

@@ -156,6 +156,7 @@ export class ClientUse implements ClientDefaults {
 
   /** Closes the WebSockets that end with their iteration. Returns the error of one that broke without the flow noticing. */
   closeIterationSockets(): Error | undefined {
+    if (this.sockets.size === 0) return undefined;
     let loss: Error | undefined;
     for (const socket of this.sockets) {
       if (socket.isKept) continue;

@@ -29,6 +29,19 @@ interface Iteration {
   readonly flow: FlowTimes;
   readonly use: UserClients['use'];
   readonly call: UserCall;
+  readonly signal: AbortSignal;
+  readonly onStream: (response: Response) => void;
+  hasReturned: boolean;
+}
+
+/** The outcome of an iteration without steps and pauses. */
+const PLAIN_SUCCESS: Answer = { outcome: 'ok' };
+
+/** Returns true once for an iteration. Its function may still return after its time limit. */
+function takeReturn(iteration: Iteration): boolean {
+  const isFirst = !iteration.hasReturned;
+  iteration.hasReturned = true;
+  return isFirst;
 }
 
 /** Without `verify`, nothing reads what flows acknowledge. */
@@ -106,33 +119,85 @@ export class FunctionDriver implements Driver<NumberedAction> {
     this.#stopCatching();
   }
 
-  async invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
+  /** Runs one iteration. An async function would cost two more promises and their turns for each. */
+  invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
     const { clock, users } = this.#context;
-    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
+    const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
     const onStream = (response: Response) => this.#streams.add(operation, response);
     const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes, onStream }, this.#stepNames);
     const clients = users.clientsOf(operation.user, this.#makeClients);
     const context = this.#contextOf(users.contextOf(operation), clients, flow, signal);
     const { use } = clients;
     const call = new UserCall((error) => this.#late.add(error, operation));
-    const iteration = { operation, flow, use, call };
+    const iteration: Iteration = { operation, flow, use, call, signal, onStream, hasReturned: false };
     use.mistake = undefined;
     this.#late.began(operation);
     this.#flows.set(operation.user, iteration);
+    return new Promise((resolve) => {
+      const onError = (error: unknown): void => {
+        if (takeReturn(iteration)) resolve(this.#fail(iteration, error));
+      };
+      try {
+        const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context))));
+        result.then((value) => takeReturn(iteration) && resolve(this.#finish(iteration, value)), onError);
+        call.onException = () => this.#limitAfterException(iteration, result, onError);
+      } catch (error) {
+        queueMicrotask(() => onError(error));
+      }
+    });
+  }
+
+  /** An uncaught exception may keep the function's promise from ever settling. So the function then gets a time limit. */
+  #limitAfterException({ use, call }: Iteration, result: Promise<unknown>, onError: (error: unknown) => void): void {
+    const cancelTimer = this.#context.clock.schedule(this.#context.timeoutMs, () => {
+      const { error } = call;
+      call.end('closed');
+      queueMicrotask(() => onError(error));
+      use.cancel();
+    });
+    result.then(cancelTimer, cancelTimer);
+  }
+
+  /** Judges an iteration whose function has returned `result`. Returns a promise only if there is something to wait for. */
+  #finish(iteration: Iteration, result: unknown): Answer | Promise<Answer> {
+    const { flow, use, signal, onStream } = iteration;
     try {
-      const result = await this.#run(context, iteration);
       if (use.mistake !== undefined) throw use.mistake;
       flow.finish();
       if (use.underWay.size > 0)
         throw new Error('the function returned before one of its requests had ended: await each request');
-      if (result !== undefined) await finishResponses(result, { signal, keptBytes: undefined, onStream });
-      const loss = use.closeIterationSockets();
-      if (loss !== undefined) throw loss;
-      const verified = call.verify();
-      if (verified !== undefined) await verified;
-      call.end('succeeded');
-      return { outcome: 'ok', ...flow.times };
     } catch (error) {
+      return this.#fail(iteration, error);
+    }
+    if (result === undefined) return this.#verify(iteration);
+    return finishResponses(result, { signal, keptBytes: undefined, onStream }).then(
+      () => this.#verify(iteration),
+      (error: unknown) => this.#fail(iteration, error),
+    );
+  }
+
+  /** Looks for the errors that the function has not noticed. */
+  #verify(iteration: Iteration): Answer | Promise<Answer> {
+    const loss = iteration.use.closeIterationSockets();
+    if (loss !== undefined) return this.#fail(iteration, loss);
+    const verified = iteration.call.verify();
+    if (verified === undefined) return this.#succeed(iteration);
+    return verified.then(
+      () => this.#succeed(iteration),
+      (error: unknown) => this.#fail(iteration, error),
+    );
+  }
+
+  #succeed(iteration: Iteration): Answer {
+    iteration.call.end('succeeded');
+    const answer = iteration.flow.isPlain ? PLAIN_SUCCESS : ({ outcome: 'ok', ...iteration.flow.times } as const);
+    this.#release(iteration);
+    return answer;
+  }
+
+  async #fail(iteration: Iteration, error: unknown): Promise<Answer> {
+    const { flow, use, call } = iteration;
+    try {
       const isUnderWay = use.underWay.size > 0;
       // Wait for the requests that are still in flight. Otherwise a closed loop would start an unbounded number of requests.
       if (isUnderWay) await use.settle();
@@ -146,36 +211,20 @@ export class FunctionDriver implements Driver<NumberedAction> {
         lacksAwait ? 'a request was still in flight: is an await missing before it?' : undefined,
       );
     } finally {
-      // An iteration that was cut off may end after its user has begun another.
-      if (this.#iterationOf(operation) !== undefined) this.#flows.take(operation.user);
-      use.closeIterationSockets();
-      if (this.#closesAfterIteration) use.connections?.close();
+      this.#release(iteration);
     }
+  }
+
+  #release({ operation, use }: Iteration): void {
+    // An iteration that was cut off may end after its user has begun another.
+    if (this.#iterationOf(operation) !== undefined) this.#flows.take(operation.user);
+    use.closeIterationSockets();
+    if (this.#closesAfterIteration) use.connections?.close();
   }
 
   #iterationOf(operation: NumberedAction): Iteration | undefined {
     const iteration = this.#flows.get(operation.user);
     return iteration?.operation === operation ? iteration : undefined;
-  }
-
-  /**
-   * Calls the function. An uncaught exception may keep the function's promise from ever settling. So after such an exception, the
-   * function gets a time limit.
-   */
-  #run(context: FlowContext, { use, call }: Iteration): Promise<unknown> {
-    const { run } = this.#workload;
-    return new Promise((resolve, reject) => {
-      const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context))));
-      result.then(resolve, reject);
-      call.onException = () => {
-        const cancelTimer = this.#context.clock.schedule(this.#context.timeoutMs, () => {
-          reject(call.error);
-          call.end('closed');
-          use.cancel();
-        });
-        result.then(cancelTimer, cancelTimer);
-      };
-    });
   }
 
   #describeFailure(error: unknown, flow: FlowTimes, hint?: string): Answer {

@@ -45,6 +45,11 @@ export class FlowTimes {
     return this.#pauses > 0;
   }
 
+  /** Whether `times` is empty. */
+  get isPlain(): boolean {
+    return this.#steps.length === 0 && this.#pausedMs === 0 && !this.isPausing;
+  }
+
   get times(): Pick<Answer, 'steps' | 'pausedMs'> {
     const pausedMs = this.#pausedMs + (this.isPausing ? this.#clock.now() - this.#pausingSinceMs : 0);
     return { ...(this.#steps.length > 0 && { steps: this.#steps }), ...(pausedMs > 0 && { pausedMs }) };
@@ -88,7 +93,7 @@ export class FlowTimes {
    * @throws Error if a step still runs, because its time and its errors would be lost
    */
   finish(): void {
-    const [first] = this.#open;
+    const first = this.#open[0];
     if (first === undefined) return;
     throw new Error(`the function returned before its step '${first.name}' had ended: await the step`);
   }

@@ -1,7 +1,7 @@
 // Holds the state, tokens and data rows of one load's virtual users in one generator.
 
 import type { Clock } from '../../../runtime/clock.ts';
-import type { Random } from '../../../runtime/random.ts';
+import { numberedForks, type Random } from '../../../runtime/random.ts';
 import type { NumberedAction } from '../action.ts';
 import type { UserClients } from '../clients/client-use.ts';
 import type { IterationContext } from '../inputs.ts';
@@ -33,10 +33,12 @@ export class LoadUsers {
   readonly #options: LoadUsersOptions;
   readonly #users = new Map<number, OwnOfUser>();
   readonly #sharedTokens: Tokens;
+  readonly #randomOf: (iteration: number) => Random;
 
   constructor(options: LoadUsersOptions) {
     this.#options = options;
     this.#sharedTokens = new Tokens(options.clock);
+    this.#randomOf = numberedForks(options.random, `${options.load}/`);
   }
 
   /**
@@ -44,10 +46,10 @@ export class LoadUsers {
    * operations.
    */
   contextOf({ iteration, user }: Pick<NumberedAction, 'iteration' | 'user'>): IterationContext {
-    const { load, random, setup, files = NOTHING } = this.#options;
+    const { setup, files = NOTHING } = this.#options;
     const { state, token } = this.#ownOf(user);
     const data = this.#rowsOf(iteration, user);
-    return { iteration, user, random: random.fork(`${load}/${iteration}`), state, data, files, setup: setup?.value, token };
+    return { iteration, user, random: this.#randomOf(iteration), state, data, files, setup: setup?.value, token };
   }
 
   /** Returns a user's clients. All flows of a mix share them, and therefore the user's cookies. */
