@@ -20,6 +20,7 @@ import type { SharedHttp } from './shared-http.ts';
 /** HTTP status 206. The body of such a response is not decompressed, because it is only a range of the compressed bytes. */
 const PARTIAL_CONTENT = 206;
 const EMPTY = Buffer.alloc(0);
+const NO_HEADERS: Headers = {};
 /** A signal that never aborts, because the client calls `cancel` instead. */
 const NEVER = new AbortController().signal;
 
@@ -43,7 +44,7 @@ export class Hop implements Caller, AnswerReader {
   readonly answer: Promise<Answer>;
   /** The HTTP status, or 0 until the response has begun. */
   status = 0;
-  headers: Headers = {};
+  headers: Headers = NO_HEADERS;
   body: Buffer = EMPTY;
   /** Where a redirect leads, if it is to be followed. */
   location: string | undefined = undefined;

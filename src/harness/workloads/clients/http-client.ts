@@ -27,7 +27,7 @@ import type { Cookies, FlowHttp, FlowReply, RequestOptions, StreamOptions, Strea
 import { OPEN_WEBSOCKET, type WebSocketOpener } from './open-websocket.ts';
 import { ClientReply, toTimings } from './reply.ts';
 import { refuseUnknown, RequestError, unsendable, unsent } from './request-error.ts';
-import { addHeaders, addQuery, bodyOf, defaultName } from './request-parts.ts';
+import { addHeaders, addQuery, bodyOf } from './request-parts.ts';
 import type { SharedHttp } from './shared-http.ts';
 import { StreamTimes } from './stream-times.ts';
 import { CLIENT_PARTS, type ClientParts } from './client-parts.ts';
@@ -69,6 +69,8 @@ const WEBSOCKET_OPTIONS: ReadonlySet<string> = new Set<keyof WebSocketOptions>([
   'maxAnswerBytes',
 ]);
 
+/** Methods that need no check and no change of case. */
+const USUAL_METHODS: ReadonlySet<string> = new Set(['GET', 'POST', 'PUT', 'PATCH', 'DELETE']);
 const STREAM_TIMEOUT_MS = 120_000;
 /** Limit on the origins that one user remembers. */
 const MAX_NAMED_ORIGINS = 100;
@@ -142,7 +144,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
     let target = this.#firstTarget(method, given, options, isStream);
     const first = target;
     const measures = withTags(this.#shared.context.measures, options.tags);
-    const name = nameIn(options) ?? (use.isFlow ? nameOf(target, options) : undefined);
+    const name = nameIn(options) ?? (use.isFlow ? nameOf(this.#shared, target, options) : undefined);
     const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MAX_REDIRECTS : 0 } = options;
     const timeout = use.chooseTimeout(
       'http',
@@ -247,11 +249,12 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
     if (isStream && options.counts !== undefined && typeof options.counts !== 'function')
       throw unsendable("counts must be a function, such as ({ event }) => event === 'token'");
     if (isStream && options.graphql === true) throw unsendable('a stream has no option graphql: look for errors in its events');
-    if (!/^[A-Za-z-]+$/.test(method))
+    const isUsual = USUAL_METHODS.has(method);
+    if (!isUsual && !/^[A-Za-z-]+$/.test(method))
       throw unsendable(`the method of a request must be a word such as 'GET', not '${shownUrl(method)}'`);
     let url = this.#shared.urlOf(given, options.service);
     if (options.query !== undefined) addQuery((url = new URL(url)), options.query);
-    return { method: method.toUpperCase(), url, keepsBody: true, isForeign: this.#isForeign(url, options) };
+    return { method: isUsual ? method : method.toUpperCase(), url, keepsBody: true, isForeign: this.#isForeign(url, options) };
   }
 
   /** Whether a form leads to a site that the user's code has never named. Remembers the sites that it does name. */
@@ -316,8 +319,8 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
   }
 }
 
-function nameOf({ method, url }: RequestTarget, { graphql, json }: RequestOptions): string {
-  const name = defaultName(method, url.pathname);
+function nameOf(shared: SharedHttp, { method, url }: RequestTarget, { graphql, json }: RequestOptions): string {
+  const name = shared.nameOf(method, url.pathname);
   const operation = graphql === true ? findOperationName(json ?? Object.fromEntries(url.searchParams)) : undefined;
   return operation === undefined ? name : `${name} ${operation}`;
 }

@@ -7,8 +7,9 @@ import type { HttpConnections } from '../http/connections.ts';
 import { Outgoing } from '../http/outgoing.ts';
 import { HttpTransport } from '../http/transport.ts';
 import { unsendable } from './request-error.ts';
+import { defaultName } from './request-parts.ts';
 
-/** Size of the cache of parsed URLs. */
+/** Size of each cache of parsed URLs and of names. */
 const MAX_URLS = 1_000;
 
 /** Pass this factory to `DriverContext.shared`. @throws ScenarioError */
@@ -22,6 +23,9 @@ export class SharedHttp {
   /** Maps the origin of each member to the origin of the first member in the same service. */
   readonly #sites = new Map<string, string>();
   readonly #urls = new Map<string, URL | null>();
+  /** The same URLs by base and path, which saves joining the two for each request. */
+  readonly #urlsByBase = new Map<string, Map<string, URL>>();
+  readonly #lastNames = new Map<string, { readonly method: string; readonly name: string }>();
   readonly #lastRequests = new WeakMap<
     URL,
     { readonly outgoing: Outgoing; readonly headers: Readonly<Record<string, string>> }
@@ -51,11 +55,29 @@ export class SharedHttp {
       return whole;
     }
     const base = service === undefined ? this.#nextBase?.() : `http://${this.#address(service)}`;
-    if (base !== undefined) return this.parseUrl(base + url) ?? new URL(base + url);
+    if (base !== undefined) return this.#urlsByBase.get(base)?.get(url) ?? this.#join(base, url);
     throw unsendable(
       `'${shownUrl(url)}' is a path, but the system has no HTTP endpoints: give a whole URL, or clients.http.baseUrl`,
       'no-endpoint',
     );
+  }
+
+  #join(base: string, path: string): URL {
+    const url = this.parseUrl(base + path) ?? new URL(base + path);
+    const urls = this.#urlsByBase.get(base) ?? new Map<string, URL>();
+    if (urls.size === MAX_URLS) urls.clear();
+    this.#urlsByBase.set(base, urls.set(path, url));
+    return url;
+  }
+
+  /** Returns the default name of a request, such as 'GET /items/:id'. */
+  nameOf(method: string, path: string): string {
+    const last = this.#lastNames.get(path);
+    if (last?.method === method) return last.name;
+    if (this.#lastNames.size === MAX_URLS) this.#lastNames.clear();
+    const name = defaultName(method, path);
+    this.#lastNames.set(path, { method, name });
+    return name;
   }
 
   /** Returns a request without a body. The last request to this URL is reused if method and headers are equal. */
@@ -82,6 +104,8 @@ export class SharedHttp {
     if (url === undefined) {
       if (this.#urls.size === MAX_URLS) this.#urls.clear();
       this.#urls.set(text, (url = URL.parse(text)));
+      // URL's getters make a new string each time, which every lookup in a Map must then hash again.
+      if (url !== null) Object.defineProperties(url, { origin: { value: url.origin }, pathname: { value: url.pathname } });
     }
     return url;
   }

@@ -36,6 +36,8 @@ export class Outgoing {
   readonly #parts: RequestParts;
   #text: RequestText | undefined = undefined;
   #secrets: readonly string[] | undefined = undefined;
+  /** The result of `findMissingValue`, or null before its first call. */
+  #missingValue: string | null | undefined = null;
 
   constructor(given: Parts) {
     const { method, expectStatus, origin, path, headers, body = null } = given;
@@ -104,7 +106,8 @@ export class Outgoing {
 
   /** Returns a hint if the URL or a header was made from a value that was not set. */
   findMissingValue(): string | undefined {
-    return findMissingValue(this.#given.path, this.#given.headers);
+    if (this.#missingValue === null) this.#missingValue = findMissingValue(this.#given.path, this.#given.headers);
+    return this.#missingValue;
   }
 
   options(traceparent: string | undefined): Dispatcher.DispatchOptions {
