@@ -39,6 +39,7 @@ export interface ExchangeContext {
 
 /** Error codes that mean that the server had closed the connection. */
 const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
+const NO_HEADERS: HttpAnswer['headers'] = {};
 const CLOSES_AFTER_EACH = "; if the server closes after each response, send the header 'connection: close'";
 
 /** HTTP status 206. The body of such a response is not decompressed, because it is only a range of the compressed bytes. */
@@ -70,7 +71,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   #firstByteMs: number | undefined = undefined;
   #status = 0;
   #serverTiming: string | undefined = undefined;
-  #headers: HttpAnswer['headers'] = {};
+  #headers = NO_HEADERS;
   /** Target of a redirect that the caller follows. */
   #location: string | undefined = undefined;
   /** The response body, kept for the check. */
@@ -157,8 +158,9 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   }
 
   onResponseEnd(): void {
-    this.#connection?.responded(this.#context.clock.now());
-    this.#end(answered(this.#outgoing, this.#status, this.#explanation?.bytes, this.#headers));
+    const nowMs = this.#context.clock.now();
+    this.#connection?.responded(nowMs);
+    this.#end(answered(this.#outgoing, this.#status, this.#explanation?.bytes, this.#headers), nowMs);
   }
 
   onResponseError(_controller: Controller | null, error: Error): void {
@@ -216,7 +218,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     const [connection, controller] = [this.#connection, this.#controller];
     const begun = this.#status === 0 ? undefined : `a response with status ${this.#status} began and did not end`;
     const answer = unanswered(this.#outgoing, code, this.#sentMs !== undefined, begun);
-    const exchange = this.#measured();
+    const exchange = this.#measured(this.#context.clock.now());
     this.#close();
     if (connection === undefined) this.#connections.leave(this);
     else if (controller === undefined) this.#connections.withdraw(connection);
@@ -227,8 +229,8 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     this.#tell({ ...answer, exchange });
   }
 
-  #end(answer: Answer): void {
-    const exchange = this.#measured();
+  #end(answer: Answer, nowMs = this.#context.clock.now()): void {
+    const exchange = this.#measured(nowMs);
     const body = answer.outcome === 'ok' ? this.#body?.bytes : undefined;
     this.#close();
     this.#deadlines.remove(this);
@@ -236,7 +238,8 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     const { check } = this.#context;
     if (this.#location !== undefined && answer.outcome !== 'ok' && answer.code === `HTTP_${this.#status}`)
       this.#caller.redirected?.(this.#status, this.#location, exchange);
-    else if (check === undefined || answer.outcome !== 'ok') this.#tell({ ...answer, exchange });
+    else if (answer.outcome !== 'ok') this.#tell({ ...answer, exchange });
+    else if (check === undefined) this.#tell({ outcome: 'ok', exchange });
     else this.#judge(check, body ?? Buffer.alloc(0), (judged) => this.#tell({ ...judged, exchange }));
   }
 
@@ -279,8 +282,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     }
   }
 
-  #measured(): Exchange {
-    const nowMs = this.#context.clock.now();
+  #measured(nowMs: number): Exchange {
     const connection = this.#connection;
     const { line } = this.#outgoing;
     if (connection === undefined) return { waitMs: nowMs - this.#beganMs, line };
