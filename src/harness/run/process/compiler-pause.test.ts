@@ -8,9 +8,9 @@ const atRate = (rate: number) => ({ executor: 'constant-arrival-rate', rate, dur
 const USERS = { executor: 'constant-vus', vus: 1, duration: '5s', workload };
 const FLOW = { ...atRate(1), workload: { kind: 'function', run: async () => {} } };
 
-function begin(loads: object, hasMaglev = true) {
-  const engine = { hasMaglev, flags: [] as string[], usedMs: 0 };
-  const pause = new CompilerPause({ hasMaglev, setFlags: (flags) => engine.flags.push(flags), cpuMs: () => engine.usedMs });
+function begin(loads: object, canPause = true) {
+  const engine = { canPause, flags: [] as string[], usedMs: 0 };
+  const pause = new CompilerPause({ canPause, setFlags: (flags) => engine.flags.push(flags), cpuMs: () => engine.usedMs });
   pause.begin(validateScenario({ name: 'a', description: 'A load.', system: { kind: 'external' }, loads }, 'a', '/a.ts'));
   return { pause, engine, isPaused: () => engine.flags.at(-1)?.includes('--no-turbofan') ?? false };
 }
@@ -19,7 +19,7 @@ test.each([
   ['a light rate', { a: atRate(5_000) }, true],
   ['rates that are high together', { a: atRate(6_000), b: atRate(6_000) }, false],
   ['a closed loop', { a: atRate(10), b: USERS }, false],
-  ["the user's own code", { a: FLOW }, false],
+  ['a light flow', { a: FLOW }, true],
 ])('with %s, the pause is %j', (_, loads, isPaused) => {
   expect(begin(loads).isPaused()).toBe(isPaused);
   expect(begin(loads, false).engine.flags).toEqual([]);

@@ -5,7 +5,7 @@
 // V8's flags apply to the whole process. So only `runPlan` uses this, where the process runs no system under test.
 
 import { setFlagsFromString } from 'node:v8';
-import { runsUserCode, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import { sum } from '../../../runtime/sum.ts';
 
@@ -16,15 +16,23 @@ const BUSY_SHARE = 0.9;
 const WINDOW_MS = 1_000;
 
 export interface Engine {
-  /** Node 22 lacks Maglev, and would be too slow without TurboFan. */
-  readonly hasMaglev: boolean;
+  /** Whether the pause is known to work on this version of Node. */
+  readonly canPause: boolean;
   setFlags(flags: string): void;
   /** CPU time of the whole process. */
   cpuMs(): number;
 }
 
+/**
+ * Major versions of Node on which the pause was tested. V8's flags are no stable interface, so a newer version gets no pause until
+ * it is added here. Node 22 lacks Maglev, and would be too slow without TurboFan.
+ */
+const TESTED_VERSIONS = [24, 26];
+
 const V8: Engine = {
-  hasMaglev: Number.parseInt(process.versions.node) >= 24 && Boolean(Reflect.get(process.config.variables, 'v8_enable_maglev')),
+  canPause:
+    TESTED_VERSIONS.includes(Number.parseInt(process.versions.node)) &&
+    Boolean(Reflect.get(process.config.variables, 'v8_enable_maglev')),
   setFlags: setFlagsFromString,
   cpuMs() {
     const { user, system } = process.cpuUsage();
@@ -41,10 +49,10 @@ export class CompilerPause implements Disposable {
     this.#engine = engine;
   }
 
-  /** Begins the pause if the scenario has only arrival rates, which are light, and no flow or client of the user. */
+  /** Begins the pause if the scenario has only arrival rates, which are light together. */
   begin(scenario: ValidScenario): void {
     const rate = sum(Object.values(scenario.loads), (load) => executorOf(load).demand(load).ratePerSecond ?? Infinity);
-    if (!this.#engine.hasMaglev || rate > LIGHT_RATE || runsUserCode(scenario)) return;
+    if (!this.#engine.canPause || rate > LIGHT_RATE) return;
     this.#isPaused = true;
     // Without the first flag, code that Maglev compiles during the pause would never reach TurboFan afterwards.
     this.#engine.setFlags('--force-emit-interrupt-budget-checks --no-turbofan');
