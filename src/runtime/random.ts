@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { assert } from './assert.ts';
+import { hashText, seedOfHash } from './seed-hash.ts';
 
 /**
  * sfc32 (Chris Doty-Humphrey, PractRand): 128 bits of state, passes BigCrush. Not for secrets.
@@ -81,38 +82,8 @@ export class Random {
 
   /** Returns a generator whose numbers depend only on this one's seed and the label. */
   fork(label: string): Random {
-    return forkAt(hashText(FIRST_HASH, `${this.seed}/${label}`));
+    return new Random(seedOfHash(hashText(`${this.seed}/${label}`)));
   }
-}
-
-/** The two halves of a new seed. */
-type Hash = readonly [high: number, low: number];
-
-const FIRST_HASH: Hash = [0x811c9dc5, 0x01000193];
-
-/** Continues a hash: FNV-1a with two primes, so that both halves depend on the whole text. */
-function hashText(hash: Hash, text: string): Hash {
-  let [high, low] = [hash[0], hash[1]];
-  for (let at = 0; at < text.length; at++) {
-    const code = text.codePointAt(at) as number;
-    if (code > 0xffff) at++;
-    high = Math.imul(high ^ code, 0x01000193);
-    low = Math.imul(low ^ code, 0x85ebca6b);
-  }
-  return [high, low];
-}
-
-function forkAt(hash: Hash): Random {
-  return new Random((hash[0] >>> 11) * 2 ** 32 + (hash[1] >>> 0));
-}
-
-/**
- * Returns a function that equals `random.fork(prefix + number)`, but hashes the prefix only once.
- * @internal
- */
-export function numberedForks(random: Random, prefix: string): (number: number) => Random {
-  const hash = hashText(FIRST_HASH, `${random.seed}/${prefix}`);
-  return (number) => forkAt(hashText(hash, String(number)));
 }
 
 /**

@@ -169,8 +169,9 @@ export class FunctionDriver implements Driver<NumberedAction> {
     } catch (error) {
       return this.#fail(iteration, error);
     }
-    if (result === undefined) return this.#verify(iteration);
-    return finishResponses(result, { signal, keptBytes: undefined, onStream }).then(
+    const finished = result === undefined ? undefined : finishResponses(result, { signal, keptBytes: undefined, onStream });
+    if (finished === undefined) return this.#verify(iteration);
+    return finished.then(
       () => this.#verify(iteration),
       (error: unknown) => this.#fail(iteration, error),
     );

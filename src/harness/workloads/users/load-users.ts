@@ -1,7 +1,8 @@
 // Holds the state, tokens and data rows of one load's virtual users in one generator.
 
 import type { Clock } from '../../../runtime/clock.ts';
-import { numberedForks, type Random } from '../../../runtime/random.ts';
+import { Random } from '../../../runtime/random.ts';
+import { hashText, type SeedHash, seedOfHash } from '../../../runtime/seed-hash.ts';
 import type { NumberedAction } from '../action.ts';
 import type { UserClients } from '../clients/client-use.ts';
 import type { IterationContext } from '../inputs.ts';
@@ -33,12 +34,13 @@ export class LoadUsers {
   readonly #options: LoadUsersOptions;
   readonly #users = new Map<number, OwnOfUser>();
   readonly #sharedTokens: Tokens;
-  readonly #randomOf: (iteration: number) => Random;
+  /** The part of the iterations' seeds that they have in common. */
+  readonly #loadHash: SeedHash;
 
   constructor(options: LoadUsersOptions) {
     this.#options = options;
     this.#sharedTokens = new Tokens(options.clock);
-    this.#randomOf = numberedForks(options.random, `${options.load}/`);
+    this.#loadHash = hashText(`${options.random.seed}/${options.load}/`);
   }
 
   /**
@@ -49,7 +51,9 @@ export class LoadUsers {
     const { setup, files = NOTHING } = this.#options;
     const { state, token } = this.#ownOf(user);
     const data = this.#rowsOf(iteration, user);
-    return { iteration, user, random: this.#randomOf(iteration), state, data, files, setup: setup?.value, token };
+    // This equals a fork with the label 'LOAD/ITERATION', and takes a fraction of its time.
+    const random = new Random(seedOfHash(hashText(String(iteration), this.#loadHash)));
+    return { iteration, user, random, state, data, files, setup: setup?.value, token };
   }
 
   /** Returns a user's clients. All flows of a mix share them, and therefore the user's cookies. */
