@@ -3,9 +3,6 @@
 #
 # `windtunnel image` makes a context with just what is needed, from a checkout or an installed package, and adds the packages of scenarios
 # in a last step. `docker build .` works in a checkout too, after `npm ci`; that image also has the smaller packages of development.
-#
-# A bundle would be smaller, but would need a bundler among our tools, and lose the files that are found by their paths (threads,
-# protocols, scenarios).
 ARG BASE_IMAGE=node:26-bookworm-slim
 
 FROM ${BASE_IMAGE}

@@ -42,7 +42,11 @@ const keepModulePaths = {
       'import.meta.url': `${DIST}.url('${path}')`,
       'import.meta.dirname': `${DIST}.path('${dirname(path)}')`,
     };
-    const { code: changed, map, errors } = transformSync(id, code, { define, sourcemap: true, typescript: { onlyRemoveTypeImports: true } });
+    const {
+      code: changed,
+      map,
+      errors,
+    } = transformSync(id, code, { define, sourcemap: true, typescript: { onlyRemoveTypeImports: true } });
     if (errors.length > 0) throw new Error(`${id}: ${errors[0].message}`);
     return { code: changed, map };
   },

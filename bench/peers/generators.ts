@@ -6,10 +6,11 @@ import { rmSync } from 'node:fs';
 import { sleep, systemClock } from '../../src/runtime/clock.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
 import { GRPC_PEERS } from './grpc-peers.ts';
-import { type Load, type Peer, PEERS, undici } from './peers.ts';
+import { isInstalled, type Load, type Peer, PEERS, undici, unpackPackage } from './peers.ts';
 import { processorTimeOf } from './processor-time.ts';
 import { addRound, type Contest, loadOf } from './result.ts';
-import { startServers } from './servers.ts';
+import { startGoServer, startServers } from './servers.ts';
+import { measureStart, ONE_REQUEST } from './start.ts';
 
 export interface GeneratorOptions {
   readonly rounds: number;
@@ -32,22 +33,26 @@ export async function compareGenerators(options: GeneratorOptions): Promise<Cont
   await using cleanup = new AsyncDisposableStack();
   const folder = makeTemporaryFolder('peers');
   cleanup.defer(() => rmSync(folder, { recursive: true, force: true }));
-  const { urls, pids } = await startServers(folder, cleanup);
+  const program = await unpackPackage(folder);
+  const servers = await startServers(folder, cleanup);
+  const go = await startGoServer(folder, cleanup);
+  const [urls, pids] = [{ ...servers.urls, go: go?.url }, [...servers.pids, ...(go === undefined ? [] : [go.pid])]];
+  const start: Contest = { loop: 'once', n: 1, peers: [] };
   const contests: Contest[] = [
     { loop: 'closed', n: connections, peers: [] },
     ...rates.map((rate): Contest => ({ loop: 'open', n: rate, peers: [] })),
-    ...(['nginx', 'grpc'] as const).map((server): Contest => ({ server, loop: 'closed', n: connections, peers: [] })),
+    ...(['nginx', 'grpc', 'go'] as const).map((server): Contest => ({ server, loop: 'closed', n: connections, peers: [] })),
   ];
   // Otherwise the first one would meet a server that is still being compiled.
-  await undici.measure({ url: urls.node, server: 'node', loop: 'closed', n: 32, warmUpSeconds: 1, seconds: 3, folder });
+  await undici.measure({ url: urls.node, server: 'node', loop: 'closed', n: 32, warmUpSeconds: 1, seconds: 3, folder, program });
   for (let round = 0; round < rounds; round++) {
     for (const contest of contests) {
       const { server = 'node', loop, n } = contest;
-      const [url, peers] = [urls[server], server === 'grpc' ? GRPC_PEERS : PEERS];
-      if (url === undefined) continue;
+      const [url, peers] = [urls[server], server === 'grpc' || server === 'go' ? GRPC_PEERS : PEERS];
+      if (url === undefined || loop === 'once') continue;
       for (let turn = 0; turn < peers.length; turn++) {
         const peer = peers[(turn + round) % peers.length] as Peer;
-        const load: Load = { url, server, loop, n, warmUpSeconds, seconds, folder };
+        const load: Load = { url, server, loop, n, warmUpSeconds, seconds, folder, program };
         const measuring = peer.measure(load);
         if (measuring === undefined) continue;
         const [measured, cores] = await Promise.all([measuring, coresOfGenerator(load, pids)]);
@@ -61,8 +66,11 @@ export async function compareGenerators(options: GeneratorOptions): Promise<Cont
         );
       }
     }
+    // The start comes last, so that the runs before it have filled Node's cache of compiled code, as a user's first run does.
+    for (const [name, argsOf] of isInstalled({ name: 'time' }) ? Object.entries(ONE_REQUEST) : [])
+      addRound(start, name, await measureStart(argsOf({ url: urls.node, folder, program }), folder));
   }
-  return contests.filter(({ peers }) => peers.length > 0);
+  return [...contests, start].filter(({ peers }) => peers.length > 0);
 }
 
 /** Cores that all our descendants but the servers use in the measured seconds, less the first half. */

@@ -1,7 +1,5 @@
-// A plain closed loop of gRPC calls: `grpc-load.ts grpc-js|node:http2 HOST:PORT N WARM_UP_MS MS`.
-// Prints a Measurement. Windtunnel is built on node:http2, so it cannot be faster than that.
+// A plain closed loop of calls with grpc-js: `grpc-load.ts HOST:PORT N WARM_UP_MS MS`. Prints a Measurement.
 
-import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
@@ -10,36 +8,19 @@ import { known } from '../../src/runtime/assert.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import type { Measurement } from './result.ts';
 
-const [library, address = '', ...numbers] = process.argv.slice(2);
+const [address = '', ...numbers] = process.argv.slice(2);
 const [n = 0, warmUpMs = 0, durationMs = 0] = numbers.map(Number);
-const service = loadSync(join(import.meta.dirname, 'empty.proto'))['peers.Empty'] as ServiceDefinition;
-const { path, requestSerialize, responseDeserialize } = known(service['Call'], 'the file has it');
+const service = loadSync(join(import.meta.dirname, 'health.proto'))['grpc.health.v1.Health'] as ServiceDefinition;
+const { path, requestSerialize, responseDeserialize } = known(service['Check'], 'the file has it');
 
-type Send = (onAnswer: () => void) => void;
-
-function withGrpcJs(): Send {
-  const client = new Client(address, credentials.createInsecure());
-  return (onAnswer) =>
-    void client.makeUnaryRequest(path, requestSerialize, responseDeserialize, {}, (error) => {
-      if (error) throw error;
-      onAnswer();
-    });
-}
-
-function withHttp2(): Send {
-  const session = connect(`http://${address}`);
-  const headers = { ':method': 'POST', ':path': path, te: 'trailers', 'content-type': 'application/grpc' };
-  const message = Buffer.alloc(5);
-  return (onAnswer) => void session.request(headers).on('end', onAnswer).resume().end(message);
-}
-
-const send = library === 'grpc-js' ? withGrpcJs() : withHttp2();
+const client = new Client(address, credentials.createInsecure());
 const fromMs = systemClock.now() + warmUpMs;
 const times = new LatencyHistogram();
 
 function call(onEnd: () => void): void {
   const sentMs = systemClock.now();
-  send(() => {
+  client.makeUnaryRequest(path, requestSerialize, responseDeserialize, {}, (error) => {
+    if (error) throw error;
     const nowMs = systemClock.now();
     if (nowMs >= fromMs + durationMs) return onEnd();
     if (nowMs >= fromMs) times.record((nowMs - sentMs) * 1_000);

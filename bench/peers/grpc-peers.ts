@@ -5,27 +5,56 @@ import { join } from 'node:path';
 import { flagsOf, isInstalled, type Peer, printed, runWindtunnel, versionOfPackage } from './peers.ts';
 import type { Measurement } from './result.ts';
 
-const METHOD = 'peers.Empty/Call';
+const METHOD = 'grpc.health.v1.Health/Check';
+const PROTO = join(import.meta.dirname, 'health.proto');
 
 const windtunnel: Peer = {
   name: 'windtunnel',
   version: () => versionOfPackage('../..'),
-  measure: (load) =>
-    runWindtunnel(
-      ['grpc', new URL(load.url).host, METHOD, '--proto', join(import.meta.dirname, 'empty.proto'), ...flagsOf(load)],
-      load,
-    ),
+  measure: (load) => runWindtunnel(['grpc', new URL(load.url).host, METHOD, '--proto', PROTO, ...flagsOf(load)], load),
 };
 
-const plainLoop = (name: string, version: Peer['version']): Peer => ({
-  name,
-  version,
+const grpcJs: Peer = {
+  name: 'grpc-js',
+  version: () => versionOfPackage('@grpc/grpc-js'),
   async measure({ url, n, warmUpSeconds, seconds }) {
     const numbers = [n, warmUpSeconds * 1_000, seconds * 1_000].map(String);
-    const args = [join(import.meta.dirname, 'grpc-load.ts'), name, new URL(url).host, ...numbers];
+    const args = [join(import.meta.dirname, 'grpc-load.ts'), new URL(url).host, ...numbers];
     return JSON.parse(await printed(process.execPath, args, warmUpSeconds + seconds)) as Measurement;
   },
-});
+};
+
+const ghz: Peer = {
+  name: 'ghz',
+  // A ghz that `go install` has built calls its version 'dev', but Go has recorded that of the module.
+  version: async () =>
+    /^\s+mod\s+\S+\s+(\S+)/m.exec(await printed('sh', ['-c', 'go version -m "$(command -v ghz)"'], 1, '', [0, 1, 127]))?.[1] ??
+    '',
+  async measure({ url, n, warmUpSeconds, seconds }) {
+    const call = ['--insecure', '--proto', PROTO, '--call', METHOD, '--disable-template-data', '--format', 'json'];
+    const run = (duration: number) =>
+      printed(
+        'ghz',
+        [...call, '--concurrency', String(n), '--duration', `${duration}s`, '--duration-stop', 'wait', new URL(url).host],
+        duration,
+      );
+    await run(warmUpSeconds);
+    return ofGhz(await run(seconds));
+  },
+};
+
+export function ofGhz(output: string): Measurement {
+  const { count, rps, latencyDistribution, statusCodeDistribution } = JSON.parse(output) as {
+    readonly count: number;
+    readonly rps: number;
+    readonly latencyDistribution: readonly { readonly percentage: number; readonly latency: number }[] | null;
+    readonly statusCodeDistribution: Readonly<Record<string, number>>;
+  };
+  const time = (percentile: number) =>
+    (latencyDistribution?.find(({ percentage }) => percentage === percentile)?.latency ?? 0) / 1e6;
+  const failed = count - (statusCodeDistribution['OK'] ?? 0);
+  return { perSecond: rps, p50Ms: time(50), p99Ms: time(99), ...(failed !== 0 && { problem: `${failed} calls failed` }) };
+}
 
 const h2load: Peer = {
   name: 'h2load',
@@ -48,9 +77,4 @@ export function ofH2load(output: string): Measurement {
   };
 }
 
-export const GRPC_PEERS: readonly Peer[] = [
-  windtunnel,
-  plainLoop('grpc-js', () => versionOfPackage('@grpc/grpc-js')),
-  plainLoop('node:http2', () => Promise.resolve(process.versions.node)),
-  ...[h2load].filter(isInstalled),
-];
+export const GRPC_PEERS: readonly Peer[] = [windtunnel, grpcJs, ...[ghz, h2load].filter(isInstalled)];

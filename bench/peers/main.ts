@@ -16,8 +16,9 @@ const HELP = `Measures Windtunnel against comparable tools.
 
 Usage: npm run bench:peers -- [generators] [stores] [options]
 
-  generators         load generators: autocannon, undici and grpc-js, and wrk, vegeta and h2load when they are
-                     on the PATH; on a Node server, and on nginx when it is installed
+  generators         load generators: autocannon, undici and grpc-js, and wrk, vegeta, ghz and h2load when they are
+                     on the PATH; on a Node server, and on nginx and grpc-go when nginx and Go are installed.
+                     With GNU time, also the CPU time and memory of a run with one request
   stores             the reference cluster, and etcd when it is on the PATH; three nodes each
   (default: both, one after the other)
 
@@ -33,7 +34,7 @@ Options:
   --docs             also writes the figures into docs/performance.md
   --results DIR      where the result is written (default: results/peers)
 
-The machine should do nothing else meanwhile. The generators take some twenty minutes, and the stores ten.
+The machine should do nothing else meanwhile. The generators take some 25 minutes, and the stores ten.
 `;
 
 /** Generators take many short turns, because the machine's speed drifts during long ones. */

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ofH2load } from './grpc-peers.ts';
+import { ofGhz, ofH2load } from './grpc-peers.ts';
 import { ofAutocannon, ofVegeta, ofWrk } from './peers.ts';
 import { goalRows } from './ratios.ts';
 import { lowerMedianOf, peersSchema, type PeersResult, peersText } from './result.ts';
 import { limitOf, withResult } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
+import { readTimeOutput } from './start.ts';
 
 test('what wrk prints is read in milliseconds, whatever its units', () => {
   const output = `Running 1s test @ http://127.0.0.1:1/
@@ -43,6 +44,17 @@ test('h2load has a rate, which is worthless if calls failed', () => {
 requests: 90171 total, 90203 started, 90171 done, 90171 succeeded, ${failed} failed, 0 errored, 0 timeout`;
   expect(ofH2load(output(0))).toEqual({ perSecond: 45_085.5 });
   expect(ofH2load(output(7))).toMatchObject({ problem: '7 requests failed' });
+});
+
+test('ghz counts nanoseconds, and calls that failed make its numbers worthless', () => {
+  const latencyDistribution = [50, 99].map((percentage) => ({ percentage, latency: percentage * 1e4 }));
+  const output = (OK: number) => JSON.stringify({ count: 10, rps: 5, latencyDistribution, statusCodeDistribution: { OK } });
+  expect(ofGhz(output(10))).toEqual({ perSecond: 5, p50Ms: 0.5, p99Ms: 0.99 });
+  expect(ofGhz(output(7))).toMatchObject({ problem: '3 calls failed' });
+});
+
+test("a start's CPU time is that of the user and of the system", () => {
+  expect(readTimeOutput('2.00 0.25 0.50 1024\n')).toEqual({ perSecond: 0.5, processorUs: 750_000, memoryBytes: 2 ** 20 });
 });
 
 test('people read medians and spreads, and whose numbers must not be used', () => {

@@ -1,7 +1,7 @@
 // The load generators to compare, as users would start them, each time in a new process.
 
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Run, ScenarioResult } from '../../src/harness/result/schema.ts';
@@ -18,6 +18,8 @@ export interface Load {
   readonly seconds: number;
   /** Folder for files that a generator writes. */
   readonly folder: string;
+  /** Path of the package's bin/windtunnel.js. */
+  readonly program: string;
 }
 
 export interface Peer {
@@ -53,6 +55,14 @@ export function printed(command: string, args: readonly string[], seconds: numbe
   });
 }
 
+/** Builds the package and unpacks it into `folder`, so that the benchmark runs what users install. Returns its program. */
+export async function unpackPackage(folder: string): Promise<string> {
+  const archive = (await printed('npm', ['pack', '--silent', '--pack-destination', folder], 120)).trim().split('\n').at(-1) ?? '';
+  await printed('tar', ['-xzf', join(folder, archive), '-C', folder], 60);
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'package', 'node_modules'));
+  return join(folder, 'package', 'bin', 'windtunnel.js');
+}
+
 export function versionOfPackage(name: string): Promise<string> {
   return Promise.resolve((require(`${name}/package.json`) as { readonly version: string }).version);
 }
@@ -63,10 +73,13 @@ export function flagsOf({ loop, n, warmUpSeconds, seconds }: Load): string[] {
   return [loop === 'closed' ? '--vus' : '--rate', String(n), ...times];
 }
 
-export async function runWindtunnel(args: readonly string[], { warmUpSeconds, seconds, folder }: Load): Promise<Measurement> {
+export async function runWindtunnel(
+  args: readonly string[],
+  { warmUpSeconds, seconds, folder, program }: Load,
+): Promise<Measurement> {
   const results = mkdtempSync(join(folder, 'windtunnel-'));
   // A run that is invalid, or that crossed a threshold, has a result as well.
-  await printed(process.execPath, ['bin/windtunnel.js', ...args, '--results', results], warmUpSeconds + seconds, '', [0, 96, 99]);
+  await printed(process.execPath, [program, ...args, '--results', results], warmUpSeconds + seconds, '', [0, 96, 99]);
   const run = JSON.parse(readFileSync(join(results, readdirSync(results)[0] ?? '', 'run.json'), 'utf8')) as Run;
   return ofWindtunnel(run.scenarios[0]);
 }
@@ -82,8 +95,12 @@ const flow: Peer = {
   name: 'windtunnel, a flow',
   version: () => versionOfPackage('../..'),
   measure(load) {
-    const { url, server, n, warmUpSeconds, seconds, folder } = load;
-    if (server !== 'nginx') return undefined;
+    const { url, server, loop, n, warmUpSeconds, seconds, folder } = load;
+    if (server !== 'nginx' && loop === 'closed') return undefined;
+    const executor =
+      loop === 'closed'
+        ? `'constant-vus', vus: ${n}`
+        : `'constant-arrival-rate', rate: ${n}, preAllocatedVUs: ${OPEN_CONNECTIONS}, maxVUs: ${n}`;
     const file = join(folder, 'flow.scenario.mjs');
     const scenario = `export default {
       name: 'flow',
@@ -92,7 +109,7 @@ const flow: Peer = {
       warmup: '${warmUpSeconds}s',
       loads: {
         flow: {
-          executor: 'constant-vus', vus: ${n}, duration: '${warmUpSeconds + seconds}s',
+          executor: ${executor}, duration: '${warmUpSeconds + seconds}s',
           workload: { kind: 'function', run: async ({ http }) => void (await http.get('/')) },
         },
       },

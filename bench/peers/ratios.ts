@@ -13,13 +13,15 @@ export interface Ratio {
   readonly interval: readonly [low: number, high: number] | undefined;
 }
 
-type Measurement = Readonly<Partial<Record<'perSecond' | 'p99Ms' | 'responseP99Ms', number | undefined>>>;
+type Measurement = Readonly<
+  Partial<Record<'perSecond' | 'p99Ms' | 'responseP99Ms' | 'processorUs' | 'memoryBytes', number | undefined>>
+>;
 type Figure = readonly [peer: string, field: keyof Measurement];
 
 /** The rounds of several generators with the same load. */
 interface Contest {
   readonly server?: string | undefined;
-  readonly loop: 'closed' | 'open';
+  readonly loop: 'closed' | 'open' | 'once';
   readonly n: number;
   readonly peers: readonly { readonly peer: string; readonly rounds: readonly Measurement[] }[];
 }
@@ -42,19 +44,33 @@ const rateGoal = (title: string, server: string, ours: string, theirs: string, l
   bound: ['at least', least],
 });
 
+const p99Goal = (title: string, ours: string): Goal => ({
+  title: `${title}p99 from the schedule / vegeta's p99`,
+  server: 'node',
+  loop: 'open',
+  ours: [ours, 'responseP99Ms'],
+  theirs: ['vegeta', 'p99Ms'],
+  bound: ['at most', 1],
+});
+
+const startGoal = (title: string, field: keyof Measurement, most: number): Goal => ({
+  title: `a run with one request: ${title}, ours / autocannon`,
+  server: 'node',
+  loop: 'once',
+  ours: ['windtunnel', field],
+  theirs: ['autocannon', field],
+  bound: ['at most', most],
+});
+
 const GOALS: readonly Goal[] = [
-  {
-    title: "p99 from the schedule / vegeta's p99",
-    server: 'node',
-    loop: 'open',
-    ours: ['windtunnel', 'responseP99Ms'],
-    theirs: ['vegeta', 'p99Ms'],
-    bound: ['at most', 1],
-  },
+  p99Goal('', 'windtunnel'),
+  p99Goal("a flow's ", 'windtunnel, a flow'),
   rateGoal('plain HTTP, Node server', 'node', 'windtunnel', 'autocannon', 1),
   rateGoal('plain HTTP, nginx', 'nginx', 'windtunnel', 'wrk', 0.8),
   rateGoal('a flow', 'nginx', 'windtunnel, a flow', 'windtunnel', 0.7),
-  rateGoal('gRPC', 'grpc', 'windtunnel', 'node:http2', 0.85),
+  rateGoal('gRPC, grpc-go', 'go', 'windtunnel', 'ghz', 1.5),
+  startGoal('CPU time', 'processorUs', 2.5),
+  startGoal('memory', 'memoryBytes', 2),
 ];
 
 /** Returns the Hodges-Lehmann estimate of the ratio, from the rounds in which both figures were measured. Undefined without any. */

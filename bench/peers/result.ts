@@ -1,7 +1,7 @@
 // The result of a comparison with others: every measurement, and tables for people.
 
 import { z } from 'zod';
-import { formatRate } from '../../src/runtime/numbers.ts';
+import { formatBytes, formatRate } from '../../src/runtime/numbers.ts';
 import { table } from '../../src/harness/report/text/layout/text.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 import { goalRows, rateRatioText } from './ratios.ts';
@@ -19,6 +19,7 @@ const measurement = z.strictObject({
     .min(0)
     .optional()
     .describe('CPU time for one operation, microseconds: of the generator, or of all nodes of a store'),
+  memoryBytes: z.number().min(0).optional().describe('Peak resident memory of a run with one request'),
   cores: z
     .strictObject({ nodes: z.number(), generator: z.number(), nodeThread: z.number(), generatorThread: z.number() })
     .optional()
@@ -27,14 +28,19 @@ const measurement = z.strictObject({
 });
 export type Measurement = z.infer<typeof measurement>;
 
-const server = z.enum(['node', 'nginx', 'grpc']);
+const server = z.enum(['node', 'nginx', 'grpc', 'go']);
 export type Server = z.infer<typeof server>;
 
-const SERVER_NAMES: Readonly<Record<Server, string>> = { node: 'Node', nginx: 'nginx', grpc: 'gRPC on nginx' };
+const SERVER_NAMES: Readonly<Record<Server, string>> = {
+  node: 'Node',
+  nginx: 'nginx',
+  grpc: 'gRPC on nginx',
+  go: 'gRPC on grpc-go',
+};
 
 const contest = z.strictObject({
   server: server.optional().describe('What load generators were compared on; absent for the Node server and for stores'),
-  loop: z.enum(['closed', 'open']),
+  loop: z.enum(['closed', 'open', 'once']).describe("'once' is a whole process that sends one request"),
   operation: z
     .enum(['write', 'read'])
     .optional()
@@ -92,10 +98,22 @@ export function peersText({ contests, seconds, machine }: PeersResult): string {
 
 /** Names a contest of generators. */
 export function loadOf({ server: on = 'node', loop, n }: Contest): string {
+  if (loop === 'once') return 'a whole run with one request';
   return `${SERVER_NAMES[on]}, ${loop === 'closed' ? `closed loop, ${n} at a time` : `open loop, ${formatRate(n)}/s`}`;
 }
 
+/** Returns a heading, and a row for each generator's run with one request. */
+export function startRows(each: Contest): string[][] {
+  const rows = each.peers.map(({ peer }) => [
+    peer,
+    formatDuration(medianIn(each, peer, ({ processorUs }) => processorUs) / 1_000),
+    formatBytes(medianIn(each, peer, ({ memoryBytes }) => memoryBytes)),
+  ]);
+  return [[loadOf(each), 'CPU time', 'peak memory'], ...rows];
+}
+
 function generatorLines(each: Contest): string[] {
+  if (each.loop === 'once') return lines(startRows(each), 'lrr');
   const rows = each.peers.map(({ peer, rounds }) => [
     peer,
     spread(rounds, ({ perSecond }) => perSecond, formatRate),

@@ -10,7 +10,7 @@ import { freePorts } from '../../src/harness/systems/members/free-ports.ts';
 import { known } from '../../src/runtime/assert.ts';
 import { sleep, systemClock } from '../../src/runtime/clock.ts';
 import { freshSeed, Random } from '../../src/runtime/random.ts';
-import { isInstalled } from './peers.ts';
+import { isInstalled, printed } from './peers.ts';
 
 export interface Servers {
   readonly urls: { readonly node: string; readonly nginx?: string; readonly grpc?: string };
@@ -36,6 +36,23 @@ export async function startServers(folder: string, cleanup: AsyncDisposableStack
     await sleep(systemClock, 50);
   }
   return { urls: { ...urls, nginx: urlOf(http), grpc: urlOf(grpc) }, pids: [node, nginx].map(pidOf) };
+}
+
+/** Builds and starts grpc-go's health service. Returns undefined without Go. */
+export async function startGoServer(
+  folder: string,
+  cleanup: AsyncDisposableStack,
+): Promise<{ readonly url: string; readonly pid: number } | undefined> {
+  if (!isInstalled({ name: 'go' })) {
+    process.stderr.write('Go is not installed, so gRPC is NOT measured on a server in Go\n');
+    return undefined;
+  }
+  const program = join(folder, 'go-server');
+  await printed('go', ['-C', join(import.meta.dirname, 'go'), 'build', '-o', program, '.'], 600);
+  const server = spawn(program, { stdio: ['pipe', 'pipe', 'inherit'] });
+  cleanup.defer(() => void server.stdin.end());
+  const [port] = (await once(server.stdout, 'data')) as [Buffer];
+  return { url: urlOf(Number(String(port))), pid: pidOf(server) };
 }
 
 function urlOf(port: number): string {

@@ -12,6 +12,7 @@ import {
   medianIn,
   type PeersResult,
   problems,
+  startRows,
   titleOf,
 } from './result.ts';
 
@@ -48,25 +49,29 @@ export function withResult(page: string, result: PeersResult, file: string): str
 
 /** Has INVALID rounds too: a closed loop that saturates the generator is what is measured here. */
 function generatorsPart({ contests }: PeersResult): string {
-  const rows = contests.flatMap((contest) => {
-    const { peers } = contest;
-    const medianOf = (name: string, figure: 'perSecond' | 'processorUs' | 'p50Ms' | 'p99Ms' | 'responseP99Ms'): number =>
-      lowerMedianOf(peers.find(({ peer }) => peer === name)?.rounds.flatMap((one) => one[figure] ?? []) ?? []);
-    return peers.map(({ peer, rounds }, at) => [
-      at === 0 ? loadOf(contest) : '',
-      peer,
-      formatRate(medianOf(peer, 'perSecond')),
-      rateRatioText(contest, peer),
-      ...[
-        medianOf(peer, 'processorUs') / 1_000,
-        medianOf(peer, 'p50Ms'),
-        medianOf(peer, 'p99Ms'),
-        medianOf(peer, 'responseP99Ms'),
-      ].map((ms) => (Number.isNaN(ms) ? '–' : formatDuration(ms))),
-      problems(rounds),
-    ]);
-  });
-  return `${markdown(goalRows(contests))}\n\n${markdown([['load', 'generator', 'requests/s', 'ours / this', 'CPU time', 'p50', 'p99', 'p99 from the schedule', 'rounds'], ...rows])}\n`;
+  const starts = contests.filter(({ loop }) => loop === 'once');
+  const rows = contests
+    .filter(({ loop }) => loop !== 'once')
+    .flatMap((contest) => {
+      const { peers } = contest;
+      const medianOf = (name: string, figure: 'perSecond' | 'processorUs' | 'p50Ms' | 'p99Ms' | 'responseP99Ms'): number =>
+        lowerMedianOf(peers.find(({ peer }) => peer === name)?.rounds.flatMap((one) => one[figure] ?? []) ?? []);
+      return peers.map(({ peer, rounds }, at) => [
+        at === 0 ? loadOf(contest) : '',
+        peer,
+        formatRate(medianOf(peer, 'perSecond')),
+        rateRatioText(contest, peer),
+        ...[
+          medianOf(peer, 'processorUs') / 1_000,
+          medianOf(peer, 'p50Ms'),
+          medianOf(peer, 'p99Ms'),
+          medianOf(peer, 'responseP99Ms'),
+        ].map((ms) => (Number.isNaN(ms) ? '–' : formatDuration(ms))),
+        problems(rounds),
+      ]);
+    });
+  const heading = ['load', 'generator', 'requests/s', 'ours / this', 'CPU time', 'p50', 'p99', 'p99 from the schedule', 'rounds'];
+  return `${[goalRows(contests), [heading, ...rows], ...starts.map(startRows)].map(markdown).join('\n\n')}\n`;
 }
 
 function storesPart({ contests: stores, machine, versions }: PeersResult): string {

@@ -25,6 +25,7 @@ import { BLOCKS, PROJECT, USE } from './testing/users-project.ts';
 import { start } from '../../src/cli/testing/windtunnel.ts';
 import { gateSchema } from '../../src/harness/result/documents/gate.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
+import { programFiles } from '../../src/harness/systems/docker/switch-files.ts';
 import { nightly } from '../../src/runtime/testing/nightly.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -139,6 +140,42 @@ test('the package has every .proto and .css file of the sources', () => {
   expect(sources).toContain('src/reference/rpc/query.proto');
   expect(shipped('dist/**/*.{proto,css}').sort()).toEqual(sources.map((file) => `dist/${file}`).sort());
 });
+
+test('the bundle has each module once, with a source map', () => {
+  const files = shipped('dist/**/*.js.map').map((map) => join(project, INSTALLED, map));
+  const sources = files.flatMap((map) =>
+    (JSON.parse(readFileSync(map, 'utf8')) as { sources: string[] }).sources.map((source) => resolve(dirname(map), source)),
+  );
+  expect(sources).toContain(join(project, INSTALLED, 'dist/src/runtime/clock.ts'));
+  expect(sources.filter((source, at) => sources.indexOf(source) !== at)).toEqual([]);
+  expect(readFileSync(join(project, INSTALLED, 'dist/THIRD-PARTY-LICENSES.txt'), 'utf8')).toMatch(/^zod \d[^]*MIT License/m);
+});
+
+test('the programs that run in containers find all their imports there, and need no package', () => {
+  const programs = shipped('dist/**/{switch,packet-relay,link}-program.js').map((file) => join(project, INSTALLED, file));
+  expect(programs.length).toBeGreaterThan(1);
+  const files = programFiles(programs).map(({ source }) => source);
+  const imports = files.flatMap((file) =>
+    [...readFileSync(file, 'utf8').matchAll(/^(?:import|export) [^;]*?"([^"]+)";$/gm)].map(([, name = '']) =>
+      name.startsWith('.') ? resolve(dirname(file), name) : name,
+    ),
+  );
+  expect(files.length).toBeGreaterThan(programs.length);
+  expect(imports.filter((name) => !name.startsWith('node:') && !files.includes(name))).toEqual([]);
+});
+
+test('a run of plain HTTP loads no package that it does not need', async () => {
+  const log = join(folder, 'modules.txt');
+  const hook = `import { appendFileSync } from 'node:fs'; import { registerHooks } from 'node:module';
+    registerHooks({ load: (url, context, next) => (appendFileSync(${JSON.stringify(log)}, url + '\\n'), next(url, context)) });`;
+  put('log-modules.mjs', hook);
+  const env = { ...process.env, NODE_OPTIONS: `--import ${join(project, 'log-modules.mjs')}` };
+  await run(process.execPath, [join(INSTALLED, 'bin/windtunnel.js'), 'http', url, '-n', '1'], { cwd: project, env });
+  const loaded = readFileSync(log, 'utf8');
+  expect(loaded).toContain('generator-worker.js');
+  const unwanted = /node_modules\/(@grpc|tinybench|yaml|protobufjs|acorn|undici\/index|@opentelemetry\/(?!api\/))/g;
+  expect([...new Set(loaded.match(unwanted))]).toEqual([]);
+}, 120_000);
 
 test('every relative link of the README, the docs and the examples works in the package', () => {
   const links = shipped('{README.md,docs/**/*.md,examples/**/*.md}').flatMap((page) => {

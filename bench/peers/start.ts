@@ -1,0 +1,26 @@
+// Measures what a run of a single request costs as a whole process, beside autocannon. It needs GNU time.
+
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { type Load, printed } from './peers.ts';
+import type { Measurement } from './result.ts';
+
+type Place = Pick<Load, 'url' | 'folder' | 'program'>;
+
+/** The arguments of Node for each generator. */
+export const ONE_REQUEST: Readonly<Record<string, (place: Place) => string[]>> = {
+  windtunnel: ({ program, url, folder }) => [program, 'http', url, '-n', '1', '--results', join(folder, 'start')],
+  autocannon: ({ url }) => [createRequire(import.meta.url).resolve('autocannon'), '-a', '1', '-c', '1', url],
+};
+
+export async function measureStart(args: readonly string[], folder: string): Promise<Measurement> {
+  const file = join(folder, 'time.txt');
+  await printed('time', ['--format', '%e %U %S %M', '--output', file, process.execPath, ...args], 1);
+  return readTimeOutput(readFileSync(file, 'utf8'));
+}
+
+export function readTimeOutput(output: string): Measurement {
+  const [seconds = NaN, user = NaN, system = NaN, kibibytes = NaN] = output.trim().split(' ').map(Number);
+  return { perSecond: 1 / seconds, processorUs: (user + system) * 1e6, memoryBytes: kibibytes * 1_024 };
+}
