@@ -37,10 +37,10 @@ const FORBIDDEN: readonly { pattern: RegExp; instead: string }[] = [
 ];
 
 const files = ['src', 'test', 'bench', 'scenarios', 'dashboards'].flatMap((folder) =>
-  globSync('**/*.ts', { cwd: join(ROOT, folder) }).map((file) => `${folder}/${file}`),
+  globSync('**/*.ts', { cwd: join(ROOT, folder), exclude: ['**/node_modules'] }).map((file) => `${folder}/${file}`),
 );
 const sources = new Map(files.map((file) => [file, readFileSync(join(ROOT, file), 'utf8')]));
-const isTest = (file: string) => /\.test(-d)?\.ts$|(^|\/)testing\//.test(file);
+const isTest = (file: string) => /\.test(-d)?\.ts$|(^|\/)testing\/|^test\/outages\//.test(file);
 
 /** Finds imports, exports, and workers in `new URL(..., import.meta.url)`. */
 function importsOf(file: string): string[] {

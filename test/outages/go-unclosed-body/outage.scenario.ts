@@ -1,0 +1,11 @@
+import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { chosenForm, type Form, go, type Members, provider, requests } from '../members.ts';
+
+export const members = (form: Form): Members => ({ provider, api: go('go-unclosed-body', form, ['provider']) });
+
+export default defineScenario({
+  name: 'go-unclosed-body',
+  description: 'A Go service fetches exchange rates from a third party.',
+  system: processes(members(chosenForm())),
+  loads: { rates: requests('GET', '/rates') },
+});

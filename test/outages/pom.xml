@@ -1,0 +1,46 @@
+<!-- Lists the jars of the Java services, so that Maven can fetch them. The script `install` compiles the services. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>windtunnel.test</groupId>
+  <artifactId>outages</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <dependencies>
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
+      <version>6.2.7.RELEASE</version>
+    </dependency>
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <version>5.2.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>1.7.36</version>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.6.1</version>
+        <configuration>
+          <outputDirectory>.build/jars</outputDirectory>
+          <markersDirectory>.build/markers</markersDirectory>
+          <!-- The older versions that broken forms have first on their class path. -->
+          <artifactItems>
+            <artifactItem>
+              <groupId>redis.clients</groupId>
+              <artifactId>jedis</artifactId>
+              <version>5.1.3</version>
+              <outputDirectory>.build/broken-jars</outputDirectory>
+            </artifactItem>
+          </artifactItems>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
