@@ -23,6 +23,8 @@ const LONG = '**/*.long.test.ts';
 const MACHINES = '**/*.machines.long.test.ts';
 /** Share one real Kubernetes. */
 const CLUSTER = '**/*.cluster.long.test.ts';
+/** The corpus of outages, which has packages of its own. */
+const OUTAGES = 'test/outages/**';
 /** Need registries to which no other test has added kinds of its own, or a thread without other responses in flight. */
 const ALONE = [
   'test/repository/kinds.test.ts',
@@ -49,7 +51,7 @@ export default defineConfig({
   test: {
     projects: [
       // A process of its own for each file would take a fifth of the time.
-      { extends: true, test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, ...ALONE], isolate: false } },
+      { extends: true, test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, OUTAGES, ...ALONE], isolate: false } },
       { extends: true, test: { ...quick, name: 'alone', include: ALONE } },
       // Each long test starts several processes, so three keep two cores busy. More would delay faults and responses.
       {
@@ -57,7 +59,7 @@ export default defineConfig({
         test: {
           name: 'long',
           include: [LONG],
-          exclude: [...QUIET, MACHINES, CLUSTER],
+          exclude: [...QUIET, MACHINES, CLUSTER, OUTAGES],
           retry,
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
@@ -73,6 +75,17 @@ export default defineConfig({
           globalSetup: ['src/harness/systems/kubernetes/testing/cluster/setup.ts'],
           retry,
           sequence: { groupOrder: 4 },
+        },
+      },
+      // The confirmations mostly wait, so eight run at once. They must not disturb the matrices.
+      {
+        extends: true,
+        test: {
+          name: 'long-outages',
+          include: ['test/outages/*.long.test.ts'],
+          maxWorkers: 1,
+          maxConcurrency: 8,
+          sequence: { groupOrder: 5 },
         },
       },
     ],
