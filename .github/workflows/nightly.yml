@@ -80,11 +80,12 @@ jobs:
   # The checks of every commit, with the tests that repeat others, and with a fresh seed for each run.
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    # The corpus of outages takes hours.
+    timeout-minutes: 300
     strategy:
       fail-fast: false
       matrix:
-        step: [simulate, check, quick, bench, gate, long, machines, kubernetes, macos]
+        step: [simulate, check, quick, bench, gate, long, machines, kubernetes, outages, macos]
     env:
       NIGHTLY: 1
     steps:

@@ -1,0 +1,48 @@
+// Runs `windtunnel resilience` on forms of the corpus, and reads the results.
+
+import { closeSync, globSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import {
+  RESILIENCE_FILE,
+  RESILIENCE_FOLDER,
+  type Resilience,
+  resilienceSchema,
+} from '../../src/harness/result/documents/resilience.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
+import { startProgram } from '../../src/runtime/program.ts';
+import type { Form } from './members.ts';
+import { type Outage, scenarioPath } from './outages.ts';
+
+const WINDTUNNEL = resolve(import.meta.dirname, '../../bin/windtunnel.js');
+
+export interface Trial {
+  readonly outage: Outage;
+  readonly form: Form;
+}
+
+/** Returns the path of a new folder for the results of one tally. */
+export function chooseResultsFolder(): string {
+  return join(import.meta.dirname, 'results', new Date(systemClock.wallTime()).toISOString().replaceAll(/[-:]|\.\d+/g, ''));
+}
+
+const trialFolder = (results: string, { outage, form }: Trial): string => join(results, `${outage.folder}-${form}`);
+
+/** Runs the matrix of one form. Its folder below `results` also gets the command's output, as output.txt. */
+export async function runMatrix(results: string, trial: Trial, only: readonly string[] = []): Promise<void> {
+  const folder = trialFolder(results, trial);
+  mkdirSync(folder, { recursive: true });
+  const output = openSync(join(folder, 'output.txt'), 'w');
+  const args = ['resilience', scenarioPath(trial.outage), '--results', folder, ...only.flatMap((row) => ['--only', row])];
+  await startProgram([process.execPath, WINDTUNNEL, ...args], {
+    env: { ...process.env, FORM: trial.form, NO_COLOR: '1', WINDTUNNEL_STACK: 'off', GITHUB_STEP_SUMMARY: '' },
+    stdio: ['ignore', output, output],
+  }).ended;
+  closeSync(output);
+}
+
+/** Returns the newest matrix of a form, or undefined if the command has written none. */
+export function readMatrix(results: string, trial: Trial): Resilience | undefined {
+  const cwd = join(trialFolder(results, trial), RESILIENCE_FOLDER);
+  const path = globSync(`*/${RESILIENCE_FILE}`, { cwd }).sort().at(-1);
+  return path === undefined ? undefined : resilienceSchema.parse(JSON.parse(readFileSync(join(cwd, path), 'utf8')));
+}
