@@ -19,6 +19,7 @@ import {
 import { CURL_OPTIONS } from '../options/curl-options.ts';
 import { adviseScenario, type ComposeLoad, hasComposeFile, isFolder, type Traffic } from '../resilience/compose-scenario.ts';
 import { http, httpRequest } from './http.ts';
+import { FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
@@ -122,7 +123,7 @@ type ResilienceInvocation = Invocation<typeof OPTIONS>;
 
 export const resilience: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `SCENARIO is the path of a module, of one or more compose files, or of their folder. The failures are slow, silent, restart, reset and deploy.
+  notes: `SCENARIO is the path of a module, of one or more compose files, or of their folder. The failures are ${FAILURES.map(({ name }) => name).join(', ')}.
 
 Exit codes: 99 a weakness, 96 a row could not be tested, 0 neither.
 

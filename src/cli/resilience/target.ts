@@ -4,11 +4,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { WEAKNESS_DETECTORS } from '../../harness/explore/resilience/detectors/registry.ts';
+import { FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
 import type { Selections } from '../../harness/explore/resilience/session.ts';
-import { parseSelector, type RowSelector } from '../../harness/explore/resilience/selector.ts';
+import { BASIC, parseSelector, type RowSelector } from '../../harness/explore/resilience/selector.ts';
 import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
 import { ScenarioError } from '../../harness/options/options.ts';
-import { FAILURES } from '../../harness/result/documents/resilience.ts';
 import { rememberSecretsOf } from '../../harness/result/storage/secrets.ts';
 import { loadScenarioFile, loadScenarios, scenarioIn } from '../../harness/scenario/discover.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
@@ -55,7 +55,7 @@ export async function loadTarget(
     ]);
   await checkMachineFor(valid);
   const written = await scenarioIn(known(valid.module, 'it was loaded from a module'));
-  const rowWords = [...new Set([...services, ...members.map(({ id }) => id), ...FAILURES])];
+  const rowWords = [...new Set([...services, ...members.map(({ id }) => id), ...FAILURES.map(({ name }) => name), BASIC])];
   const kinds = [...new Set(WEAKNESS_DETECTORS.map(({ kind }) => kind))];
   const accept = [...(valid.resilience?.accept ?? []), ...order.accept].map((text) => {
     // The first word must be a kind, so that a row's name alone does not accept everything in it.

@@ -5,7 +5,7 @@ import { formatShare } from '../../../runtime/numbers.ts';
 import type { MatrixCell } from '../../result/documents/resilience.ts';
 import type { ObservedOperation, RowEvidence } from './evidence.ts';
 import { failuresAmong, tookMs } from './operations.ts';
-import { ROUND_TRIP_MS } from './rows.ts';
+import { ROUND_TRIP_MS } from './failures/slow.ts';
 
 /** @param labels the operation's weaknesses in this row */
 export function describeCell(
@@ -20,7 +20,7 @@ export function describeCell(
   if (during.length === 0 && observed.assertion === undefined) return cell('unknown', 'not known: not sent');
   const failures = failuresAmong(during);
   // The load itself goes on calling a stopped replica.
-  if (row.failure === 'deploy' && (failures.length === 0 || survey.fronts.includes(row.to))) return cell('ok', 'ok');
+  if (row.failure.actsOn === 'replica' && (failures.length === 0 || survey.fronts.includes(row.to))) return cell('ok', 'ok');
   const lastFailure = failuresAmong(after).at(-1);
   if (failures.length > 0 || lastFailure !== undefined) {
     const share = failures.length >= 0.9 * during.length ? 'fails' : `${formatShare(failures.length / during.length)} fail`;

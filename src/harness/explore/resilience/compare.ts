@@ -2,6 +2,7 @@
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../result/documents/resilience.ts';
+import { FAILURES } from './failures/registry.ts';
 
 interface CellState {
   readonly text: string;
@@ -62,8 +63,7 @@ function stateOf(row: MatrixRow | undefined, operation: string | undefined): Cel
             : (cell?.text ?? 'not sent'),
     kinds: weaknesses.map(({ kind }) => kind),
     unaccepted: weaknesses.filter(({ isAccepted }) => !isAccepted).map(({ kind }) => kind),
-    // Whether a reset hits a request is chance.
-    fails: cell?.state === 'fails' && row?.failure !== 'reset',
+    fails: cell?.state === 'fails' && !FAILURES.some(({ name, failsByChance }) => failsByChance && name === row?.failure),
     isKnown: isTested && (operation === undefined || (cell !== undefined && cell.state !== 'unknown')),
   };
 }

@@ -30,7 +30,7 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
   const unhealthy = casualty?.reason ?? whyCold(evidence);
   if (unhealthy !== undefined) return unhealthy;
   const lacksProof = needsProof && !fault.proof.proven;
-  if (lacksProof && row.failure !== 'deploy' && bytesOnLink(evidence, undefined, fault.startMs) === 0)
+  if (lacksProof && row.failure.actsOn !== 'replica' && bytesOnLink(evidence, undefined, fault.startMs) === 0)
     return `\`${row.from}\` sent nothing to \`${row.to}\` before the fault: add a request that uses it, or leave the row out with --skip`;
   // A replica that ends with an error code was stopped all the same, and may have dropped requests.
   if (lacksProof && disorderlyStop(evidence) === undefined)
@@ -59,7 +59,7 @@ export function whyCold({ operations, warmupMs }: RowEvidence): string | undefin
 
 /** Returns the exit of the replica that a deployment stopped, unless it ended as it should. */
 function disorderlyStop({ row, fault, exits }: RowEvidence): MemberExit | undefined {
-  if (row.failure !== 'deploy' || fault.proof.proven) return undefined;
+  if (row.failure.actsOn !== 'replica' || fault.proof.proven) return undefined;
   const exit = exits.find(({ member, atMs }) => member === row.from && atMs >= fault.startMs - 1);
   return exit?.code === 0 ? undefined : exit;
 }
@@ -73,10 +73,10 @@ function bytesOnLink({ row, traffic, members }: RowEvidence, fromMs: number | un
 /** Returns why nothing that the run watched can speak for the row's link, or undefined. */
 export function whyNoWitness(evidence: RowEvidence): string | undefined {
   const { row, fault, survey, operations } = evidence;
-  if (row.failure === 'deploy') return undefined;
+  if (row.failure.actsOn === 'replica') return undefined;
   const [from, to] = [`\`${row.from}\``, `\`${row.to}\``];
   const advice = 'add a request that makes it do so, or leave the row out with --skip';
-  if (row.failure === 'slow')
+  if (row.failure.addsDelay)
     return bytesOnLink(evidence, fault.startMs, fault.endMs + 1_000) > 0
       ? undefined
       : `${from} did not use ${to} during the delay: ${advice}`;
@@ -86,7 +86,7 @@ export function whyNoWitness(evidence: RowEvidence): string | undefined {
   const isSeenByLoad = operations.some(({ during, calm }) => calm.failed === 0 && failuresAmong(during).length > 0);
   // A restart also fails the other callers of the dependency, so the load's failures need not come from this link.
   const isOnlyCaller =
-    row.failure !== 'restart' || survey.dependencies.every((each) => each.to !== row.to || each.from === row.from);
+    row.failure.actsOn !== 'dependency' || survey.dependencies.every((each) => each.to !== row.to || each.from === row.from);
   if (link.isUsedAgain || (isSeenByLoad && isOnlyCaller)) return undefined;
   return `${from} did not use ${to} after the failure, and was not seen to use it that late in a healthy run either: ${advice}`;
 }
@@ -102,14 +102,14 @@ export function whyTooShort(evidence: RowEvidence): string | undefined {
 export function whyIncomplete(evidence: RowEvidence): string | undefined {
   const { row, fault, operations, survey } = evidence;
   if (operations.every(({ during }) => during.length === 0)) return 'no request was sent during the failure';
-  if (row.failure === 'silent') return whyHangsUnknown(evidence);
+  if (row.failure.isSilent) return whyHangsUnknown(evidence);
   const stop = disorderlyStop(evidence);
   if (stop?.signal === 'SIGKILL')
     return `\`${row.from}\` did not end on its stop signal, and was killed when its grace period was over`;
   if (stop?.code !== undefined)
     return `\`${row.from}\` ended with exit code ${stop.code} on its stop signal, so the stop was not graceful: make it end with 0`;
   const wasInFlight = operations.some(({ during }) => during.some(({ startMs }) => startMs < fault.startMs - ARRIVAL_MS));
-  if (row.failure === 'deploy' && survey.fronts.includes(row.to) && !wasInFlight)
+  if (row.failure.actsOn === 'replica' && survey.fronts.includes(row.to) && !wasInFlight)
     return `no request was in flight when \`${row.from}\` was stopped: raise --rate`;
   return undefined;
 }
@@ -117,7 +117,7 @@ export function whyIncomplete(evidence: RowEvidence): string | undefined {
 /** Returns how much longer the load had to last to show whether operations recover, or to see a replica's callers cope. */
 export function missingWatchMs({ row, fault, again, recoveryMs, loadEndMs, survey }: RowEvidence): number {
   if (isOutage(row)) return fault.endMs + recoveryMs + MIN_WATCH_MS - (again?.startMs ?? loadEndMs);
-  return row.failure === 'deploy' && !survey.fronts.includes(row.to) ? fault.endMs - loadEndMs : 0;
+  return row.failure.actsOn === 'replica' && !survey.fronts.includes(row.to) ? fault.endMs - loadEndMs : 0;
 }
 
 function whyHangsUnknown({ operations, fault, timeoutMs, result }: RowEvidence): string | undefined {

@@ -36,6 +36,8 @@ export interface RowEvidence extends Limits {
   readonly survey: Pick<Survey, 'dependencies' | 'fronts' | 'hasTraffic' | 'servicesOf'>;
   /** The row's failure. A restart ends when the member is ready again. */
   readonly fault: FaultWindow;
+  /** The faults that make up `fault`, in the order in which they began. */
+  readonly parts: readonly FaultWindow[];
   /** The second failure, if the run had two. */
   readonly again: FaultWindow | undefined;
   /** Planned duration of the failure. */
@@ -66,6 +68,9 @@ export interface EvidenceContext {
   readonly optional: readonly RowSelector[];
 }
 
+/** A timer may fire this much before its planned time. */
+const EARLY_MS = 100;
+
 /** Returns the evidence of a run, and adds what it shows of the healthy system to the knowledge. Undefined if no fault began. */
 export function gatherEvidence(
   row: Row,
@@ -75,7 +80,9 @@ export function gatherEvidence(
 ): RowEvidence | undefined {
   const { target, members, survey, knowledge, optional } = context;
   const { timeoutMs, recoveryMs, warmupMs } = plan.limits;
-  const [fault, again] = result.faults.filter(({ kind }) => kind === plan.kind);
+  const own = result.faults.filter(({ kind }) => plan.kinds.includes(kind));
+  const parts = own.filter(({ startMs }) => startMs < plan.secondMs - EARLY_MS);
+  const [fault, again] = [joinWindows(parts), joinWindows(own.filter((each) => !parts.includes(each)))];
   if (fault === undefined) return undefined;
   const firstFaultMs = Math.min(...result.faults.map(({ startMs }) => startMs));
   const declared = isOutage(row) ? optional.filter((selector) => matchesWords(selector, [row.from, row.to])) : [];
@@ -90,7 +97,7 @@ export function gatherEvidence(
         startMs >= fault.endMs && (again === undefined || endMs < again.startMs || startMs < again.startMs - 1_000),
     );
     knowledge.addCalm(name, before);
-    if (row.failure === 'slow' && fault.proof.proven && operation.assertion === undefined)
+    if (row.failure.addsDelay && fault.proof.proven && operation.assertion === undefined)
       knowledge.addDelayed(name, row, before, during);
     return {
       ...operation,
@@ -113,6 +120,7 @@ export function gatherEvidence(
     members,
     survey,
     fault,
+    parts,
     again,
     failureMs,
     loadEndMs,
@@ -130,29 +138,29 @@ export function gatherEvidence(
   };
 }
 
+/** Returns one window from the first start to the last end. It has the name and the proof of a fault that is not proven, if any. */
+function joinWindows(windows: readonly FaultWindow[]): FaultWindow | undefined {
+  const shown = windows.find(({ proof }) => !proof.proven || proof.doubt !== undefined) ?? windows[0];
+  return (
+    shown && {
+      ...shown,
+      startMs: Math.min(...windows.map(({ startMs }) => startMs)),
+      endMs: Math.max(...windows.map(({ endMs }) => endMs)),
+    }
+  );
+}
+
 /** Returns the calls that got no response in time. A function without a timeout gets its response, but too late. */
 export function unanswered(calls: readonly Call[], timeoutMs: number): Call[] {
   return calls.filter(({ tookMs }) => tookMs >= 0.95 * timeoutMs);
 }
 
 /** Names a row's failure after it has ended, such as 'the restart of `db`'. */
-export function describePastFailure({ from, to, failure }: Row): string {
-  return {
-    slow: `the delay to \`${to}\``,
-    silent: `the silence of \`${to}\``,
-    restart: `the restart of \`${to}\``,
-    reset: `the resets of its connections to \`${to}\``,
-    deploy: `the restart of \`${from}\``,
-  }[failure];
+export function describePastFailure(row: Row): string {
+  return row.failure.describePast(row);
 }
 
 /** Says when something happens in a row, such as 'while `db` is silent'. */
-export function describeFailure({ from, to, failure }: Row): string {
-  return {
-    slow: `while \`${to}\` is slow`,
-    silent: `while \`${to}\` is silent`,
-    restart: `while \`${to}\` is down`,
-    reset: `when connections to \`${to}\` are reset`,
-    deploy: `when \`${from}\` is stopped gracefully`,
-  }[failure];
+export function describeFailure(row: Row): string {
+  return row.failure.describe(row);
 }

@@ -6,7 +6,8 @@ import type { Tally } from '../../result/parts/subjects.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { findJobs } from './jobs.ts';
 import { countCalls, failuresAmong, type OperationId, tookMs } from './operations.ts';
-import { type Dependency, ROUND_TRIP_MS, type Row } from './rows.ts';
+import { ROUND_TRIP_MS } from './failures/slow.ts';
+import type { Dependency, Row } from './rows.ts';
 import type { Survey } from './survey.ts';
 
 const MIN_CALLS = 15;
@@ -75,9 +76,9 @@ export class Knowledge {
   /** Returns the evidence that an operation does not use what fails in a row. Undefined if it does, or if that is not known. */
   whyUnused({ name, load }: OperationId, row: Row): string | undefined {
     const { dependencies, fronts } = this.#survey;
-    if (row.failure === 'deploy' || (row.failure === 'restart' && fronts.includes(row.to))) return undefined;
+    if (row.failure.actsOn === 'replica' || (row.failure.actsOn === 'dependency' && fronts.includes(row.to))) return undefined;
     // A service that is down fails for all its callers.
-    const failed = row.failure === 'restart' ? dependencies.filter(({ to }) => to === row.to) : [row];
+    const failed = row.failure.actsOn === 'dependency' ? dependencies.filter(({ to }) => to === row.to) : [row];
     const reasons = failed.map((dependency) => {
       if (this.#used.has(keyOf(name, dependency))) return undefined;
       const use = this.#survey.useBy(load, dependency);

@@ -33,7 +33,7 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
   const { survey, run, startMs } = surveyed;
   const knowledge = new Knowledge(survey, members);
   knowledge.addExits(run.details.exits);
-  const all = listRows(survey.dependencies, survey.replicas);
+  const all = listRows(survey);
   if (all.length === 0) return { ...empty, problem: NO_DEPENDENCY };
   checkSelections(session, survey, all);
   const selected = all.filter((row) => session.only.length === 0 || isAmong(row, session.only));
@@ -88,7 +88,7 @@ function announcePlan(rows: readonly Row[], estimateMs: (row: Row) => number, se
     `plan: ${plural(rows.length, 'row')} in about ${total}, and longer if there are weaknesses. --only and --skip choose rows`,
   );
   for (const [subject, same] of Map.groupBy(rows, rowSubject))
-    session.onProgress(`  ${subject}: ${same.map(({ failure }) => failure).join(', ')}`);
+    session.onProgress(`  ${subject}: ${same.map(({ failure }) => failure.name).join(', ')}`);
 }
 
 /** A check or the iterations of a flow get a column only if they failed in some row. */

@@ -57,7 +57,7 @@ export class RowTester {
       recoveryMs: target.recoveryMs + (restartsMembers(row) ? this.#startMs : 0),
       warmupMs: Math.max(warmupMs, ...[...knowledge.jobs.values()].map(withMargin)),
     };
-    return planRow(row, survey.dependencies, limits, {
+    return planRow(row, survey, limits, {
       flowMs: survey.flowMs,
       hasContainers,
       comebackMs: this.#comebacks.get(row.to) ?? COMEBACK_MS[hasContainers ? 'container' : 'process'] + this.#startMs,
@@ -123,7 +123,8 @@ export class RowTester {
     if (evidence === undefined) return;
     const { row, fault, result } = evidence;
     if (missingWatchMs(evidence) > 0) this.#comebacks.set(row.to, withMargin(fault.endMs - fault.startMs - plan.failureMs));
-    for (const each of result.faults) if (each.kind !== plan.kind && !each.proof.proven) lessons.idleHelpers.add(helperKey(each));
+    for (const each of result.faults)
+      if (!plan.kinds.includes(each.kind) && !each.proof.proven) lessons.idleHelpers.add(helperKey(each));
     // Later rows keep a longer warm-up only if it has helped.
     if (whyCold(evidence) === undefined) this.#warmupMs = lessons.warmupMs;
     else lessons.warmupMs = plan.limits.warmupMs + MORE_WARMUP_MS;
@@ -164,7 +165,7 @@ function testedRow(row: Row, evidence: RowEvidence, weaknesses: Weakness[]): Mat
   return {
     id: rowId(row),
     subject: rowSubject(row),
-    failure: row.failure,
+    failure: row.failure.name,
     outcome: weaknesses.length === 0 ? 'passed' : weaknesses.every(({ isAccepted }) => isAccepted) ? 'accepted' : 'weak',
     cells: [...evidence.operations, ...evidence.assertions].map((each) => describeCell(each, evidence, labelsOf(each.name))),
     weaknesses,
@@ -176,7 +177,7 @@ export function untestedRow(row: Row, problem: string, runs: string[]): MatrixRo
   return {
     id: rowId(row),
     subject: rowSubject(row),
-    failure: row.failure,
+    failure: row.failure.name,
     outcome: 'untested',
     problem,
     cells: [],

@@ -5,6 +5,9 @@ import { ScenarioError } from '../../options/options.ts';
 import type { OperationId } from './operations.ts';
 import { type Row, rowWords } from './rows.ts';
 
+/** The word that selects every failure with `isBasic`. */
+export const BASIC = 'basic';
+
 export interface RowSelector {
   readonly text: string;
   readonly words: readonly string[];
@@ -26,7 +29,8 @@ export function parseSelector(text: string, option: string, known: readonly stri
 
 /** Returns the words by which a selector can name a row. A deployment is also named by its service. */
 export function namesOf(row: Row): string[] {
-  return row.failure === 'deploy' ? [row.to, ...rowWords(row)] : rowWords(row);
+  const { actsOn, isBasic } = row.failure;
+  return [...(actsOn === 'replica' ? [row.to] : []), ...rowWords(row), ...(isBasic ? [BASIC] : [])];
 }
 
 /** Whether the selector's words occur among `words` in the same order. */

@@ -69,8 +69,8 @@ export class SideRuns {
     if (session.signal.aborted) return undefined;
     const { survey } = context;
     const shortest = { ...extras, watchesLonger: false, watchesLongest: false, failsTwice: false };
-    const countsAttempts = row.failure === 'restart' && !survey.isOnPackets;
-    const plan = planRow(row, survey.dependencies, limits, { ...shortest, countsAttempts });
+    const countsAttempts = row.failure.actsOn === 'dependency' && !survey.isOnPackets;
+    const plan = planRow(row, survey, limits, { ...shortest, countsAttempts });
     const variant = rowVariant(session.target, rowId(row), plan, survey, onlyLoad);
     const played = await session.play(variant, `${this.#folder}/${folder}`, plan.durationMs);
     return 'problem' in played ? undefined : gatherEvidence(row, plan, played, context);

@@ -9,9 +9,6 @@ export const RESILIENCE_FILE = 'resilience.json';
 /** The folder below `results` that has these results. */
 export const RESILIENCE_FOLDER = 'resilience';
 
-export const FAILURES = ['slow', 'silent', 'restart', 'reset', 'deploy'] as const;
-export type FailureName = (typeof FAILURES)[number];
-
 const weakness = z.strictObject({
   kind: z.string().describe('Such as hangs. docs/guides/resilience.md lists them'),
   operation: z.string().optional().describe('Absent if the weakness is that of a member'),
@@ -39,7 +36,7 @@ export type MatrixCell = z.infer<typeof cell>;
 const row = z.strictObject({
   id: z.string().describe("Such as 'api:db:silent' or 'api-1:deploy'"),
   subject: z.string().describe("Such as 'api -> db' or 'api-1'"),
-  failure: z.enum(FAILURES),
+  failure: z.string().describe('Such as silent. docs/guides/resilience.md lists them, and a scenario may add its own'),
   outcome: z.enum(['passed', 'weak', 'accepted', 'untested']).describe('accepted: all its weaknesses are accepted'),
   problem: z.string().optional().describe('Why the row, or a part of it, was not tested'),
   cells: z.array(cell).describe('Empty if the row was not tested'),

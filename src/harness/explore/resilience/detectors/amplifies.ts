@@ -19,7 +19,7 @@ export const amplifies: WeaknessDetector = {
   kind: 'amplifies',
   remedy: 'Limit retries with a budget, wait longer after each failure, add jitter, and stop calling with a circuit breaker.',
   detect(evidence) {
-    if (evidence.row.failure === 'deploy') return [];
+    if (evidence.row.failure.actsOn === 'replica') return [];
     const found = linksTo(evidence).flatMap((link) =>
       startsOf(evidence).flatMap((startMs) => judgeLink(link, startMs, evidence)),
     );
@@ -33,7 +33,7 @@ export const amplifies: WeaknessDetector = {
  */
 function judgeRefused(evidence: RowEvidence): (Detection | Suspicion)[] {
   const { row, fault, traffic, counted } = evidence;
-  if (row.failure !== 'restart' || traffic.some(({ isOnPackets }) => isOnPackets)) return [];
+  if (row.failure.actsOn !== 'dependency' || traffic.some(({ isOnPackets }) => isOnPackets)) return [];
   if (counted !== undefined) return judgeLink(row, counted.fault.startMs, counted);
   return judgeLink(row, fault.startMs, evidence, true).map(() => ({ service: row.from, needs: 'counted' }));
 }
@@ -64,7 +64,7 @@ function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atM
   if (Math.min(calm.requests, failing.requests) < MIN_REQUESTS) return [];
   const { requests } = failing;
   // Each reset justifies one new connection. The kernel repeats a SYN that gets no reply, so those are not counted.
-  const isUnanswered = row.failure === 'silent' && evidence.traffic.some(({ isOnPackets }) => isOnPackets);
+  const isUnanswered = row.failure.isSilent && evidence.traffic.some(({ isOnPackets }) => isOnPackets);
   const opened = isUnanswered ? 0 : atMost ? failing.resetsOfMachine : failing.opened - failing.resets;
   const connectionFactor = opened < MIN_CONNECTIONS ? 0 : opened / requests / Math.max(1, calm.opened / calm.requests);
   const usualBytes = calm.bytes / calm.requests;

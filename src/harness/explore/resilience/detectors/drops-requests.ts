@@ -4,7 +4,7 @@ import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type ObservedOperation, type RowEvidence } from '../evidence.ts';
 import { countCalls, describeFailures, failuresAmong, tookMs } from '../operations.ts';
-import { SLOWED_MS } from '../rows.ts';
+import { SLOWED_MS } from '../failures/deploy.ts';
 
 /** A request that was sent this long before a moment had reached the member by then. */
 export const ARRIVAL_MS = 100;
@@ -14,7 +14,7 @@ export const dropsRequests: WeaknessDetector = {
   remedy:
     'On SIGTERM, stop listening, finish the requests in flight, and only then close clients and exit. Callers should try another replica if one refuses.',
   detect: (evidence) =>
-    evidence.row.failure === 'deploy' ? evidence.operations.flatMap((each) => judgeStop(each, evidence)) : [],
+    evidence.row.failure.actsOn === 'replica' ? evidence.operations.flatMap((each) => judgeStop(each, evidence)) : [],
 };
 
 function judgeStop(operation: ObservedOperation, { row, fault, survey }: RowEvidence): Detection[] {

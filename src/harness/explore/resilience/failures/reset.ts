@@ -1,0 +1,39 @@
+import type { Failure, PlannedFault } from '../failure.ts';
+
+const RESETS_MS = 1_500;
+/** Time before the resets for which short-lived connections are slowed, so that some are open. */
+const SLOWED_MS = 1_500;
+/**
+ * Time at the end in which a container refuses new connections. Retries cannot be counted in its row `restart`, because a dead
+ * container loses its name and its address.
+ */
+const REFUSED_MS = 2_000;
+
+export const reset: Failure = {
+  name: 'reset',
+  summary: 'its connections are reset four times a second, for 1.5 s. A container then refuses new ones for 2 s',
+  actsOn: 'link',
+  isOutage: true,
+  isBasic: true,
+  failsByChance: true,
+  plan({ from, to, isShortLived }, { hasContainers }) {
+    const between = [from, to];
+    const durationMs = RESETS_MS + (hasContainers ? REFUSED_MS : 0);
+    const delay: PlannedFault = {
+      fault: { kind: 'latency', between, delay: '50ms' },
+      offsetMs: -SLOWED_MS,
+      durationMs: SLOWED_MS + durationMs,
+    };
+    const refusal: PlannedFault = {
+      fault: { kind: 'partition', between, mode: 'cut' },
+      offsetMs: RESETS_MS,
+      durationMs: REFUSED_MS,
+    };
+    return {
+      faults: [{ fault: { kind: 'reset', between, every: '250ms' }, durationMs }],
+      helpers: [...(isShortLived === true ? [delay] : []), ...(hasContainers ? [refusal] : [])],
+    };
+  },
+  describe: ({ to }) => `when connections to \`${to}\` are reset`,
+  describePast: ({ to }) => `the resets of its connections to \`${to}\``,
+};
