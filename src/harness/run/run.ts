@@ -305,6 +305,7 @@ export async function startSystem(
     faultControl: [...faults, ...(nemesis?.mix ?? [])].some(needsFaultControl),
     simulatesDisks: needsSimulatedDisks(scenario),
     packetFaults: packetFaultsOf(faults, nemesis?.mix ?? []) ?? (scenario.recordDetails === true ? COUNTING_ONLY : undefined),
+    prefersLinks: scenario.preferLinks === true,
     dataFolder,
     logFolder: folder,
     clock,

@@ -179,10 +179,15 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** Optional dependencies and accepted weaknesses, for `windtunnel resilience`. See docs/guides/resilience.md. */
   readonly resilience?: ResilienceOptions;
   /**
-   * Whether to write details.json, with every request and with the traffic between members. Containers then get the switch, as
-   * for a network fault. Default false.
+   * Whether to write details.json, with every request and with the traffic between members. Containers then get the switch or
+   * links, as for a network fault. Default false.
    */
   readonly recordDetails?: boolean;
+  /**
+   * Whether network faults between containers act on links, which need no privileges, unless the system has `network: 'packets'`.
+   * `windtunnel resilience` sets it for its runs. Default false.
+   */
+  readonly preferLinks?: boolean;
 }
 
 /** A fault that copies its options from a fault of the base scenario, with new times. */

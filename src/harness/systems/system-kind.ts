@@ -119,6 +119,10 @@ export interface LaunchContext {
   readonly simulatesDisks?: boolean;
   /** Present if a fault acts on the network. Without it, a system may omit the part `network`. */
   readonly packetFaults?: PacketFaults | undefined;
+  /** Whether a fault works only on links, as those on requests do. Containers then get links, and no switch. Default false. */
+  readonly needsLinks?: boolean;
+  /** Whether containers get links in place of the switch, unless their system asks for packets. Default false. */
+  readonly prefersLinks?: boolean;
   /** Returns extra environment variables for a Windtunnel node. Used to start deliberately faulty variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: that of this installation. */

@@ -70,6 +70,7 @@ function commonOptions({ valid, timeoutMs, recoveryMs }: ResilienceTarget, purpo
     operationTimeout: durationText(timeoutMs),
     recovery: durationText(recoveryMs),
     warmupLimit: '0s',
+    ...(valid.system.kind !== 'processes' && { preferLinks: true }),
   };
 }
 
