@@ -43,6 +43,7 @@ export {
   type FailedPath,
   type ScenarioTraces,
 } from './parts/traces.ts';
+import { linkResult } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
@@ -151,6 +152,12 @@ const scenarioResult = z.strictObject({
   script: scriptResult.optional().describe('Absent unless the loads come from a k6 script'),
   users: z.array(loadUsers).optional().describe('Active virtual users over time; absent in results of older versions'),
   operationTimelines: operationTimelines.optional().describe('The same by operation; absent with one operation only'),
+  links: z
+    .array(linkResult)
+    .optional()
+    .describe(
+      'The calls that each link carried until the end of the load; absent without a fault on requests or `recordDetails`',
+    ),
   faults: z.array(faultWindow),
   skippedFaults: z
     .array(skippedFault)

@@ -33,6 +33,7 @@ import type { ScraperOptions } from '../observe/metrics/scraper.ts';
 import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from '../observe/metrics/run-metrics.ts';
 import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from '../result/schema.ts';
 import { type Measured, provisionalResult } from './scenario-result.ts';
+import { readLinkResults } from './link-results.ts';
 import { MemberDetails } from './member-details.ts';
 import type { RunMembers } from './run-members.ts';
 import type { RunTraces } from './run-traces.ts';
@@ -143,7 +144,10 @@ class Measurement {
     this.#tracker = tracker;
     this.#warmUp = new ScheduledWarmUp(scenario, tracker);
     this.#steps = stepRecorderOf(scenario);
-    this.#details = scenario.recordDetails === true ? new DetailLog(parts.system.network, () => this.#elapsedMs) : undefined;
+    this.#details =
+      scenario.recordDetails === true
+        ? new DetailLog(parts.system.network, () => this.#elapsedMs, parts.system.requests)
+        : undefined;
     this.#memberDetails = this.#details && new MemberDetails(parts.system, () => this.#elapsedMs);
     this.#metrics = this.#makeMetrics();
     this.#times = new LoadTimes(scenario);
@@ -214,7 +218,7 @@ class Measurement {
       const [load, outcome] = await this.#together(this.#generate(), this.#disturb());
       const simulatedDisks = await disks?.finish(this.#recorder.writes.count);
       await this.#details?.write(this.#parts.folder, this.#memberDetails?.finish(this.#startedWallMs));
-      return { ...this.#measured(load, outcome), simulatedDisks };
+      return { ...this.#measured(load, outcome), simulatedDisks, links: await readLinkResults(this.#parts.system) };
     } finally {
       disks?.stop();
       endReports();

@@ -10,6 +10,7 @@ import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/output/violation-files.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
+import type { Part } from '../systems/parts.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';
 import { faultKind } from '../faults/kinds/registry.ts';
 import type { Agent } from '../load/generators/agents/agent.ts';
@@ -297,6 +298,9 @@ export async function startSystem(
   const dataFolder = makeTemporaryFolder('data');
   cleanup.defer(() => rm(dataFolder, { recursive: true, force: true }));
   const { name, module, faults, nemesis } = scenario;
+  const isNeeded = (part: Part): boolean =>
+    [...faults, ...(nemesis?.mix ?? [])].some(({ kind }) => faultKind(kind).needs.includes(part));
+  const callReading = { includesLoad: isNeeded('requests'), keepsCalls: scenario.recordDetails === true };
   const { system, addresses, metrics } = await launch(scenario.system, {
     askedFor: askedFor(scenario),
     systemId: options.systemId ?? `${name}-${seed}`,
@@ -305,6 +309,8 @@ export async function startSystem(
     faultControl: [...faults, ...(nemesis?.mix ?? [])].some(needsFaultControl),
     simulatesDisks: needsSimulatedDisks(scenario),
     packetFaults: packetFaultsOf(faults, nemesis?.mix ?? []) ?? (scenario.recordDetails === true ? COUNTING_ONLY : undefined),
+    needsLinks: isNeeded('proxies') || isNeeded('requests'),
+    callReading: callReading.includesLoad || callReading.keepsCalls ? callReading : undefined,
     prefersLinks: scenario.preferLinks === true,
     dataFolder,
     logFolder: folder,

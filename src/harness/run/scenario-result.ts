@@ -86,6 +86,7 @@ export interface Measured {
   readonly figures: readonly FaultFigures[];
   readonly instrument: Instrument;
   readonly simulatedDisks?: SimulatedDisksResult | undefined;
+  readonly links?: ScenarioResult['links'];
   /** Reasons why the measurement is invalid. */
   readonly invalid: string[];
   /** How the generators were late. Whether that makes the run invalid depends on the thresholds. */
@@ -150,6 +151,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     faults: parts.faults.map((fault) => withUnseenLoad(windowOf(fault, parts), factsOf(scenario.system))),
     ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
     ...(parts.casualties.length > 0 && { casualties: [...parts.casualties] }),
+    ...(parts.links !== undefined && parts.links.length > 0 && { links: parts.links }),
     ...(parts.simulatedDisks && { simulatedDisks: parts.simulatedDisks }),
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),

@@ -14,7 +14,12 @@ export interface LaunchedSystem extends Launched {
 export async function launch(system: SystemData, context: LaunchContext): Promise<LaunchedSystem> {
   const launched = await systemKind(system).launch(system, context);
   const { name, offers, isLaunched } = factsOf(system);
-  const due = (Object.keys(offers) as Part[]).filter((part) => part !== 'network' || context.packetFaults !== undefined);
+  const onRequest: Partial<Record<Part, boolean>> = {
+    network: context.packetFaults !== undefined,
+    proxies: context.needsLinks === true,
+    requests: context.callReading?.includesLoad === true,
+  };
+  const due = (Object.keys(offers) as Part[]).filter((part) => onRequest[part] ?? true);
   const missing = due.filter((part) => offers[part] === true && !launched.system[part]);
   if (missing.length > 0) await launched.system.stop();
   assert(missing.length === 0, `${name} has what it offers: ${missing.join(', ')}`);

@@ -2,6 +2,7 @@
 // system provides it. Members are named by their IDs.
 
 import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from './disk/vocabulary.ts';
+import type { RecordedCalls } from './links/requests/calls.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './links/rule.ts';
 
 /** The optional abilities of a system. A system has only the parts that it can provide. */
@@ -10,6 +11,10 @@ export interface Parts {
   readonly pausing?: PauseControl | undefined;
   readonly data?: DataControl | undefined;
   readonly network?: NetworkControl | undefined;
+  /** Present if `network` consists of links (user-space proxies), which can act on single connections. */
+  readonly proxies?: true | undefined;
+  /** Present if those links read HTTP and gRPC calls, which they do only if a fault or `recordDetails` needs it. */
+  readonly requests?: CallWitness | undefined;
   readonly sockets?: Sockets | undefined;
   readonly membership?: Membership | undefined;
   readonly roles?: Roles | undefined;
@@ -38,6 +43,8 @@ export const PARTS: Readonly<Record<Part, string>> = {
   pausing: 'members that can be paused',
   data: 'members whose data can be deleted',
   network: 'links between the members',
+  proxies: 'links between your own services, which processes({...}), containers({...}) and compose() have',
+  requests: 'links between your own services that carry plain HTTP or gRPC',
   sockets: 'members that are processes on Linux',
   membership: 'members that can join and leave, as those of processes({...})',
   roles: 'to know who leads',
@@ -97,6 +104,11 @@ export interface NetworkControl {
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]>;
   /** Whether traffic can flow in this direction at all. False, for example, between containers that share no network. */
   joins?(direction: Direction): boolean;
+}
+
+export interface CallWitness {
+  /** Returns the calls between members so far. They are kept only for `recordDetails`. */
+  calls(): Promise<RecordedCalls>;
 }
 
 /** The sockets of the members' processes, and of the load. */

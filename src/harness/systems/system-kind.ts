@@ -4,6 +4,7 @@ import type { z } from 'zod';
 import type { Clock } from '../../runtime/clock.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { Descriptor } from '../options/options.ts';
+import type { CallReading } from './links/requests/calls.ts';
 import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
@@ -22,6 +23,11 @@ export type Offers = Readonly<Partial<Record<Part, true | string>>>;
 /** Returns the parts that a system offers if its members are processes on this machine. */
 export function offersOfLocalProcesses(): Offers {
   return { processes: true, pausing: true };
+}
+
+/** Returns the offers of a system whose traffic can pass through links. @param obstacle why it cannot */
+export function offersOfLinks(obstacle: string | false): Offers {
+  return { proxies: obstacle || true, requests: obstacle || true };
 }
 
 /** Where workloads without a client of their own keep their data. */
@@ -121,6 +127,8 @@ export interface LaunchContext {
   readonly packetFaults?: PacketFaults | undefined;
   /** Whether a fault works only on links, as those on requests do. Containers then get links, and no switch. Default false. */
   readonly needsLinks?: boolean;
+  /** Present if the system's links, if it has any, must read HTTP and gRPC calls. */
+  readonly callReading?: CallReading | undefined;
   /** Whether containers get links in place of the switch, unless their system asks for packets. Default false. */
   readonly prefersLinks?: boolean;
   /** Returns extra environment variables for a Windtunnel node. Used to start deliberately faulty variants. */

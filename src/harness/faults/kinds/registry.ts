@@ -5,7 +5,9 @@ import { bandwidth } from './bandwidth.ts';
 import { clockSkew } from './clock-skew.ts';
 import { corruptFile } from './corrupt-file.ts';
 import { crash } from './crash.ts';
+import { deadConnections } from './dead-connections.ts';
 import { disconnect } from './disconnect.ts';
+import { errorStatus } from './error-status.ts';
 import { failingFsync } from './failing-fsync.ts';
 import type { FaultInput, FaultKind, Times } from '../fault-kind.ts';
 import { fullDisk } from './full-disk.ts';
@@ -14,6 +16,7 @@ import { join } from './join.ts';
 import { delayPackets, latency } from './latency.ts';
 import { leave } from './leave.ts';
 import { dropPackets, loss } from './loss.ts';
+import { lostResponse } from './lost-response.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { powerFailure } from './power-failure.ts';
@@ -39,6 +42,9 @@ const BUILT_IN = [
   latency,
   bandwidth,
   loss,
+  deadConnections,
+  errorStatus,
+  lostResponse,
   clockSkew,
   powerFailure,
   slowDisk,

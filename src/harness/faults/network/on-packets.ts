@@ -14,7 +14,7 @@ export const COUNTING_ONLY: PacketFaults = { mechanisms: [PACKET_FILTER.name], p
 export function packetMechanismsOf(fault: UntimedFault): readonly Mechanism[] {
   const kind = faultKind(fault.kind);
   if (isNetworkFault(kind)) return kind.onPackets.mechanisms(fault);
-  return kind.needs.includes('network') ? PACKET_MECHANISMS : [];
+  return kind.needs.includes('network') && !kind.needs.includes('proxies') ? PACKET_MECHANISMS : [];
 }
 
 /**

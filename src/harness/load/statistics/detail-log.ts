@@ -3,9 +3,16 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import { type Call, type CheckSample, type Details, DETAILS_FILE, type TrafficReading } from '../../result/documents/details.ts';
+import {
+  type Call,
+  type CheckSample,
+  type Details,
+  DETAILS_FILE,
+  type LinkCall,
+  type TrafficReading,
+} from '../../result/documents/details.ts';
 import type { DirectionCounters } from '../../systems/links/rule.ts';
-import type { NetworkControl } from '../../systems/parts.ts';
+import type { CallWitness, NetworkControl } from '../../systems/parts.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
 import type { Sample } from './sample-recorder.ts';
@@ -20,9 +27,11 @@ export class DetailLog implements Listener {
   readonly #traffic: TrafficReading[] = [];
   readonly #network: Pick<NetworkControl, 'counters'> | undefined;
   readonly #elapsedMs: () => number;
+  readonly #witness: CallWitness | undefined;
   #isCut = false;
 
-  constructor(network: Pick<NetworkControl, 'counters'> | undefined, elapsedMs: () => number) {
+  constructor(network: Pick<NetworkControl, 'counters'> | undefined, elapsedMs: () => number, witness?: CallWitness) {
+    this.#witness = witness;
     this.#network = network;
     this.#elapsedMs = elapsedMs;
   }
@@ -49,7 +58,7 @@ export class DetailLog implements Listener {
     const counters = (await this.#network?.counters()) ?? [];
     const directions = counters
       .filter(({ bytesIn, connectionsTotal, connectionsOpen }) => bytesIn + connectionsTotal + connectionsOpen > 0)
-      .map(({ from, to, bytesForwarded, connectionsOpen, connectionsTotal, resets, isDialler = false }) => ({
+      .map(({ from, to, bytesForwarded, connectionsOpen, connectionsTotal, resets, dead, isDialler = false }) => ({
         from,
         to,
         isDialler,
@@ -57,6 +66,7 @@ export class DetailLog implements Listener {
         open: connectionsOpen,
         opened: connectionsTotal,
         resets,
+        keptDead: dead?.kept,
       }));
     const isOnPackets = counters.some(({ packets }) => packets !== undefined);
     this.#add(this.#traffic, { atMs, isOnPackets, directions, resetsOfMachine: counters[0]?.resetsOfMachine });
@@ -68,8 +78,24 @@ export class DetailLog implements Listener {
     // A network that has failed makes the run invalid elsewhere.
     await this.readTraffic().catch(() => {});
     const traffic = this.#traffic.toSorted((a, b) => a.atMs - b.atMs);
-    const details: Details = { calls: this.#calls, traffic, checks: this.#checks, ...members, isCut: this.#isCut };
+    const linkCalls = await this.#readLinkCalls().catch(() => undefined);
+    const details: Details = { calls: this.#calls, traffic, linkCalls, checks: this.#checks, ...members, isCut: this.#isCut };
     await writeFile(join(folder, DETAILS_FILE), JSON.stringify(details));
+  }
+
+  async #readLinkCalls(): Promise<LinkCall[] | undefined> {
+    // The links read their clock as soon as they are asked, while a long response takes its time.
+    const askedMs = this.#elapsedMs();
+    const recorded = await this.#witness?.calls();
+    const round = (ms: number): number => Number(ms.toFixed(1));
+    const routes = new Map([...new Set(recorded?.calls.map(({ route }) => route))].map((route) => [route, hideSecrets(route)]));
+    return recorded?.calls.map(({ route, startMs, endMs, pauseMs, ...call }) => ({
+      ...call,
+      route: routes.get(route) as string,
+      startMs: round(askedMs + startMs - recorded.nowMs),
+      endMs: endMs && round(askedMs + endMs - recorded.nowMs),
+      pauseMs: pauseMs && round(pauseMs),
+    }));
   }
 
   #addCall({ load, operation, outcome, code = 'unknown', message, sentMs, atMs, pausedMs = 0 }: Ended, kind: Call['kind']): void {

@@ -45,6 +45,7 @@ const directionTraffic = z.strictObject({
   open: count.describe('Connections between the two that are open now'),
   opened: count.describe('Connections that either has tried to open so far'),
   resets: count.describe('Connections that a fault has reset so far'),
+  keptDead: count.optional().describe('Connections that a fault has made dead, and that `from` has written to and keeps open'),
 });
 export type DirectionTraffic = z.infer<typeof directionTraffic>;
 
@@ -60,9 +61,33 @@ const trafficReading = z.strictObject({
 });
 export type TrafficReading = z.infer<typeof trafficReading>;
 
+const linkCall = z.strictObject({
+  from: z.string(),
+  to: z.string(),
+  protocol: z.enum(['http1', 'http2', 'grpc']),
+  route: z.string().describe('Method and path, with {id} for values'),
+  startMs: z.number(),
+  endMs: z.number().optional().describe('Absent if the call had not ended'),
+  isWrite: z
+    .boolean()
+    .optional()
+    .describe('Whether a repeat may apply the request twice. Absent if the request was not complete'),
+  digest: z.string().optional().describe('Equal for requests with the same method, path, query and body. Salted in each run'),
+  keyDigest: z.string().optional().describe('Equal for requests with the same idempotency key. Absent without a key'),
+  pauseMs: z.number().optional().describe('Time since a call with the same digest last ended'),
+  status: z.int().optional().describe("The status of an HTTP/1.1 response, or of the link's own"),
+  responseDigest: z.string().optional().describe('For a write: equal for responses that differ only in words of their requests'),
+  fault: z
+    .enum(['answered', 'lost'])
+    .optional()
+    .describe("Whether the link responded in the member's place, or dropped the response"),
+});
+export type LinkCall = z.infer<typeof linkCall>;
+
 export const detailsSchema = z.strictObject({
   calls: z.array(call),
   traffic: z.array(trafficReading).describe('One reading a second, and one at each edge of a fault'),
+  linkCalls: z.array(linkCall).optional().describe('The first 50,000 HTTP and gRPC calls between members, if links carried them'),
   checks: z.array(checkSample).optional().describe('Every check of a flow'),
   exits: z.array(memberExit).optional().describe('Every exit of a member until the end of the load, also by a fault'),
   readiness: z

@@ -1,7 +1,12 @@
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { DirectionState, MutableCounters, Resettable } from './direction-state.ts';
+import type { DirectionState, MutableCounters, MutableDeadCounters, Resettable } from './direction-state.ts';
 import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
+import { ProtocolDetector } from './requests/protocol-detector.ts';
+import { type Inlet, passThrough, type Reader } from './requests/reader.ts';
+
+/** A pipe cannot slow the link's own responses as it slows the member. A client that leaves this much unread is cut off. */
+const MAX_UNREAD_RESPONSE_BYTES = 32 << 20;
 
 /** One direction of a TCP connection: from client to member, or back. */
 export interface Way {
@@ -40,7 +45,10 @@ export class Connection implements Resettable {
   readonly #dialler: Socket;
   readonly #forward: Pipe;
   readonly #backward: Pipe;
+  readonly #reader: Reader;
   #upstream: Socket | undefined;
+  /** Set while the connection is dead. It receives what the client sends. */
+  #deadEnd: Inlet | undefined;
   #open = 1;
 
   constructor(options: ConnectionOptions) {
@@ -65,6 +73,7 @@ export class Connection implements Resettable {
       clock,
       sinkReady: true,
     });
+    this.#reader = this.#createReader();
     if (!options.forProbe) forward.state.isDialler = true;
     for (const { state, counters } of this.#ways) {
       if (options.forProbe) state.addFollower(this);
@@ -73,7 +82,8 @@ export class Connection implements Resettable {
       counters.connectionsOpen++;
     }
     // If the client closes before the link has connected to the member, only the client's socket must be closed.
-    this.#join(dialler, this.#forward, this.#backward, () => this.#upstream === undefined && resetSocket(dialler));
+    const onEnd = () => this.#upstream === undefined && this.#deadEnd === undefined && resetSocket(dialler);
+    this.#join(dialler, () => this.#deadEnd ?? this.#reader.fromCaller, this.#backward, onEnd);
     this.reconsider();
     dialler.resume();
   }
@@ -84,6 +94,7 @@ export class Connection implements Resettable {
    */
   reconsider(): void {
     const { upstream, forward, backward } = this.#options;
+    if (this.#deadEnd !== undefined) return forward.state.rule.killsOpenConnections ? undefined : resetSocket(this.#dialler);
     const blocked = forward.state.rule.block !== undefined || backward.state.rule.block !== undefined;
     if (this.#upstream !== undefined || this.#dialler.destroyed || blocked) return;
     const socket = connect({ ...upstream, allowHalfOpen: true, noDelay: true });
@@ -91,7 +102,12 @@ export class Connection implements Resettable {
     this.#open++;
     socket.once('connect', () => this.#forward.sinkReady());
     socket.once('error', ({ code }: NodeJS.ErrnoException) => code === 'ECONNREFUSED' && this.#options.onRefusal?.());
-    this.#join(socket, this.#backward, this.#forward, () => {});
+    this.#join(
+      socket,
+      () => this.#reader.fromMember,
+      this.#forward,
+      () => {},
+    );
   }
 
   /** Resets both ends. With `closeDelayMs`, resets only the end that opened the connection; the other end notices later. */
@@ -106,20 +122,42 @@ export class Connection implements Resettable {
     if (this.#upstream) resetSocket(this.#upstream);
   }
 
+  /** The member's end is closed, as if its server were gone. So it frees the locks and the session of the connection. */
+  kill(direction: DirectionState, counters: MutableDeadCounters): void {
+    if (direction !== this.#options.forward.state || this.#deadEnd !== undefined || this.#dialler.destroyed) return;
+    this.#deadEnd = createDeadEnd(counters, this.#options.forward.counters);
+    this.#forward.destroy();
+    this.#backward.destroy();
+    this.#upstream?.destroy();
+    this.#dialler.resume();
+  }
+
+  #createReader(): Reader {
+    const { forward, forProbe, clock } = this.#options;
+    const [toMember, pipe, recorder] = [this.#forward, this.#backward, forward.state.calls];
+    if (forProbe || recorder === undefined) return passThrough({ toMember, toCaller: pipe });
+    const toCaller: Inlet = {
+      push: (bytes) => (pipe.heldBytes > MAX_UNREAD_RESPONSE_BYTES ? this.cut() : pipe.push(bytes)),
+      end: () => pipe.end(),
+      abort: () => pipe.abort(),
+    };
+    return new ProtocolDetector({ toMember, toCaller, recorder, clock });
+  }
+
   get #ways(): readonly Way[] {
     return [this.#options.forward, this.#options.backward];
   }
 
   /**
    * Connects a socket's events to the two pipes.
-   * @param outgoing receives the bytes that the socket reads
+   * @param outgoing returns the receiver of the bytes that the socket reads
    * @param incoming supplies the bytes to write to the socket
    */
-  #join(socket: Socket, outgoing: Pipe, incoming: Pipe, onEnd: () => void): void {
-    socket.on('data', (bytes: Buffer) => outgoing.push(bytes));
+  #join(socket: Socket, outgoing: () => Inlet, incoming: Pipe, onEnd: () => void): void {
+    socket.on('data', (bytes: Buffer) => outgoing().push(bytes));
     socket.on('drain', () => incoming.sinkReady());
     socket.on('end', () => {
-      outgoing.end();
+      outgoing().end();
       onEnd();
     });
     // Errors are ignored, because a 'close' event follows.
@@ -127,7 +165,7 @@ export class Connection implements Resettable {
     socket.on('close', () => {
       incoming.destroy();
       const complete = socket.readableEnded && socket.writableFinished && !socket.errored;
-      if (!complete) outgoing.abort();
+      if (!complete) outgoing().abort();
       this.#closed();
     });
   }
@@ -135,6 +173,7 @@ export class Connection implements Resettable {
   #closed(): void {
     if (--this.#open > 0) return;
     // Both sockets are closed, so the queued data has no receiver.
+    this.#reader.close();
     this.#forward.destroy();
     this.#backward.destroy();
     for (const { state, counters } of this.#ways) {
@@ -146,11 +185,33 @@ export class Connection implements Resettable {
   }
 }
 
+/** Returns the receiver of a dead connection, which only counts. */
+function createDeadEnd(dead: MutableDeadCounters, traffic: MutableCounters): Inlet {
+  let [isUsed, isClosed] = [false, false];
+  const close = (): void => {
+    if (isClosed) return;
+    isClosed = true;
+    dead.closed++;
+    if (isUsed) dead.kept--;
+  };
+  dead.connections++;
+  return {
+    push({ length }) {
+      if (!isUsed) [dead.used, dead.kept] = [dead.used + 1, dead.kept + 1];
+      isUsed = true;
+      traffic.bytesIn += length;
+      traffic.bytesDiscarded += length;
+    },
+    end: close,
+    abort: close,
+  };
+}
+
 /**
  * Resets a connection. A half-closed connection is closed instead: libuv refuses to reset it, and Node would then leave it open.
  */
 export function resetSocket(socket: Socket): void {
-  if (socket.writableEnded) socket.destroy();
+  if (socket.writableEnded || socket.destroyed) socket.destroy();
   else socket.resetAndDestroy();
 }
 

@@ -1,9 +1,11 @@
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
-import { combineRules, type CounterName, type Direction, type LinkRule } from './rule.ts';
+import type { CallRecorder } from './requests/call-recorder.ts';
+import { combineRules, type CounterName, type DeadConnectionCounters, type Direction, type LinkRule } from './rule.ts';
 
 export type MutableCounters = Record<CounterName, number>;
+export type MutableDeadCounters = Record<keyof DeadConnectionCounters, number>;
 
 export interface RuleFollower {
   reconsider(): void;
@@ -13,6 +15,8 @@ export interface RuleFollower {
 export interface Resettable extends RuleFollower {
   reset(): void;
   cut(): void;
+  /** Makes the connection dead, if it was opened in this direction. See `killsOpenConnections`. */
+  kill(direction: DirectionState, counters: MutableDeadCounters): void;
 }
 
 /** TCP payload of one Ethernet packet. Loss is simulated separately for each packet of this size. */
@@ -34,6 +38,9 @@ export class DirectionState {
   readonly counters: MutableCounters = newCounters();
   /** Whether the sender has opened a connection to the receiver. */
   isDialler = false;
+  /** Undefined unless the links read the sender's calls to the receiver. */
+  calls: CallRecorder | undefined;
+  dead: MutableDeadCounters | undefined;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #layers = new Map<string, LinkRule>();
@@ -71,6 +78,9 @@ export class DirectionState {
   setRule(name: string, rule: LinkRule): void {
     this.#layers.set(name, rule);
     this.#change();
+    if (rule.killsOpenConnections === undefined) return;
+    this.dead ??= { connections: 0, used: 0, closed: 0, kept: 0 };
+    for (const connection of this.#connections) connection.kill(this, this.dead);
   }
 
   liftRule(name: string): void {

@@ -9,7 +9,10 @@ import { DirectionState } from './direction-state.ts';
 import { Link, type LinkOptions } from './link.ts';
 import { type MemberChange, MemberPort } from './member-port.ts';
 import { probe } from './probe.ts';
-import { type Direction, type DirectedRule, type DirectionCounters, directionKey } from './rule.ts';
+import { CallLog } from './requests/call-log.ts';
+import { CallRecorder } from './requests/call-recorder.ts';
+import type { CallReading, RecordedCalls } from './requests/calls.ts';
+import { CLIENT, type Direction, type DirectedRule, type DirectionCounters, directionKey } from './rule.ts';
 import { countSentResets } from './sent-resets.ts';
 import { acceptSocks } from './socks.ts';
 
@@ -66,6 +69,8 @@ export class LinkTable {
   readonly #directions = new Map<string, DirectionState>();
   /** By the port's host:port. */
   readonly #destinations = new Map<string, Destination>();
+  readonly #callLog = new CallLog();
+  #reading: CallReading | undefined;
 
   constructor(clock: Clock, random: Random) {
     this.#clock = clock;
@@ -75,6 +80,16 @@ export class LinkTable {
   /** Opens links. Resolves with host:port of each, in order. Throws LinkError. */
   open(plans: readonly (LinkPlan | SocksPlan)[]): Promise<string[]> {
     return Promise.all(plans.map((plan) => this.#openOne(plan)));
+  }
+
+  /** Makes the links read the calls on the connections that are opened from now on. */
+  readCalls(reading: CallReading): void {
+    this.#reading = reading;
+    for (const state of this.#directions.values()) this.#addRecorder(state);
+  }
+
+  calls(): RecordedCalls {
+    return { nowMs: this.#clock.now(), calls: this.#callLog.calls };
   }
 
   /** Applies fault rules together, under one name. If it throws LinkError, nothing has changed. */
@@ -107,11 +122,13 @@ export class LinkTable {
     const atMs = this.#clock.now();
     const resets = countSentResets();
     const ownPolls = sum(this.#destinations.values(), ({ port }) => port.refusedPolls);
-    return [...this.#directions.values()].map(({ direction, counters, isDialler }) => ({
+    return [...this.#directions.values()].map(({ direction, counters, isDialler, calls, dead }) => ({
       ...direction,
       atMs,
       ...counters,
       isDialler,
+      ...(calls !== undefined && { calls: calls.counters() }),
+      ...(dead !== undefined && { dead: { ...dead } }),
       ...(resets !== undefined && { resetsOfMachine: Math.max(0, resets - ownPolls) }),
     }));
   }
@@ -150,10 +167,10 @@ export class LinkTable {
     return link;
   }
 
-  /** Returns undefined for a host name, because polls would look it up many times a second. */
+  /** Returns undefined for a host name that needs DNS, because polls would look it up many times a second. */
   #destination(member: string, upstream: string): Destination | undefined {
     const address = addressOf(upstream);
-    if (isIP(address.host) === 0) return undefined;
+    if (isIP(address.host) === 0 && address.host !== 'localhost') return undefined;
     const destination: Destination = this.#destinations.get(upstream) ?? {
       member,
       port: new MemberPort(address, this.#clock, () => this.#updateLinks([destination])),
@@ -163,20 +180,24 @@ export class LinkTable {
     return destination;
   }
 
-  /** A blocked link goes on listening, because a refusal could not cross the blocked network. */
   async #updateLinks(destinations: readonly Destination[] = [...this.#destinations.values()]): Promise<void> {
-    const isBlocked = ({ forward, backward }: Route): boolean =>
-      (forward.state.rule.block ?? backward.state.rule.block) !== undefined;
     await Promise.all(
-      destinations.flatMap(({ port, links }) =>
-        [...links].map(([link, route]) => link.setRefusing(!port.isOpen && !isBlocked(route))),
-      ),
+      destinations.flatMap(({ port, links }) => [...links].map(([link, route]) => link.setRefusing(isRefusing(port, route)))),
     );
   }
 
   #socks({ from, routes }: SocksPlan): LinkOptions['accept'] {
-    const byAddress = new Map(routes.map(({ to, address, upstream }) => [address, this.#route({ from, to }, upstream)]));
-    return (dialler, carry) => acceptSocks(dialler, (address) => byAddress.get(address), carry);
+    const byAddress = new Map(
+      routes.map(({ to, address, upstream }) => {
+        const port = this.#destination(to, upstream)?.port;
+        return [address, { port, route: { ...this.#route({ from, to }, upstream), onRefusal: () => port?.noteRefusal() } }];
+      }),
+    );
+    const find = (address: string): Route | 'refused' | undefined => {
+      const found = byAddress.get(address);
+      return found && isRefusing(found.port, found.route) ? 'refused' : found?.route;
+    };
+    return (dialler, carry) => acceptSocks<Route>(dialler, find, carry);
   }
 
   #route({ from, to }: Direction, upstream: string): Route {
@@ -193,8 +214,23 @@ export class LinkTable {
     if (state === undefined) {
       state = new DirectionState({ from, to }, this.#clock, this.#random.fork(key));
       this.#directions.set(key, state);
+      this.#addRecorder(state);
     }
     return { state, counters: state.counters };
+  }
+
+  #addRecorder(state: DirectionState): void {
+    const { direction } = state;
+    const isOfLoad = direction.from === CLIENT;
+    if (this.#reading === undefined || (isOfLoad && !this.#reading.includesLoad)) return;
+    state.calls ??= new CallRecorder({
+      direction,
+      rules: () => state.rule.requests ?? [],
+      log: this.#callLog,
+      keepsCalls: this.#reading.keepsCalls && !isOfLoad,
+      clock: this.#clock,
+      random: this.#random.fork(`calls ${directionKey(direction)}`),
+    });
   }
 
   #direction(direction: Direction): DirectionState {
@@ -206,6 +242,11 @@ export class LinkTable {
       );
     return state;
   }
+}
+
+/** A blocked link goes on accepting, because a refusal could not cross the blocked network. */
+function isRefusing(port: MemberPort | undefined, { forward, backward }: Route): boolean {
+  return port?.isOpen === false && (forward.state.rule.block ?? backward.state.rule.block) === undefined;
 }
 
 function addressOf(text: string): Address {

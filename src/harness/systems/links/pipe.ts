@@ -69,6 +69,10 @@ export class Pipe implements RuleFollower {
     this.#direction.addFollower(this);
   }
 
+  get heldBytes(): number {
+    return this.#heldBytes;
+  }
+
   push(bytes: Uint8Array): void {
     this.#counters.bytesIn += bytes.length;
     if (this.#destroyed) {

@@ -2,6 +2,7 @@
 
 import type { LinkPlan, SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
+import type { CallReading, RecordedCalls } from './requests/calls.ts';
 import type { DirectedRule, Direction, DirectionCounters } from './rule.ts';
 
 /** Request and response types, by command. */
@@ -10,6 +11,8 @@ export type Commands<All> = { readonly [name in keyof All]: { readonly ask: obje
 export interface LinkCommands extends NetworkCommands {
   readonly open: { readonly ask: { readonly links: readonly (LinkPlan | SocksPlan)[] }; readonly answer: readonly string[] };
   readonly follow: { readonly ask: { readonly member: string; readonly change: MemberChange }; readonly answer: null };
+  readonly readCalls: { readonly ask: CallReading; readonly answer: null };
+  readonly calls: { readonly ask: object; readonly answer: RecordedCalls };
 }
 
 /**

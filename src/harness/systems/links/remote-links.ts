@@ -3,6 +3,7 @@ import type { Readable, Writable } from 'node:stream';
 import { LinkError, type LinkPlan, type SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
 import type { Commands, LinkCommands, LinkResponse, NetworkCommands } from './protocol.ts';
+import type { CallReading, RecordedCalls } from './requests/calls.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './rule.ts';
 
 interface Pending {
@@ -101,6 +102,15 @@ export class RemoteLinks extends RemoteNetwork<LinkCommands> {
   /** Opens links. Resolves with host:port of each, in order. */
   open(links: readonly (LinkPlan | SocksPlan)[]): Promise<readonly string[]> {
     return this.ask('open', { links });
+  }
+
+  /** Makes the links read HTTP and gRPC calls. Call this before any member starts: older connections are not read. */
+  async readCalls(reading: CallReading): Promise<void> {
+    await this.ask('readCalls', reading);
+  }
+
+  calls(): Promise<RecordedCalls> {
+    return this.ask('calls', {});
   }
 
   /** Tells the links to a member what happens to it. Resolves when they accept or refuse connections as the member does. */

@@ -1,4 +1,6 @@
 import { sum } from '../../../runtime/sum.ts';
+import type { CallCounters } from './requests/calls.ts';
+import type { RequestRule } from './requests/request-rule.ts';
 
 /** The name that stands for all load generators in a `Direction`. Members use their IDs. */
 export const CLIENT = 'client';
@@ -30,6 +32,13 @@ export interface LinkRule {
   readonly resetEveryMs?: number;
   /** Delay after which the other end learns of a closed connection. Milliseconds >= 0. */
   readonly closeDelayMs?: number;
+  /**
+   * Only on links. The connections that the sender has open to the receiver stay open for the sender, and carry nothing any more.
+   * They are reset when the rule is lifted. New connections work.
+   */
+  readonly killsOpenConnections?: true;
+  /** Only on links that read calls. Effects on the sender's single requests. */
+  readonly requests?: readonly RequestRule[];
 }
 
 export interface DirectedRule extends Direction {
@@ -79,8 +88,22 @@ export interface DirectionCounters extends Direction {
    * connections that links have refused while their member was down, which no other counter has. Present only for links on Linux.
    */
   readonly resetsOfMachine?: number;
+  /** The sender's calls to the receiver. Present only if the links read calls. */
+  readonly calls?: CallCounters;
+  /** Present only once `killsOpenConnections` has applied. */
+  readonly dead?: DeadConnectionCounters;
   /** Present only where rules act on packets. A chunk is then a packet, and bytes include its headers. */
   readonly packets?: PacketCounters;
+}
+
+export interface DeadConnectionCounters {
+  readonly connections: number;
+  /** Dead connections that the sender has written to. */
+  readonly used: number;
+  /** Dead connections that the sender has closed, or that were reset when the rule was lifted. */
+  readonly closed: number;
+  /** Dead connections that the sender has written to, and has open at this moment. */
+  readonly kept: number;
 }
 
 /** Packet counts from the kernel. A large TCP write counts as one packet, except while a loss fault is active. */
@@ -102,7 +125,7 @@ export interface PacketCounters {
 /** Names of the counters that every network has. */
 export type CounterName = Exclude<
   keyof DirectionCounters,
-  keyof Direction | 'atMs' | 'isDialler' | 'resetsOfMachine' | 'packets'
+  keyof Direction | 'atMs' | 'isDialler' | 'resetsOfMachine' | 'calls' | 'dead' | 'packets'
 >;
 
 export function directionKey({ from, to }: Direction): string {
@@ -114,10 +137,11 @@ export function directionKey({ from, to }: Direction): string {
  * lost if any rule loses it.
  */
 export function combineRules(rules: readonly LinkRule[]): LinkRule {
-  const given = (name: Exclude<keyof LinkRule, 'block'>) =>
+  const given = (name: Exclude<keyof LinkRule, 'block' | 'killsOpenConnections' | 'requests'>) =>
     rules.map((rule) => rule[name]).filter((value) => value !== undefined);
   const blocks = rules.map((rule) => rule.block);
   const lossProbability = 1 - given('lossProbability').reduce((passes, probability) => passes * (1 - probability), 1);
+  const requests = rules.flatMap((rule) => rule.requests ?? []);
   const combined = {
     block: blocks.includes('cut') ? ('cut' as const) : blocks.includes('hold') ? ('hold' as const) : undefined,
     delayMs: sum(given('delayMs')),
@@ -127,6 +151,8 @@ export function combineRules(rules: readonly LinkRule[]): LinkRule {
     retransmitMs: lossProbability > 0 ? Math.max(0, ...given('retransmitMs')) || DEFAULT_RETRANSMIT_MS : 0,
     resetEveryMs: least(given('resetEveryMs')),
     closeDelayMs: Math.max(0, ...given('closeDelayMs')),
+    killsOpenConnections: rules.some((rule) => rule.killsOpenConnections) || undefined,
+    requests: requests.length > 0 ? requests : undefined,
   };
   // Drop unset and zero values, because callers take an empty object to mean that no rule applies.
   return Object.fromEntries(Object.entries(combined).filter(([, value]) => value !== undefined && value !== 0));

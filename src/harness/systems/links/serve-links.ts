@@ -42,6 +42,11 @@ function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): unknown {
       return table.open(request.links);
     case 'follow':
       return table.follow(request.member, request.change).then(() => null);
+    case 'readCalls':
+      table.readCalls(request);
+      return null;
+    case 'calls':
+      return table.calls();
     case 'apply':
       table.apply(request.name, request.rules);
       return null;

@@ -11,6 +11,7 @@ const REQUEST_BYTES = 10;
 
 const SUCCEEDED = 0;
 const HOST_UNREACHABLE = 4;
+const CONNECTION_REFUSED = 5;
 const COMMAND_NOT_SUPPORTED = 7;
 const ADDRESS_TYPE_NOT_SUPPORTED = 8;
 
@@ -18,11 +19,11 @@ const ADDRESS_TYPE_NOT_SUPPORTED = 8;
  * Reads the client's destination, and calls `carry`. Reports success to the client before the connection to the member exists, as
  * a plain link (proxy) does. Refuses unsupported requests and unknown addresses.
  * @param dialler a socket that has not been read yet
- * @param find returns the route to an address, host:port
+ * @param find returns the route to an address, host:port, or 'refused' while its member is down
  */
 export function acceptSocks<Route>(
   dialler: Socket,
-  find: (address: string) => Route | undefined,
+  find: (address: string) => Route | 'refused' | undefined,
   carry: (route: Route) => void,
 ): void {
   let received = Buffer.alloc(0);
@@ -48,6 +49,7 @@ export function acceptSocks<Route>(
     const route = find(address);
     if (problem !== undefined) return refuse(reply(problem));
     if (route === undefined) return refuse(reply(HOST_UNREACHABLE));
+    if (route === 'refused') return refuse(reply(CONNECTION_REFUSED));
     dialler.off('data', onData);
     dialler.pause();
     if (received.length > REQUEST_BYTES) dialler.unshift(received.subarray(REQUEST_BYTES));

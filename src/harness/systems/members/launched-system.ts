@@ -6,7 +6,8 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
 import type { MemberChange } from '../links/member-port.ts';
-import type { NetworkControl, PauseControl, ProcessControl, Sockets } from '../parts.ts';
+import type { CallReading } from '../links/requests/calls.ts';
+import type { CallWitness, NetworkControl, PauseControl, ProcessControl, Sockets } from '../parts.ts';
 import { LaunchError, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
 import type { LinkPort } from '../sockets/bypasses.ts';
 import { OwnSockets } from '../sockets/own-sockets.ts';
@@ -27,6 +28,8 @@ export interface LocalSystemOptions {
   readonly onStep?: ((step: string) => void) | undefined;
   /** If set, all traffic passes through links (user-space proxies). The seed drives their jitter and loss. */
   readonly links?: { readonly seed: number } | undefined;
+  /** Present if the links must read HTTP and gRPC calls. */
+  readonly callReading?: CallReading | undefined;
 }
 
 /** Listen address of a link. Port 0 picks a free port, which the link keeps as long as it runs. */
@@ -58,6 +61,8 @@ export function pausingOf(server: (member: string) => ServerProcess): PauseContr
 export abstract class LocalSystem<Server extends ServerProcess> implements RunningSystem {
   members: readonly RunningMember[] = [];
   network: NetworkControl | undefined;
+  proxies: true | undefined;
+  requests: CallWitness | undefined;
   sockets: Sockets | undefined;
   processes: ProcessControl = {
     crash: (member) => {
@@ -105,7 +110,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   protected async openLinks(
     plans: readonly (LinkPlan | SocksPlan)[],
     seed: number,
-    { systemId, logFolder, clock }: Pick<LocalSystemOptions, 'systemId' | 'logFolder' | 'clock'>,
+    { systemId, logFolder, clock, callReading }: Pick<LocalSystemOptions, 'systemId' | 'logFolder' | 'clock' | 'callReading'>,
   ): Promise<readonly string[]> {
     this.#links = new LinkProcess({
       // `--cluster` only helps people to recognise the process in a process list.
@@ -116,6 +121,11 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
         this.report({ type: 'exited', member: 'links', wallMs: clock.wallTime(), expected: false, how, isOurs: true }),
     });
     this.network = this.#links.control;
+    this.proxies = true;
+    if (callReading !== undefined) {
+      await this.#links.control.readCalls(callReading);
+      this.requests = this.#links.control;
+    }
     const addresses = await this.#links.control.open(plans);
     this.#linkPorts = plans.flatMap((plan, at) => {
       const port = Number(addresses[at]?.split(':').at(-1));

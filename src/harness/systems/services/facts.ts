@@ -2,18 +2,19 @@ import type { RunningSystem } from '../running-system.ts';
 import { known } from '../../../runtime/assert.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import type { ValidService } from './options.ts';
-import { type LaunchContext, type Launched, type Offers, type SystemFacts } from '../system-kind.ts';
+import { type LaunchContext, type Launched, type Offers, offersOfLinks, type SystemFacts } from '../system-kind.ts';
 
 interface ValidSystem {
   readonly kind: string;
   /** Set to false by `--links off`, so that traffic passes through no proxies. */
   readonly links?: false;
+  readonly network?: string | undefined;
   /** The services. There is at least one. */
   readonly services: readonly Pick<ValidService<unknown>, 'name' | 'members' | 'hasRoles' | 'metrics'>[];
 }
 
 /** Returns the facts of a `processes` or `containers` system. @param offers parts in addition to those that both kinds offer */
-export function serviceFacts({ kind, services, links }: ValidSystem, offers: Offers): Omit<SystemFacts, 'needs'> {
+export function serviceFacts({ kind, services, links, network }: ValidSystem, offers: Offers): Omit<SystemFacts, 'needs'> {
   return {
     name: kind,
     isLaunched: true,
@@ -24,6 +25,9 @@ export function serviceFacts({ kind, services, links }: ValidSystem, offers: Off
       pausing: true,
       data: true,
       network: links !== false || 'needs links: the command line must not have --links off',
+      ...offersOfLinks(
+        (network === 'private' || network === 'packets') && `acts on links, so it needs a system without network: '${network}'`,
+      ),
       roles: services.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
       ...offers,
     },
@@ -34,9 +38,17 @@ export function withoutLinks<System extends ValidSystem>(system: System): System
   return { ...system, links: false };
 }
 
-export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolder, clock, onStep }: LaunchContext) {
+export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolder, clock, onStep, callReading }: LaunchContext) {
   // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
-  return { systemId, logFolder, clock, onStep, random: new Random(freshSeed()), links: links === false ? undefined : { seed } };
+  return {
+    systemId,
+    logFolder,
+    clock,
+    onStep,
+    callReading,
+    random: new Random(freshSeed()),
+    links: links === false ? undefined : { seed },
+  };
 }
 
 export function launchedServices(system: RunningSystem, { services }: ValidSystem): Launched {

@@ -1,0 +1,59 @@
+import { duration, integer, oneOf } from '../../options/options.ts';
+import { GRPC_STATUSES } from '../../workloads/grpc/status-names.ts';
+import { defineFault, MIN_HUNT_SEED } from '../fault-kind.ts';
+import { beginRequestFault, oneOrList, REQUEST_OPTIONS } from '../network/request-fault.ts';
+
+/** The gRPC status for each HTTP status, as google/rpc/code.proto pairs them. */
+const GRPC_EQUIVALENTS: Readonly<Record<number, string>> = {
+  400: 'INVALID_ARGUMENT',
+  401: 'UNAUTHENTICATED',
+  403: 'PERMISSION_DENIED',
+  404: 'NOT_FOUND',
+  409: 'ABORTED',
+  429: 'RESOURCE_EXHAUSTED',
+  500: 'INTERNAL',
+  501: 'UNIMPLEMENTED',
+  502: 'UNAVAILABLE',
+  503: 'UNAVAILABLE',
+  504: 'DEADLINE_EXCEEDED',
+};
+
+export const errorStatus = defineFault({
+  kind: 'error-status',
+  summary: 'HTTP and gRPC requests get an error status from the link, and never reach their member',
+  provenBy: 'how many requests the links responded to, by route',
+  befalls: 'links',
+  links: 'all',
+  needs: ['network', 'proxies', 'requests'],
+  options: {
+    /** The HTTP status, or a list of them that take turns. Over HTTP/1.1 its body is an HTML page, and over HTTP/2 it has none. Default 503. */
+    status: oneOrList(integer(400, 599), 'a status from 400 to 599').default(503),
+    /**
+     * The status of a gRPC call, such as 'UNAVAILABLE'. Default: the counterpart of `status`, which is UNAVAILABLE for 503,
+     * INTERNAL for 500 and RESOURCE_EXHAUSTED for 429.
+     */
+    grpcStatus: oneOf(...(GRPC_STATUSES.slice(1) as [string, ...string[]])).optional(),
+    /**
+     * The header Retry-After, rounded up to seconds, or grpc-retry-pushback-ms. If 429 is among the statuses, only 429 has it.
+     * Default: '1s' for 429, and otherwise none.
+     */
+    retryAfter: duration({ zero: 'allowed' }).optional(),
+    ...REQUEST_OPTIONS,
+  },
+  hunted: {
+    weight: 0.5,
+    minSeed: MIN_HUNT_SEED,
+    options: () => [503, 500, 429].map((status) => ({ links: 'peers', status, share: 0.5 })),
+  },
+  begin(context) {
+    const { grpcStatus, retryAfter } = context.options;
+    const statuses = [context.options.status].flat();
+    const effects = statuses.map((status) => ({
+      action: 'answer' as const,
+      status,
+      grpcStatus: GRPC_STATUSES.indexOf(grpcStatus ?? GRPC_EQUIVALENTS[status] ?? 'UNKNOWN'),
+      retryAfterMs: status === 429 ? (retryAfter ?? 1_000) : statuses.includes(429) ? undefined : retryAfter,
+    }));
+    return beginRequestFault(context, effects, `got ${grpcStatus ?? statuses.join(' or ')} from the link`);
+  },
+});

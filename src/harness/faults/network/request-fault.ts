@@ -1,0 +1,132 @@
+// The options, the rules and the proof that the faults on single requests share.
+
+import { z } from 'zod';
+import { formatCount, plural } from '../../../runtime/numbers.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { duration, matching, share } from '../../options/options.ts';
+import type { RouteCounters } from '../../systems/links/requests/calls.ts';
+import { type RequestEffect, ROUTE_PATTERN } from '../../systems/links/requests/request-rule.ts';
+import type { Direction } from '../../systems/links/rule.ts';
+import type { BegunFault, FaultContext } from '../fault-kind.ts';
+import { type Evidence, evidence, remark } from '../proofs/evidence.ts';
+import { type DirectionReading, disturb, withRule } from './disturbance.ts';
+
+const ROUTE = "a method, a path or both, such as 'POST', '/orders/*' or 'POST /orders/{id}/pay', without a query";
+const MAX_NAMED_ROUTES = 5;
+const route = matching(ROUTE_PATTERN, ROUTE).min(1, `must be ${ROUTE}`);
+
+/** Returns the schema of an option that takes a value, or a list of them. */
+export function oneOrList<Value extends z.ZodType>(value: Value, what: string) {
+  const message = `must be ${what}, or a list of those`;
+  return z.union([value, z.array(value).min(1, message)], message);
+}
+
+export const REQUEST_OPTIONS = {
+  /** With a list of statuses or modes: the time for which each applies, from the first request on. Default '2s'. */
+  turn: duration({ zero: 'refused' }).default(2_000),
+  /** Share of the requests that the fault acts on. Default 1. */
+  share: share().default(1),
+  /**
+   * The requests to act on, or a list of them: 'POST', '/orders/*', 'POST /orders/{id}/pay' or '/shop.Payments/Charge'. `*` stands
+   * for any text, and `{id}` for one segment. Default: all requests.
+   */
+  route: oneOrList(route, ROUTE).optional(),
+};
+
+interface RequestOptions {
+  readonly turn: number;
+  readonly share: number;
+  readonly route?: string | readonly string[] | undefined;
+}
+
+/** Returns the directions in which requests go to the `target`, or from the first side of `between` to the second. */
+function callDirections({ options, members, directions }: FaultContext<object, 'network'>): Direction[] {
+  // `directions` has each pair from the first side to the second, and then back.
+  if ('between' in options && options.between !== undefined) return directions.filter((_, at) => at % 2 === 0);
+  return directions.filter(({ to }) => members.includes(to));
+}
+
+/** @param outcome says what happened to the requests, such as 'got the status 503' */
+export async function beginRequestFault(
+  context: FaultContext<RequestOptions, 'network'>,
+  effects: readonly RequestEffect[],
+  outcome: string,
+): Promise<BegunFault> {
+  const { options, system } = context;
+  const routes = options.route === undefined ? undefined : [options.route].flat();
+  const rule = { requests: [{ effects, turnMs: options.turn, share: options.share, routes }] };
+  const disturbance = await disturb(system.network, withRule(callDirections(context), rule));
+  return {
+    end: () => disturbance.end(),
+    proof: () => proveByCounts(disturbance.readings(), effects[0]?.action === 'answer' ? 'answered' : 'lost', outcome, routes),
+  };
+}
+
+function proveByCounts(
+  readings: readonly DirectionReading[],
+  counter: 'answered' | 'lost',
+  outcome: string,
+  routes: readonly string[] | undefined,
+): Evidence[] {
+  const [calls, hits, repeats] = [
+    riseByRoute(readings, 'calls'),
+    riseByRoute(readings, counter),
+    riseByRoute(readings, 'repeats'),
+  ];
+  const total = (counts: ReadonlyMap<string, number>): number => sum(counts.values(), (count) => count);
+  if (total(hits) === 0) return [evidence(false, '', explainMiss(readings, calls, routes))];
+  const unread = describeUnreadLinks(readings);
+  return [
+    remark(`${formatCount(total(hits))} of ${plural(total(calls), 'request')} ${outcome}: ${listRoutes(hits)}`),
+    ...(total(repeats) > 0
+      ? [remark(`${plural(total(repeats), 'request')} had the method, path and body of an earlier one`)]
+      : []),
+    ...unread.map(remark),
+  ];
+}
+
+function explainMiss(
+  readings: readonly DirectionReading[],
+  calls: ReadonlyMap<string, number>,
+  routes?: readonly string[],
+): string {
+  if (calls.size > 0) {
+    const cause = routes === undefined ? 'no request was chosen' : `no request of the route ${routes.join(' or ')} was chosen`;
+    return `${cause}, or none of them was completed during it. The links carried ${listRoutes(calls)}`;
+  }
+  const unread = describeUnreadLinks(readings);
+  if (unread.length > 0) return unread.join('; ');
+  return 'no request began during it. The fault acts on requests to its target, or from the first side of `between` to the second';
+}
+
+function describeUnreadLinks(readings: readonly DirectionReading[]): string[] {
+  return readings.flatMap(({ direction: { from, to }, last: { calls } }) => {
+    if (calls?.protocols.includes('tls') === true)
+      return [
+        `the traffic from ${from} to ${to} is encrypted, so faults on requests do not apply to it: use plain HTTP in the test`,
+      ];
+    const isOnlyOther = calls?.protocols.length === 1 && calls.protocols[0] === 'other';
+    return isOnlyOther ? [`the traffic from ${from} to ${to} is not HTTP or gRPC, so faults on requests do not apply to it`] : [];
+  });
+}
+
+/** Returns how much a counter grew during the fault, for each route where it did. */
+function riseByRoute(readings: readonly DirectionReading[], counter: Exclude<keyof RouteCounters, 'route'>): Map<string, number> {
+  const rises = new Map<string, number>();
+  for (const { before, last } of readings)
+    for (const counters of last.calls?.routes ?? []) {
+      const earlier = before.calls?.routes.find((each) => each.route === counters.route);
+      const rise = counters[counter] - (earlier?.[counter] ?? 0);
+      if (rise > 0) rises.set(counters.route, (rises.get(counters.route) ?? 0) + rise);
+    }
+  return rises;
+}
+
+function listRoutes(counts: ReadonlyMap<string, number>): string {
+  const all = [...counts]
+    .toSorted(([, a], [, b]) => b - a)
+    .map(([name, count]) => `${hideSecrets(name)} (${formatCount(count)})`);
+  const more = all.length > MAX_NAMED_ROUTES ? [`and ${plural(all.length - MAX_NAMED_ROUTES, 'more route')}`] : [];
+  return [...all.slice(0, MAX_NAMED_ROUTES), ...more].join(', ');
+}

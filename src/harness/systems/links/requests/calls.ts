@@ -1,0 +1,63 @@
+// The data that links report about the calls that they carry. A call is one HTTP request or gRPC call, with its response.
+
+/** `tls` and `other` are protocols whose calls a link cannot see. */
+export type LinkProtocol = CallProtocol | 'tls' | 'other';
+export type CallProtocol = 'http1' | 'http2' | 'grpc';
+
+/** Tells the links to read the calls that they carry. Without it, they only copy bytes. */
+export interface CallReading {
+  /** Whether the links from the load read calls too. */
+  readonly includesLoad: boolean;
+  /** Whether each call between members is kept for the command `calls`. */
+  readonly keepsCalls: boolean;
+}
+
+export interface RouteCounters {
+  /** Method and path, without the query and with `{id}` for values: 'POST /orders/{id}/pay'. */
+  readonly route: string;
+  readonly calls: number;
+  /** Calls with the same method, path, query and body as an earlier one. */
+  readonly repeats: number;
+  /** Calls to which the link responded in the member's place. */
+  readonly answered: number;
+  /** Calls to which the member responded, and whose response the link dropped. */
+  readonly lost: number;
+}
+
+/** Totals of the calls from one caller to one member. */
+export interface CallCounters {
+  /** The protocols that the caller has spoken so far. */
+  readonly protocols: readonly LinkProtocol[];
+  readonly routes: readonly RouteCounters[];
+}
+
+/** One call. Digests are salted anew in each run, so they tell only which values were equal. */
+export interface RecordedCall {
+  readonly from: string;
+  readonly to: string;
+  readonly protocol: CallProtocol;
+  /** As in `RouteCounters`. */
+  readonly route: string;
+  readonly startMs: number;
+  /** When the response was complete, or the call was given up. */
+  endMs?: number;
+  /** Whether a repeat may apply the request twice. See `isWrite`. Absent until the request is complete, like `digest`. */
+  isWrite?: boolean;
+  /** Digest of the method, path, query and body. */
+  digest?: string;
+  /** Digest of the request's idempotency key, if it has one. */
+  keyDigest?: string;
+  /** Time since a call with the same `digest` last ended. */
+  pauseMs?: number;
+  /** The status of an HTTP/1.1 response, also of a lost one, or the status that the link responded with. */
+  status?: number;
+  /** For a write: digest of the start of the response's body, without the words that it repeats from the request. */
+  responseDigest?: string;
+  fault?: 'answered' | 'lost';
+}
+
+export interface RecordedCalls {
+  /** The time of this reading, on the clock of the calls. */
+  readonly nowMs: number;
+  readonly calls: readonly RecordedCall[];
+}
