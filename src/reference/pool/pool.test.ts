@@ -70,6 +70,13 @@ describe('leasing', () => {
     expect(events).toContainEqual({ type: 'destroyed', reason: 'discarded', detail: 'connection reset' });
   });
 
+  test.for([false, null, { closed: true }])('a destroy that returns %j frees the place', async (returned) => {
+    const pool = new Pool({ create: async () => ({}), recycle() {}, destroy: (): void => returned as never }, { max: 1 });
+    (await pool.acquire()).discard('broken');
+    await pool.acquire();
+    expect(pool.statistics).toMatchObject({ created: 2, destroying: 0, destroyFailures: 0 });
+  });
+
   test('with() gives back, and has a resource checked after a failure even when it is fresh', async () => {
     const { pool, manager } = setUp({ max: 1, recycleAfterIdleMs: 1_000 });
     expect(await pool.with((thing) => thing.id + 10)).toBe(10);

@@ -262,7 +262,8 @@ export class Stock<T> {
       failed(error);
     }
     if (destroying === undefined) freed();
-    else void destroying.catch(failed).then(freed);
+    // A function in JavaScript may return any value, as `(client) => client.isOpen && client.destroy()` does.
+    else void Promise.resolve(destroying).catch(failed).then(freed);
   }
 
   #freed(): void {
