@@ -11,7 +11,8 @@ import { ContainerHandle, portBindings, type PublishedPort, READY_BY_ITS_OUTPUT 
 import { valueFor } from '../services/member-values.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';
 import type { ProcessHandle } from '../members/process-handle.ts';
-import { ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
+import type { ServiceMemberOptions } from '../services/service-member.ts';
+import { SupervisedMember } from '../services/supervised-member.ts';
 
 export interface ContainerMemberOptions extends ServiceMemberOptions<Member, ContainerServiceDefinition> {
   readonly engine: ContainerRuntimeClient;
@@ -34,7 +35,7 @@ interface Inside {
   readonly hostConfig: { Binds?: string[] };
 }
 
-export class ContainerMember extends ServiceMember<Member, ContainerServiceDefinition> {
+export class ContainerMember extends SupervisedMember<Member, ContainerServiceDefinition> {
   readonly #options: ContainerMemberOptions;
   #container: string | undefined;
 
@@ -56,7 +57,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     if (id !== undefined) await this.#options.engine.container.getById(id).remove({ force: true, v: true });
   }
 
-  protected async spawn(): Promise<ProcessHandle> {
+  protected async spawnOnce(): Promise<ProcessHandle> {
     const { engine, name } = this.#options;
     if (this.#container !== undefined) return ContainerHandle.join(engine, this.#container);
     const container = this.#make();

@@ -10,8 +10,10 @@ import {
   forMember,
   type ForMember,
   type Member,
+  RESTART_POLICIES,
   serviceName,
   servicesSchema,
+  type SupervisedService,
   type ValidService,
 } from '../services/options.ts';
 import type { CallableService } from '../services/callable-service.ts';
@@ -22,7 +24,7 @@ export interface TestContainer {
   withEnvironment(environment: Record<string, string>): unknown;
 }
 
-export interface ContainerService extends CommonService {
+export interface ContainerService extends CommonService, SupervisedService {
   /** Name of the image. It is pulled if it is missing. */
   readonly image?: string;
   /**
@@ -74,6 +76,7 @@ const service = options(
     image: text('the name of an image').optional(),
     container: aFunction<NonNullable<ContainerService['container']>>().optional(),
     command: forMember(command, COMMAND).optional(),
+    restart: oneOf(...RESTART_POLICIES).default('no'),
     port: port().optional(),
     ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').default({}),
   },

@@ -72,6 +72,41 @@ describe('a system of programs', () => {
     });
     return system;
   };
+
+  describe('with a restart policy', () => {
+    /** A program that ends with these exit codes at its first starts, and then stays. It prints 'up' when it stays. */
+    const endingWith = (codes: readonly number[]) => [
+      process.execPath,
+      '-e',
+      `const fs = require('node:fs');
+      fs.appendFileSync('starts', 'x');
+      const code = ${JSON.stringify(codes)}[fs.statSync('starts').size - 1];
+      if (code !== undefined) process.exit(code);
+      console.log('up');
+      process.stdin.resume(), require('node:net').createServer().listen(0, '127.0.0.1');`,
+    ];
+    const types = ({ events }: RunningSystem) => events.map(({ type }) => type);
+
+    test('exits before the member is ready are a part of its start, and a crash stays a crash', async () => {
+      const running = await launch({ api: { command: endingWith([1, 0]), restart: 'always', ready: { output: 'up' } } });
+      expect(types(running)).toEqual(['started']);
+      expect(await running.processes?.crash('api')).toBe('SIGKILL');
+      await running.processes?.restart('api');
+      expect(readFileSync(join(folder, 'starts'), 'utf8')).toBe('xxxx');
+    });
+
+    test('a later exit is reported, and the member comes back', async () => {
+      const running = await launch({ api: { command: endingWith([1]), restart: 'on-failure', ready: 'started' } });
+      await vi.waitFor(() => expect(types(running)).toEqual(['started', 'exited', 'started']), PATIENCE);
+      expect(running.events[1]).toMatchObject({ expected: false, code: 1 });
+    });
+
+    test('on-failure does not repeat a program that ends with 0', async () => {
+      const api = { command: endingWith([0]), restart: 'on-failure', ready: { output: 'up' } } as const;
+      await expect(launch({ api })).rejects.toThrow('api ended before it was ready (exit code 0)');
+    });
+  });
+
   const problem = (service: Service) =>
     launch({ api: service }).then(
       () => 'it started',

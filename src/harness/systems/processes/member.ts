@@ -19,7 +19,8 @@ import { checked, valueFor } from '../services/member-values.ts';
 import { LastLines, readLines } from '../members/output-lines.ts';
 import { MARK } from '../members/process-family.ts';
 import { type ProcessEnd, ChildHandle, endingOf, type ProcessHandle } from '../members/process-handle.ts';
-import { indented, ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
+import { indented, type ServiceMemberOptions } from '../services/service-member.ts';
+import { SupervisedMember } from '../services/supervised-member.ts';
 import { INSIDE, isInside, withoutCapabilities } from '../namespaces/namespaces.ts';
 import { adviceFor } from './start-advice.ts';
 import { type SystemUser, userFor } from '../members/system-user.ts';
@@ -45,7 +46,7 @@ export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember
  */
 const WHEN_GUARDED = 'read -r _ && exec "$0" "$@" </dev/null';
 
-export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinition> {
+export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefinition> {
   readonly #options: MemberProcessOptions;
   readonly #user: SystemUser | undefined;
   readonly #mark: string;
@@ -58,7 +59,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     this.#mark = `${options.run}/${options.member.name}`;
   }
 
-  protected async spawn(): Promise<ProcessHandle> {
+  protected async spawnOnce(): Promise<ProcessHandle> {
     const { member, service } = this.#options;
     await this.#prepare();
     return this.#run(valueFor('command', command, service.command, member), this.#mark, this.#options.nodeOptions);

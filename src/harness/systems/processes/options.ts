@@ -11,8 +11,10 @@ import {
   forMember,
   type ForMember,
   type Member,
+  RESTART_POLICIES,
   serviceName,
   servicesSchema,
+  type SupervisedService,
   type ValidService,
 } from '../services/options.ts';
 import type { CallableService } from '../services/callable-service.ts';
@@ -29,7 +31,7 @@ export interface ProcessMember extends Member {
 /** A function of the scenario. It may return a program to run as the member, with its arguments. */
 type Step = (member: ProcessMember) => readonly string[] | void | Promise<readonly string[] | void>;
 
-export interface Service extends CommonService<ProcessMember> {
+export interface Service extends CommonService<ProcessMember>, SupervisedService {
   /** The program and its arguments, without a shell. It must stay in the foreground. */
   readonly command: ForMember<readonly string[], ProcessMember>;
   /**
@@ -102,6 +104,7 @@ const service = options(
     command: forMember<typeof command, ProcessMember>(command, COMMAND),
     prepare: aFunction<Step>().optional(),
     setup: aFunction<Step>().optional(),
+    restart: oneOf(...RESTART_POLICIES).default('no'),
     spare: integer(0, 31).default(0),
     join: aFunction<Step>().optional(),
     leave: aFunction<Step>().optional(),

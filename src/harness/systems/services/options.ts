@@ -79,6 +79,17 @@ export interface CommonService<M = Member> {
   readonly metrics?: string;
 }
 
+export const RESTART_POLICIES = ['no', 'on-failure', 'always'] as const;
+export type RestartPolicy = (typeof RESTART_POLICIES)[number];
+
+export interface SupervisedService {
+  /**
+   * Whether a member that ends by itself is started again, as its supervisor would do. 'on-failure': unless its exit code is 0.
+   * An exit before the member is ready then counts as a part of its start. A later one still fails the run. Default 'no'.
+   */
+  readonly restart?: RestartPolicy;
+}
+
 const NAME = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
 export const serviceName = () => matching(NAME, "a name of lower case letters, digits and '-', such as 'api'");
 const path = () => matching(/^\//, "a path such as '/healthz'");
