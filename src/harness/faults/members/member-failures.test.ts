@@ -51,6 +51,13 @@ test('a member that is late while another fault lasts may have waited for its pe
   expect(judge([late], [{ ...partition, endMs: 2_000 }, power]).casualties).toHaveLength(1);
 });
 
+test('a member that is still not ready long after another fault has ended is accused', () => {
+  const other = { kind: 'crash', nodes: ['api'], startMs: 3_200, endMs: 8_000 };
+  const late = exit(34_000, { failedStart: 'late', expected: true });
+  expect(judge([late], [power, other]).casualties).toMatchObject([{ what: 'not-started' }]);
+  expect(judge([late], [power, { ...other, endMs: 20_000 }]).casualties).toEqual([]);
+});
+
 test('the last fault that has excuses says what is excused', () => {
   const crash = { kind: 'crash', nodes: ['db'], startMs: 4_500, endMs: 4_900, restarts: true };
   const full = { kind: 'full-disk', nodes: ['db'], startMs: 4_200, endMs: 4_400, excuses: ['ended' as const] };

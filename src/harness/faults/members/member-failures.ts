@@ -17,6 +17,9 @@ type Cause = Pick<FaultWindow, 'kind' | 'nodes' | 'startMs' | 'endMs'> & {
  */
 const PORT_TAKEN = /EADDRINUSE|address already in use/i;
 
+/** A member that is not ready this long after all other faults have ended is not waiting for one of them. */
+const UNDISTURBED_MS = 20_000;
+
 /** Picks the unexpected exits and failed restarts from a system's events. `others` has all other events. */
 export function findMemberFailures(
   events: readonly SystemEvent[],
@@ -69,7 +72,7 @@ function describeFailure(exit: Exit, atMs: number, earlier: readonly Cause[], wi
   const starter = failedStart === undefined ? undefined : own.findLast(({ restarts }) => restarts === true);
   const suspect = failedStart === undefined ? nearestFault(earlier, member, atMs) : (starter ?? own.at(-1) ?? earlier.at(-1));
   const cause = excused ? excuse : suspect;
-  if (failedStart === 'late' && mayHaveWaited(starter ?? cause, earlier)) return undefined;
+  if (failedStart === 'late' && mayHaveWaited(starter ?? cause, earlier, atMs)) return undefined;
   return { member, what, atMs, reason: reasonOf(exit, atMs, cause), lastLines: outputTail?.split('\n') ?? [], excused };
 }
 
@@ -85,10 +88,11 @@ function nearestFault(earlier: readonly Cause[], member: string, atMs: number): 
 
 /**
  * Whether another fault overlapped `cause`. If so, a healthy member may have started slowly because it waited for unreachable
- * peers.
+ * peers. That is no excuse if the other fault had ended long before the member's time was up, at `lateMs`.
  */
-function mayHaveWaited(cause: Cause | undefined, earlier: readonly Cause[]): boolean {
-  return cause !== undefined && earlier.some((other) => other !== cause && other.endMs > cause.startMs);
+function mayHaveWaited(cause: Cause | undefined, earlier: readonly Cause[], lateMs: number): boolean {
+  const sinceMs = Math.max(cause?.startMs ?? Infinity, lateMs - UNDISTURBED_MS);
+  return earlier.some((other) => other !== cause && other.endMs > sinceMs);
 }
 
 function reasonOf({ member, how, failedStart }: Exit, atMs: number, cause: Cause | undefined): string {
