@@ -27,6 +27,7 @@ import { prepareFiles } from '../../harness/run/display/make-report.ts';
 import { REPORTER_OPTION, reportsOf } from '../reports.ts';
 
 const MAX_RATE = 2_000;
+const MAX_PARALLEL = 8;
 const LONGEST_MS = 5 * 60_000;
 
 /** The flags of `windtunnel http` that make sense without a host. */
@@ -79,12 +80,17 @@ const OPTIONS = {
     only: {
       multiple: true,
       placeholder: 'ROWS',
-      description: 'run only these rows: db, silent or api:db:silent; may be repeated',
+      description: 'run only these rows: db, silent, api:db:silent, or basic for the five short failures; may be repeated',
     },
     skip: {
       multiple: true,
       placeholder: 'ROWS',
       description: 'leave out these services or rows, written as for --only; may be repeated',
+    },
+    parallel: {
+      placeholder: 'N',
+      description: 'run at most this many rows side by side, each on a system of its own',
+      defaultText: 'three for each core, or 1 if two systems would share something',
     },
   }),
   ...grouped('Verdict', {
@@ -143,6 +149,7 @@ Examples:
       scenario,
       compose: await composeOf(scenario, invocation),
       rate: wholeNumber(invocation, 'rate', 1, MAX_RATE),
+      parallel: wholeNumber(invocation, 'parallel', 1, MAX_PARALLEL),
       timeoutMs: durationOf(invocation, 'timeout', 1_000),
       recoveryMs: durationOf(invocation, 'recovery', 0),
       warmupMs: durationOf(invocation, 'warmup', 0),

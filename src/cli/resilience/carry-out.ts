@@ -1,14 +1,13 @@
 // Runs `windtunnel resilience`: connects its course to child processes, files and the terminal.
 
-import { realpath, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, realpath, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
-import { every, systemClock } from '../../runtime/clock.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { plain } from '../../runtime/plain-text.ts';
-import { freshSeed } from '../../runtime/random.ts';
 import { durationText } from '../../harness/explore/hunt/loads.ts';
-import { playVariant } from '../../harness/explore/resilience/player.ts';
+import { watchMachine } from '../../harness/explore/resilience/machine.ts';
 import { exitCodeOf, testResilience } from '../../harness/explore/resilience/resilience.ts';
 import type { Matrix, ResilienceSession } from '../../harness/explore/resilience/session.ts';
 import { rowId } from '../../harness/explore/resilience/rows.ts';
@@ -28,6 +27,8 @@ import {
   RESILIENCE_VERSION,
 } from '../../harness/result/documents/resilience.ts';
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
+import { folderOf } from '../../harness/scenario/valid-scenario.ts';
+import type { Variant } from '../../harness/scenario/scenario.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { shortPath } from '../../runtime/folders.ts';
@@ -38,16 +39,17 @@ import { attemptWrite } from '../../harness/run/display/attempt-write.ts';
 import { asArgument } from '../init/scenario-file.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { adviseScenario, type ComposeLoad, describeFiles, describeTraffic } from './compose-scenario.ts';
+import { createPlayer } from './play.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder } from './target.ts';
 
 export interface ResilienceOrder extends TargetOrder {
   /** An absolute path. */
   readonly results: string;
   readonly reports: readonly Report[];
+  readonly parallel: number | undefined;
 }
 
 const COMMENT_WIDTH = 97;
-const PROGRESS_EVERY_MS = 9_000;
 
 /** Resolves with the exit code. @throws ScenarioError, ConfigurationError before any row has run */
 export async function carryOutResilience(order: ResilienceOrder): Promise<number> {
@@ -90,14 +92,17 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   ];
 
   if (compose !== undefined) say(describeFiles(compose));
-  const seed = freshSeed();
+  const player = await createPlayer({ folder, timeoutMs: target.timeoutMs, clock, signal, say });
+  const { system, basedOn, module } = target.valid;
+  // Containers get copies of the folders that they mount.
+  const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : undefined;
   const matrix = await testResilience({
     ...loaded,
     signal,
+    parallel: order.parallel,
+    machine: watchMachine({ clock, folder: membersFolder, results: dirname(folder) }),
     async play(variant, path, durationMs) {
-      const line = `  still running: the system starts, and is loaded for ${formatDuration(durationMs)}`;
-      const cancel = every(clock, PROGRESS_EVERY_MS, () => say(line));
-      const played = await playVariant(variant, { folder: join(folder, path), durationMs, seed, clock, signal }).finally(cancel);
+      const played = await player.play(variant, path, durationMs);
       // The run names the scenario's option, which the user of a compose file sets with a flag.
       const notes = played.notes?.map((note) => (compose === undefined ? note : note.replace('`requestsTo`', '--service')));
       return { ...played, ...(notes && { notes }) };
@@ -135,6 +140,10 @@ function writeReport(format: string, result: Resilience, context: ReportContext 
   });
 }
 
+function faultKindsOf({ faults = [] }: Variant<string>): string[] {
+  return faults.flatMap((fault) => ('kind' in fault ? [fault.kind] : []));
+}
+
 function repeatWriter({ valid, timeoutMs }: ResilienceTarget, folder: string): ResilienceSession['writeRepeat'] {
   const variables = variablesOf(valid).filter((name) => process.env[name] !== undefined);
   return async (variant, file, row, { sentence, evidence, thresholds }) => {
@@ -152,7 +161,11 @@ function repeatWriter({ valid, timeoutMs }: ResilienceTarget, folder: string): R
       `  ${command}`,
       ...(variables.length === 0 ? [] : [`These variables were set: ${variables.join(', ')}`]),
     ];
-    await attemptWrite(`${file} was not written`, () => writeFile(path, variantSource(variant, path, heading)));
+    await attemptWrite(`${file} was not written`, async () => {
+      // A row that only shared the runs of another one has no folder yet.
+      await mkdir(dirname(path), { recursive: true });
+      await writeFile(path, variantSource(variant, path, heading, faultKindsOf(variant)));
+    });
     return { file, command };
   };
 }

@@ -55,7 +55,14 @@ export async function loadTarget(
     ]);
   await checkMachineFor(valid);
   const written = await scenarioIn(known(valid.module, 'it was loaded from a module'));
-  const rowWords = [...new Set([...services, ...members.map(({ id }) => id), ...FAILURES.map(({ name }) => name), BASIC])];
+  const takenWords = [...services, ...members.map(({ id }) => id), ...FAILURES.map(({ name }) => name), BASIC];
+  const ownRows = Object.keys(valid.resilience?.rows ?? {});
+  const taken = ownRows.find((row) => takenWords.includes(row) || /^survey(-\d+)?$/.test(row));
+  if (taken !== undefined)
+    throw new ScenarioError([
+      `${order.scenario}: resilience.rows.${taken} has the name of a service, or of a built-in row or run: choose another one`,
+    ]);
+  const rowWords = [...new Set([...takenWords, ...ownRows])];
   const kinds = [...new Set(WEAKNESS_DETECTORS.map(({ kind }) => kind))];
   const accept = [...(valid.resilience?.accept ?? []), ...order.accept].map((text) => {
     // The first word must be a kind, so that a row's name alone does not accept everything in it.

@@ -5,13 +5,14 @@ import type { Ended } from '../load/statistics/ended.ts';
 import type { Listener } from '../load/statistics/recorder.ts';
 import type { Details, MemberReadiness } from '../result/documents/details.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
+import { findOutsideUse } from '../systems/sockets/outside-use.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Limit for the polls of one member. */
 const MAX_POLLS = 3_600;
 
 export class MemberDetails implements Listener {
-  readonly #system: Pick<RunningSystem, 'seen' | 'events'>;
+  readonly #system: Pick<RunningSystem, 'seen' | 'events' | 'files'>;
   readonly #elapsedMs: () => number;
   readonly #polls = new Map<string, MemberReadiness['polls']>();
   /** Members whose check has not ended yet. */
@@ -19,7 +20,7 @@ export class MemberDetails implements Listener {
   readonly #finished = new AbortController();
   #nextPollMs = Infinity;
 
-  constructor(system: Pick<RunningSystem, 'seen' | 'events'>, elapsedMs: () => number) {
+  constructor(system: Pick<RunningSystem, 'seen' | 'events' | 'files'>, elapsedMs: () => number) {
     this.#system = system;
     this.#elapsedMs = elapsedMs;
   }
@@ -41,9 +42,16 @@ export class MemberDetails implements Listener {
   }
 
   /** Ends the polls, and returns what was recorded. @param startedWallMs the start of the scenario */
-  finish(startedWallMs: number): Pick<Details, 'exits' | 'readiness'> {
+  finish(startedWallMs: number): Pick<Details, 'exits' | 'readiness' | 'starts' | 'outside'> {
     this.#finished.abort();
+    const starts = (this.#system.seen ?? []).flatMap(({ id, firstStartMs }) =>
+      firstStartMs === undefined ? [] : [{ member: id, tookMs: Math.round(firstStartMs) }],
+    );
+    const hadFault = this.#nextPollMs !== Infinity;
+    const outside = hadFault ? [] : findOutsideUse(this.#system);
     return {
+      ...(starts.length > 0 && { starts }),
+      ...(outside.length > 0 && { outside }),
       exits: this.#system.events
         .filter((event) => event.type === 'exited')
         .map(({ member, wallMs, code, signal }) => ({

@@ -15,15 +15,17 @@ export interface RunFileOptions {
   readonly folder: string;
   /** A run that takes longer is considered hung, and is stopped. */
   readonly timeoutMs: number;
+  /** Default false: nothing is traced. */
+  readonly keepsTraces?: boolean;
   readonly clock: Clock;
   /** When it is aborted, the run ends as on Ctrl-C. */
   readonly signal: AbortSignal;
 }
 
-/** Runs the file without traces, and prints nothing. */
+/** Runs the file, and prints nothing. */
 export function runScenarioFile(file: string, options: RunFileOptions): Promise<ChildOutcome<Run>> {
-  const { seed, folder, timeoutMs, clock, signal } = options;
-  const args = ['run', file, `--seed=${seed}`, '--traces=off', `--results=${folder}`];
+  const { seed, folder, timeoutMs, clock, signal, keepsTraces = false } = options;
+  const args = ['run', file, `--seed=${seed}`, ...(keepsTraces ? [] : ['--traces=off']), `--results=${folder}`];
   return startChildRun({
     command: [process.execPath, ...process.execArgv, windtunnelProgram(), ...args],
     readResult: () => collectResult(folder),

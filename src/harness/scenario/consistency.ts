@@ -40,6 +40,7 @@ export function consistencyProblems(scenario: ScenarioData): string[] {
     ...overlapProblems(scenario),
     ...secondWipeProblems(scenario),
     ...nemesisProblems(scenario),
+    ...rowProblems(scenario),
     ...saturationProblems(scenario),
     ...systemProblems(scenario),
     ...thresholdProblems(scenario),
@@ -112,6 +113,20 @@ function untimedProblems(fault: UntimedFault, path: string, { system }: Scenario
   if (impossibleOn(system, fault.kind) !== undefined) return [];
   const { members, network } = factsOf(system);
   return [...faultProblems(fault, path, members), ...(network === 'private' ? packetProblems(fault, path) : [])];
+}
+
+/** Returns the problems of the faults in `resilience.rows`, as if each row were the scenario's `faults`. */
+function rowProblems(scenario: ScenarioData): string[] {
+  return Object.entries(scenario.resilience?.rows ?? {}).flatMap(([name, faults]) => {
+    const own = faults.flatMap((fault, at) => {
+      const impossible = impossibleOn(scenario.system, fault.kind);
+      return impossible === undefined
+        ? untimedProblems(fault, `faults[${at}]`, scenario)
+        : [`faults[${at}] (${fault.kind}) ${impossible}`];
+    });
+    const all = own.length > 0 ? own : overlapProblems({ ...scenario, faults });
+    return all.map((problem) => problem.replaceAll('faults[', `resilience.rows.${name}[`));
+  });
 }
 
 function overlapProblems(scenario: ScenarioData): string[] {

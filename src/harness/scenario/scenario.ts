@@ -176,8 +176,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly thresholds?: Readonly<Record<string, readonly ThresholdInput[]>>;
   /** Further checks of the histories, by name: functions of all operations, or sequential models. */
   readonly checks?: Readonly<Record<string, Check>>;
-  /** Optional dependencies and accepted weaknesses, for `windtunnel resilience`. See docs/guides/resilience.md. */
-  readonly resilience?: ResilienceOptions;
+  /** Optional dependencies, accepted weaknesses and further rows, for `windtunnel resilience`. See docs/guides/resilience.md. */
+  readonly resilience?: ResilienceOptions<Kind>;
   /**
    * Whether to write details.json, with every request and with the traffic between members. Containers then get the switch, as
    * for a network fault. Default false.

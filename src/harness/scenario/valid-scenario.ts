@@ -9,7 +9,7 @@ import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { ValidClients } from '../workloads/clients/options.ts';
 import type { ValidLoadFiles } from '../workloads/users/options.ts';
-import type { ResilienceOptions } from './resilience-options.ts';
+import type { ValidResilience } from './resilience-options.ts';
 import type { Threshold } from './thresholds.ts';
 import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 import type { ValidScript } from './k6/valid-script.ts';
@@ -143,7 +143,7 @@ export interface ScenarioData {
   readonly script?: ValidScript | undefined;
   /** The scenario's own checks, without those of its workloads. */
   readonly checks: Readonly<Record<string, ValidCheck>>;
-  readonly resilience?: Required<ResilienceOptions> | undefined;
+  readonly resilience?: ValidResilience | undefined;
   readonly recordDetails?: boolean | undefined;
   /** Latest end of the last load, without its graceful stop. */
   readonly totalDurationMs: number;

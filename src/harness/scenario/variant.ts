@@ -57,12 +57,15 @@ export function varied(base: Scenario<string, string>, variant: Variant<string>,
 }
 
 /** Returns a scenario's faults by option path, as the user wrote them but without times and weights. */
-export function faultsIn({ faults = [], nemesis }: Scenario<string, string>): Map<string, Options> {
+export function faultsIn({ faults = [], nemesis, resilience }: Scenario<string, string>): Map<string, Options> {
   const bare = (fault: Fault<string> | FaultTemplate<string>): Options =>
     Object.fromEntries(Object.entries(fault).filter(([option]) => !['at', 'duration', 'optional', 'weight'].includes(option)));
   return new Map([
     ...faults.map((fault, at) => [`faults[${at}]`, bare(fault)] as const),
     ...(nemesis?.mix ?? []).map((fault, at) => [`nemesis.mix[${at}]`, bare(fault)] as const),
+    ...Object.entries(resilience?.rows ?? {}).flatMap(([name, all]) =>
+      all.map((fault, at) => [`resilience.rows.${name}[${at}]`, bare(fault)] as const),
+    ),
   ]);
 }
 

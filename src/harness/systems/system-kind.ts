@@ -188,6 +188,11 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   withoutLinks?(system: Valid): Valid;
   /** Returns true if two such systems can run side by side, or else why not. Default: they may not. */
   canRunTwice?(system: Valid): true | string;
+  /**
+   * Returns what two runs of the system would share although each has its own process, as a clause for a sentence. Default:
+   * nothing.
+   */
+  sharedBetweenRuns?(system: Valid): string | undefined;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }

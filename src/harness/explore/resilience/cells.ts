@@ -17,7 +17,8 @@ export function describeCell(
   const cell = (state: MatrixCell['state'], text: string): MatrixCell => ({ operation, state, text });
   if (labels.length > 0) return cell('weak', labels.join('; '));
   // A flow whose request fails does not reach its later checks.
-  if (during.length === 0 && observed.assertion === undefined) return cell('unknown', 'not known: not sent');
+  if ((row.failure.isIdle ? after : during).length === 0 && observed.assertion === undefined)
+    return cell('unknown', 'not known: not sent');
   const failures = failuresAmong(during);
   // The load itself goes on calling a stopped replica.
   if (row.failure.actsOn === 'replica' && (failures.length === 0 || survey.fronts.includes(row.to))) return cell('ok', 'ok');
@@ -33,7 +34,7 @@ export function describeCell(
       `${meanwhile}, ${isBack ? `back after ${formatDuration(lastFailure.startMs - fault.endMs)}` : 'errors afterwards'}`,
     );
   }
-  if (observed.assertion !== undefined) return cell('ok', 'ok');
+  if (observed.assertion !== undefined || row.failure.isIdle) return cell('ok', 'ok');
   const [usualMs, nowMs] = [tookMs(before, 0.5), tookMs(during, 0.5)];
   if (nowMs - usualMs < Math.max(ROUND_TRIP_MS / 2, usualMs / 4)) return cell('ok', 'ok');
   return cell('slower', `${formatDuration(usualMs)} -> ${formatDuration(nowMs)}`);

@@ -6,11 +6,12 @@ import type { MemberExit } from '../../result/documents/details.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { ScenarioData } from '../../scenario/valid-scenario.ts';
 import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';
+import { judgeCallerExit } from './caller-exits.ts';
 import { ARRIVAL_MS } from './detectors/drops-requests.ts';
 import { type RowEvidence, unanswered } from './evidence.ts';
 import { observeLink } from './link-use.ts';
 import { countCalls, describeFailures, failuresAmong, tookMs } from './operations.ts';
-import { isOutage } from './rows.ts';
+import { hasLink, isOutage } from './rows.ts';
 import { exchangedBytes, membersOf, readingAt } from './traffic.ts';
 
 /** Time after the recovery for which the load must have gone on. */
@@ -26,11 +27,15 @@ const OVERLOADED = { stallMs: 1_500, cpuWait: 0.8, seconds: 3 };
 /** Returns why the run shows nothing about the failure, or undefined. @param needsProof whether the fault must be proven */
 export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string | undefined {
   const { row, result, fault, casualties } = evidence;
-  const casualty = casualties.find(({ what, atMs }) => what === 'not-started' || atMs < fault.startMs);
+  const casualty = casualties.find(
+    (each) => (each.what === 'not-started' || each.atMs < fault.startMs) && judgeCallerExit(each, evidence) === undefined,
+  );
   const unhealthy = casualty?.reason ?? whyCold(evidence);
   if (unhealthy !== undefined) return unhealthy;
   const lacksProof = needsProof && !fault.proof.proven;
-  if (lacksProof && row.failure.actsOn !== 'replica' && bytesOnLink(evidence, undefined, fault.startMs) === 0)
+  const [skipped] = needsProof ? (result.skippedFaults ?? []) : [];
+  if (skipped !== undefined) return `the fault '${skipped.kind} ${skipped.target}' was skipped: ${skipped.reason}`;
+  if (lacksProof && hasLink(row) && bytesOnLink(evidence, undefined, fault.startMs) === 0)
     return `\`${row.from}\` sent nothing to \`${row.to}\` before the fault: add a request that uses it, or leave the row out with --skip`;
   // A replica that ends with an error code was stopped all the same, and may have dropped requests.
   if (lacksProof && disorderlyStop(evidence) === undefined)
@@ -73,7 +78,7 @@ function bytesOnLink({ row, traffic, members }: RowEvidence, fromMs: number | un
 /** Returns why nothing that the run watched can speak for the row's link, or undefined. */
 export function whyNoWitness(evidence: RowEvidence): string | undefined {
   const { row, fault, survey, operations } = evidence;
-  if (row.failure.actsOn === 'replica') return undefined;
+  if (!hasLink(row)) return undefined;
   const [from, to] = [`\`${row.from}\``, `\`${row.to}\``];
   const advice = 'add a request that makes it do so, or leave the row out with --skip';
   if (row.failure.addsDelay)
@@ -95,13 +100,15 @@ export function whyNoWitness(evidence: RowEvidence): string | undefined {
 export function whyTooShort(evidence: RowEvidence): string | undefined {
   const { row, fault } = evidence;
   if (missingWatchMs(evidence) <= 0) return undefined;
-  return `the load ended too soon after \`${row.to}\` was back, which took ${formatDuration(fault.endMs - fault.startMs)}`;
+  const back = `\`${row.to || row.failure.name}\` was ${row.to ? 'back' : 'over'}, which took ${formatDuration(fault.endMs - fault.startMs)}`;
+  return `the load ${row.failure.isIdle ? 'went on' : 'ended'} too soon after ${back}`;
 }
 
 /** Returns why the run may have missed a weakness, or undefined. */
 export function whyIncomplete(evidence: RowEvidence): string | undefined {
   const { row, fault, operations, survey } = evidence;
-  if (operations.every(({ during }) => during.length === 0)) return 'no request was sent during the failure';
+  if (!row.failure.isIdle && operations.every(({ during }) => during.length === 0))
+    return 'no request was sent during the failure';
   if (row.failure.isSilent) return whyHangsUnknown(evidence);
   const stop = disorderlyStop(evidence);
   if (stop?.signal === 'SIGKILL')
@@ -115,7 +122,8 @@ export function whyIncomplete(evidence: RowEvidence): string | undefined {
 }
 
 /** Returns how much longer the load had to last to show whether operations recover, or to see a replica's callers cope. */
-export function missingWatchMs({ row, fault, again, recoveryMs, loadEndMs, survey }: RowEvidence): number {
+export function missingWatchMs({ row, fault, again, recoveryMs, loadEndMs, resumeMs, survey }: RowEvidence): number {
+  if (resumeMs !== undefined) return fault.endMs + Math.max(0, recoveryMs - MIN_WATCH_MS) - resumeMs;
   if (isOutage(row)) return fault.endMs + recoveryMs + MIN_WATCH_MS - (again?.startMs ?? loadEndMs);
   return row.failure.actsOn === 'replica' && !survey.fronts.includes(row.to) ? fault.endMs - loadEndMs : 0;
 }

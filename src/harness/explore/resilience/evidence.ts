@@ -4,6 +4,8 @@ import type { Call, MemberExit, MemberReadiness, TrafficReading } from '../../re
 import type { FaultWindow, MemberFailure, ScenarioResult } from '../../result/schema.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import type { Member } from '../../systems/running-system.ts';
+import { judgeCallerExit } from './caller-exits.ts';
+import type { LongCall } from './long-calls.ts';
 import type { ControlRun, Knowledge } from './knowledge.ts';
 import { groupAssertions, groupCalls, type Operation } from './operations.ts';
 import type { Played } from './player.ts';
@@ -49,11 +51,16 @@ export interface RowEvidence extends Limits {
   readonly assertions: readonly ObservedOperation[];
   readonly traffic: readonly TrafficReading[];
   readonly exits: readonly MemberExit[];
-  /** The run's casualties, without jobs that ended with exit code 0. */
+  /** The run's casualties, without jobs that ended with exit code 0, and without callers that their restart policy covers. */
   readonly casualties: readonly MemberFailure[];
   readonly readiness: readonly MemberReadiness[];
   /** Whether the load went on for long enough to tell a slow recovery from none. */
   readonly isWatchedLongest: boolean;
+  /** Whether the failure allows a back-off that is longer than this run. Failures at its end are then no weakness yet. */
+  readonly mayRecoverLater: boolean;
+  /** When the load went on after its pause. Undefined if it did not pause. */
+  readonly resumeMs: number | undefined;
+  readonly longCalls: readonly LongCall[];
   /** Undefined until a detector has asked for it. */
   readonly control: ControlRun | undefined;
   /** A run of the same row in which the link counted connections instead of refusing them, if a detector has asked for it. */
@@ -75,7 +82,7 @@ const EARLY_MS = 100;
 export function gatherEvidence(
   row: Row,
   plan: RowPlan,
-  { result, details }: Played,
+  { result, details, longCalls = [] }: Played,
   context: EvidenceContext,
 ): RowEvidence | undefined {
   const { target, members, survey, knowledge, optional } = context;
@@ -88,6 +95,8 @@ export function gatherEvidence(
   const declared = isOutage(row) ? optional.filter((selector) => matchesWords(selector, [row.from, row.to])) : [];
   const { exits = [], readiness = [] } = details;
   knowledge.addExits(exits.filter(({ atMs }) => atMs < firstFaultMs));
+  // Several rows may judge the same run.
+  const isNew = knowledge.addRun(details);
   const observe = (operation: Operation): ObservedOperation => {
     const { name, calls } = operation;
     const before = calls.filter(({ startMs, endMs }) => startMs >= warmupMs && endMs < firstFaultMs);
@@ -96,7 +105,7 @@ export function gatherEvidence(
       ({ startMs, endMs }) =>
         startMs >= fault.endMs && (again === undefined || endMs < again.startMs || startMs < again.startMs - 1_000),
     );
-    knowledge.addCalm(name, before);
+    if (isNew) knowledge.addCalm(name, before);
     if (row.failure.addsDelay && fault.proof.proven && operation.assertion === undefined)
       knowledge.addDelayed(name, row, before, during);
     return {
@@ -114,12 +123,12 @@ export function gatherEvidence(
     knowledge.isJob(member) && exits.findLast((exit) => exit.member === member)?.code === 0;
   const loadEndMs = Math.min(plan.durationMs, ...(result.loads ?? []).map(({ endMs = Infinity }) => endMs));
   const { failureMs } = plan;
+  const run = { row, result, members, fault, exits, recoveryMs, mayRecoverLater: plan.allowedRecoveryMs > recoveryMs };
+  const counts = (casualty: MemberFailure): boolean =>
+    !isDone(casualty.member) && (judgeCallerExit(casualty, run) ?? 'failed') === 'failed';
   return {
-    row,
-    result,
-    members,
+    ...run,
     survey,
-    fault,
     parts,
     again,
     failureMs,
@@ -127,13 +136,13 @@ export function gatherEvidence(
     operations: groupCalls(details.calls, target.valid.loads).map(observe),
     assertions: groupAssertions(details, target.valid.loads).map(observe),
     traffic: details.traffic,
-    exits,
-    casualties: (result.casualties ?? []).filter(({ member }) => !isDone(member)),
+    casualties: (result.casualties ?? []).filter(counts),
+    resumeMs: plan.pause?.resumeMs,
+    longCalls,
     readiness,
     isWatchedLongest: plan.extras.watchesLongest,
     control: knowledge.control,
     timeoutMs,
-    recoveryMs,
     warmupMs,
   };
 }

@@ -26,6 +26,8 @@ export interface FailurePlan {
    * that had no effect is left out of the row's next run.
    */
   readonly helpers?: readonly PlannedFault[];
+  /** For a failure with `isIdle`: the time from its start at which the load sends a burst, and then pauses. Negative. */
+  readonly burstOffsetMs?: number;
 }
 
 export interface FailureContext extends Limits, Extras {
@@ -39,9 +41,9 @@ export interface Failure {
   readonly summary: string;
   /**
    * link: the traffic between a caller and its dependency. dependency: the dependency's members are stopped, which all its
-   * callers notice. replica: one member of a service with several is stopped.
+   * callers notice. replica: one member of a service with several is stopped. system: whatever a scenario's own row names.
    */
-  readonly actsOn: 'link' | 'dependency' | 'replica';
+  readonly actsOn: 'link' | 'dependency' | 'replica' | 'system';
   /** Whether operations are expected to fail, and must work again afterwards. */
   readonly isOutage: boolean;
   /** Whether `--only basic` selects the failure. The set is closed, so that a pipeline that uses it gets no new rows. */
@@ -52,6 +54,14 @@ export interface Failure {
   readonly isSilent?: true;
   /** Set if chance decides whether a request fails. A comparison then ignores errors that are no weakness. */
   readonly failsByChance?: true;
+  /** Set if the load pauses from before the failure until the time for recovery is over. */
+  readonly isIdle?: true;
+  /** Set if the caller is stopped too, and starts during the failure. */
+  readonly restartsCaller?: true;
+  /** Time that a sound caller may wait before its next attempt, if that is longer than `--recovery`. */
+  readonly maxBackoffMs?: number;
+  /** Kinds of detectors that do not judge the failure. */
+  readonly skipsDetectors?: readonly string[];
   /** Whether a dependency gets a row. Default: every dependency does. */
   appliesTo?(dependency: Dependency, survey: Survey): boolean;
   plan(row: Row, context: FailureContext): FailurePlan;

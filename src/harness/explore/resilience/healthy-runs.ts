@@ -15,8 +15,6 @@ export type Surveyed = { readonly folder: string | undefined; readonly notes: re
       readonly problem?: undefined;
       readonly survey: Survey;
       readonly run: SurveyRun;
-      /** Time from the start of the load until the operations worked. */
-      readonly startMs: number;
     }
 );
 
@@ -54,7 +52,7 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     const problem = surveyProblem(run, valid, isJob);
     const hasDied = played.result.casualties?.some(({ member }) => !isJob(member)) === true;
     const mayWorkLater = startMs === undefined && !hasDied && mayBeStarting(played.details);
-    return problem === undefined ? { ...common, survey, run, startMs: run.readyMs } : { ...common, problem, mayWorkLater };
+    return problem === undefined ? { ...common, survey, run } : { ...common, problem, mayWorkLater };
   };
 
   session.onProgress('finding the dependencies in a healthy run');
@@ -64,11 +62,12 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     session.onProgress(`${surveyed.problem}. Loading it for ${formatDuration(waitMs)}, in case the system is still starting`);
     surveyed = await attempt(commonWindows(valid, waitMs));
   }
-  if (surveyed.problem !== undefined || (surveyed.startMs === 0 && count === 1)) return surveyed;
-  const windows = surveyWindows(valid, withMargin(surveyed.startMs));
+  if (surveyed.problem !== undefined || (surveyed.survey.startMs === 0 && count === 1)) return surveyed;
+  const windows = surveyWindows(valid, withMargin(surveyed.survey.startMs));
   const runsAlone = Object.values(windows).some(({ startMs }) => startMs > 0);
   if (!runsAlone || session.signal.aborted) return surveyed;
   session.onProgress('running each load alone, after the system has started');
   const again = await attempt(windows);
-  return again.problem === undefined && again.startMs === 0 ? { ...again, startMs: surveyed.startMs } : surveyed;
+  if (again.problem !== undefined || again.survey.startMs > 0) return surveyed;
+  return { ...again, survey: { ...again.survey, startMs: surveyed.survey.startMs } };
 }

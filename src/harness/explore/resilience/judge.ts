@@ -6,6 +6,7 @@ import { blamesSystem } from '../../verdict/blame.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Detection, Scope, Suspicion, WeaknessDetector } from './detector.ts';
 import { dies } from './detectors/dies.ts';
+import { failsToStart } from './detectors/fails-to-start.ts';
 import { asWeakness, failsVerdict } from './detectors/fails-verdict.ts';
 import { WEAKNESS_DETECTORS } from './detectors/registry.ts';
 import { machineState, whyIncomplete, whyInvalid, whyNoWitness, whyTooShort } from './doubts.ts';
@@ -45,6 +46,7 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
   const needs: Suspicion['needs'][] = [];
   let wasOverloaded = false;
   for (const detector of WEAKNESS_DETECTORS) {
+    if (evidence.row.failure.skipsDetectors?.includes(detector.kind)) continue;
     const causes = detected.filter((cause) => cause.detector.explains?.includes(detector.kind));
     const state = machineState(evidence, detector.watchesAfterwards ? Infinity : evidence.fault.endMs);
     const all =
@@ -62,7 +64,8 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
   }
   const certain = detected.filter(({ certainty }) => certainty === 'certain');
   // A member that dies can spoil the proofs of faults, and another run would end in the same way.
-  const hasDeath = certain.some(({ detector }) => detector === dies);
+  const hasFailedStart = certain.some(({ detector }) => detector === failsToStart);
+  const hasDeath = hasFailedStart || certain.some(({ detector }) => detector === dies);
   const invalid = whyInvalid(evidence, !hasDeath);
   if (invalid !== undefined) return { evidence, detected: certain, needs: [], problem: invalid };
   if (wasOverloaded)
@@ -74,7 +77,7 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
   const [doubt] = doubts.map((reason) => describeReason(reason, evidence.result) ?? reason.kind);
   const isClean = detected.length === 0 && needs.every((need) => need === 'control' || need === 'counted');
   const problem =
-    whyTooShort(evidence) ??
+    (hasFailedStart ? undefined : whyTooShort(evidence)) ??
     (certain.length > 0 ? undefined : whyIncomplete(evidence)) ??
     doubt ??
     (isClean ? whyNoWitness(evidence) : undefined);
@@ -86,14 +89,14 @@ function explains({ detector, operation }: Detected, effect: Scope & { readonly 
   return operation === undefined || effect.operation === undefined || operation.name === effect.operation.name;
 }
 
-/** Returns the run's failing reasons that no detection names. The end of a job is no failure. */
+/** Returns the run's failing reasons that no detection names. `RowEvidence.casualties` says which exits are no failure. */
 function unnamedReasons(evidence: RowEvidence, detected: readonly Detected[]): Reason[] {
   const { result, casualties } = evidence;
-  const isEndOfJob = (reason: Reason): boolean =>
+  const isHarmlessExit = (reason: Reason): boolean =>
     reason.kind === 'casualty' && !casualties.some((casualty) => casualty === result.casualties?.[reason.casualty]);
   return reasonsFor(result).filter(
     (reason) =>
-      !isWarning(reason) && !isEndOfJob(reason) && !detected.some((each) => each.detector.names?.(reason, each, evidence)),
+      !isWarning(reason) && !isHarmlessExit(reason) && !detected.some((each) => each.detector.names?.(reason, each, evidence)),
   );
 }
 

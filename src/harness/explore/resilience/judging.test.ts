@@ -32,7 +32,7 @@ describe("the reasons of a row's run", () => {
     'a row whose run fails for %s does not pass, also if all known weaknesses are accepted',
     async (kind) => {
       const random = new Random(1).fork(kind);
-      for (const row of ['slow', 'restart', 'api-1:deploy']) {
+      for (const row of ['slow', 'restart', 'api-1:deploy', 'idle-restart', 'down-at-start']) {
         const fields = withReason(kind, 'orders', random);
         const { code } = await judge(row, { result: () => fields, accept: ['dies', 'hangs', 'no-recovery', 'wrong-results'] });
         expect(code, `${row} with ${JSON.stringify(fields.reasons)}`).not.toBe(0);
@@ -314,7 +314,7 @@ test('refused connections amplify only if the machine and a counting link both s
 });
 
 test('--skip leaves rows out, and the plan comes before the first row', async () => {
-  const { rows, progress } = await testModel([], { skip: ['deploy', 'db:silent'] });
+  const { rows, progress } = await testModel(['basic'], { skip: ['deploy', 'db:silent'] });
   expect(rows.map(({ id }) => id)).toEqual(['api:db:slow', 'api:db:restart', 'api:db:reset']);
   expect(progress.join('\n')).toMatch(/plan: 3 rows in about 30\.\ds.*\n {2}api -> db: slow, restart, reset\n\[1\/3\]/);
   await expect(testModel(['db'], { skip: ['api'] })).rejects.toThrow('--skip leaves no row');

@@ -1,7 +1,7 @@
 // Collects what the runs so far have shown about the operations of the healthy system.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import type { Call, MemberExit, TrafficReading } from '../../result/documents/details.ts';
+import type { Call, Details, MemberExit, TrafficReading } from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { findJobs } from './jobs.ts';
@@ -29,6 +29,7 @@ export class Knowledge {
   readonly #ignored = new Map<string, string>();
   /** Operations and dependencies whose use showed only during a failure. */
   readonly #used = new Set<string>();
+  readonly #runs = new WeakSet<Details>();
 
   constructor(survey: Survey, members: readonly Member[]) {
     this.#members = members;
@@ -46,6 +47,13 @@ export class Knowledge {
   isJob(name: string): boolean {
     const own = this.#members.filter(({ id, service }) => id === name || service === name);
     return own.length > 0 && own.every(({ id }) => this.jobs.has(id));
+  }
+
+  /** Returns false if the run was added before. */
+  addRun(details: Details): boolean {
+    const isNew = !this.#runs.has(details);
+    this.#runs.add(details);
+    return isNew;
   }
 
   addCalm(operation: string, calls: readonly Call[]): void {
@@ -76,6 +84,7 @@ export class Knowledge {
   /** Returns the evidence that an operation does not use what fails in a row. Undefined if it does, or if that is not known. */
   whyUnused({ name, load }: OperationId, row: Row): string | undefined {
     const { dependencies, fronts } = this.#survey;
+    if (row.failure.actsOn === 'system') return undefined;
     if (row.failure.actsOn === 'replica' || (row.failure.actsOn === 'dependency' && fronts.includes(row.to))) return undefined;
     // A service that is down fails for all its callers.
     const failed = row.failure.actsOn === 'dependency' ? dependencies.filter(({ to }) => to === row.to) : [row];

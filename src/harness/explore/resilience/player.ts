@@ -5,6 +5,9 @@ import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { isForeign } from '../../observe/traces/span-names.ts';
+import { readTraces } from '../../observe/traces/trace-file.ts';
+import type { RowLink } from '../../result/documents/resilience.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
 import { type Details, DETAILS_FILE, detailsSchema } from '../../result/documents/details.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
@@ -12,17 +15,24 @@ import type { ChildOutcome } from '../../run/child-run.ts';
 import { runScenarioFile } from '../../run/run-file.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import { variantSource } from '../variant-source.ts';
+import { findLongCalls, type LongCall } from './long-calls.ts';
 
 interface Noted {
   /** The run's notes on choices that may surprise the user. */
   readonly notes?: readonly string[];
   /** Time that the run took besides its load, mostly to start and stop the system. */
   readonly overheadMs?: number;
+  /** Pages of the stack that show the run. */
+  readonly links?: readonly RowLink[];
 }
 
 export interface Played extends Noted {
   readonly result: ScenarioResult;
   readonly details: Details;
+  /** Whether a kept trace has a span of the system. */
+  readonly hasSpans?: boolean;
+  /** The calls that took at least half of the timeout, according to the kept traces. */
+  readonly longCalls?: readonly LongCall[];
 }
 
 /** `problem` says why the run gave nothing to judge. `hasReport` says whether it left a result nevertheless. */
@@ -37,6 +47,10 @@ export interface PlayOptions {
   readonly folder: string;
   readonly durationMs: number;
   readonly seed: number;
+  readonly timeoutMs: number;
+  readonly keepsTraces: boolean;
+  /** Returns the links to a run's dashboards. */
+  readonly linksTo: (run: Run) => readonly RowLink[];
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -57,7 +71,22 @@ export async function playVariant(variant: Variant<string>, options: PlayOptions
   const printed =
     run.problem === undefined ? run.output.split('\n').flatMap((line) => /^windtunnel: (.+)/.exec(line)?.[1] ?? []) : [];
   const notes = [...new Set([...printed.map((note) => hideSecrets(note)), ...(run.result?.scenarios[0]?.notes ?? [])])];
-  return { ...(await readOutcome(run, folder)), notes: notes.slice(0, MAX_NOTES), overheadMs };
+  const outcome = { ...(await readOutcome(run, folder)), notes: notes.slice(0, MAX_NOTES), overheadMs };
+  if ('problem' in outcome || run.result === undefined) return outcome;
+  const { links, ...traced } = await readSpans(outcome.result, options);
+  return { ...outcome, ...traced, links: [...options.linksTo(run.result), ...links] };
+}
+
+/** Traces only add to the evidence, so a file that cannot be read counts as empty. */
+async function readSpans({ traces }: ScenarioResult, { folder, timeoutMs }: PlayOptions) {
+  if (traces?.file === undefined) return { links: [] };
+  const spans = await readTraces(join(folder, traces.file)).catch(() => new Map<string, never[]>());
+  const longCalls = findLongCalls(traces.list, spans, timeoutMs / 2);
+  const [slowest] = traces.list.filter(({ phase }) => phase === 'fault').toSorted((a, b) => b.serviceMs - a.serviceMs);
+  const traceId = (longCalls[0] ?? slowest)?.traceId;
+  const links =
+    traceId === undefined || traces.page === undefined ? [] : [{ name: 'trace', url: traces.page.replace('{traceId}', traceId) }];
+  return { hasSpans: [...spans.values()].some((some) => some.some(isForeign)), longCalls, links };
 }
 
 async function readOutcome(run: ChildOutcome<Run>, folder: string): Promise<PlayOutcome> {

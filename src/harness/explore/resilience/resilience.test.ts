@@ -33,6 +33,9 @@ test('a sound service has a row for each failure and replica, and passes with on
       ['api:db:silent', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api:db:restart', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api:db:reset', 'passed', 1, 'fails in 5.00ms', 'ok'],
+      ['api:db:long-outage', 'passed', 1, 'fails in 5.00ms', 'ok'],
+      ['api:db:idle-restart', 'passed', 1, 'ok', 'ok'],
+      ['api:db:down-at-start', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api-1:deploy', 'passed', 1, 'ok', 'ok'],
       ['api-2:deploy', 'passed', 1, 'ok', 'ok'],
     ],
@@ -297,7 +300,7 @@ test('a selector that fits nothing is refused after the survey', async () => {
 });
 
 test('Ctrl-C keeps the finished rows, and gives the others no tick', async () => {
-  const matrix = await testModel(['db'], { interruptedIn: 2 });
+  const matrix = await testModel(['db:basic'], { interruptedIn: 2 });
   expect(matrix.rows.map(({ outcome }) => outcome)).toEqual(['passed', 'untested', 'untested', 'untested']);
   expect([matrix.variants.length, exitCodeOf(matrix, true)]).toEqual([3, 105]);
 });

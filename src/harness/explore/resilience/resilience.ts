@@ -4,17 +4,19 @@ import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { sum } from '../../../runtime/sum.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { MatrixRow } from '../../result/documents/resilience.ts';
 import { operationNames } from '../../scenario/valid-scenario.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { takeSurvey } from './healthy-runs.ts';
 import { Knowledge } from './knowledge.ts';
+import { listOwnFailures } from './own-failures.ts';
+import { RowRunner } from './row-runner.ts';
 import { describeJob, RowTester, untestedRow } from './row-tester.ts';
-import { listRows, type Row, rowId, rowSubject } from './rows.ts';
+import { listRows, type Row, rowId } from './rows.ts';
 import { matchesWords, namesOf, type RowSelector } from './selector.ts';
 import type { Matrix, ResilienceSession } from './session.ts';
+import { chooseParallel } from './side-by-side.ts';
 import type { Survey } from './survey.ts';
 
 const NO_REPLICAS = 'a deploy row needs a service with two or more replicas';
@@ -24,24 +26,30 @@ const NO_DEPENDENCY =
 
 /** @throws ScenarioError if a selector names a row or an operation that the survey did not find */
 export async function testResilience(session: ResilienceSession): Promise<Matrix> {
-  const { target, signal } = session;
+  const { target } = session;
   const { members, services } = factsOf(target.valid.system);
   const surveyed = await takeSurvey(session, members);
   const runNotes = [...surveyed.notes];
   const empty = { ...(surveyed.folder !== undefined && { survey: surveyed.folder }), operations: [], rows: [], notes: runNotes };
   if (surveyed.problem !== undefined) return { ...empty, problem: surveyed.problem };
-  const { survey, run, startMs } = surveyed;
+  const { survey, run } = surveyed;
+  const { startMs } = survey;
   const knowledge = new Knowledge(survey, members);
   knowledge.addExits(run.details.exits);
-  const all = listRows(survey);
+  const all = listRows(survey, listOwnFailures(target));
   if (all.length === 0) return { ...empty, problem: NO_DEPENDENCY };
   checkSelections(session, survey, all);
   const selected = all.filter((row) => session.only.length === 0 || isAmong(row, session.only));
   const chosen = selected.filter((row) => !isAmong(row, session.skip));
   if (chosen.length === 0) throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}`]);
   session.onProgress(`found ${survey.dependencies.map(({ from, to }) => `${from} -> ${to}`).join(', ') || 'no dependency'}`);
+  const { limit, note } = chosen.length > 1 ? await chooseParallel(session, run) : { limit: 1 };
+  if (note !== undefined) {
+    runNotes.push(note);
+    session.onProgress(note);
+  }
 
-  const tester = new RowTester(session, { target, members, survey, knowledge, optional: session.optional }, startMs);
+  const tester = new RowTester(session, { target, members, survey, knowledge, optional: session.optional });
   const results = new Map<Row, MatrixRow>();
   const withoutJobs = (): Row[] => chosen.filter(({ from }) => !knowledge.isJob(from));
   const matrix = (): Matrix => {
@@ -61,34 +69,19 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
     ];
     return { ...empty, operations: columnsOf(rows, survey), rows, notes: [...runNotes, ...notes, ...tester.notes] };
   };
-  announcePlan(withoutJobs(), (row) => tester.plan(row).durationMs + (run.overheadMs ?? 0), session);
-  for (const row of chosen) {
-    await session.onMatrix(matrix());
-    if (signal.aborted) break;
-    const left = withoutJobs();
-    if (!left.includes(row)) continue;
-    session.onProgress(`[${left.indexOf(row) + 1}/${left.length}] ${rowId(row)}`);
-    const tested = await tester.test(row);
-    results.set(row, tested);
-    session.onProgress(
-      `  ${tested.weaknesses.map(({ label }) => label).join('; ') || (tested.problem === undefined ? 'no weakness' : `not tested: ${tested.problem}`)}`,
-    );
-  }
+  // Reports are written one after another, so that an older matrix cannot replace a newer one.
+  let saved = session.onMatrix(matrix());
+  await saved;
+  const onResult = (row: Row, result: MatrixRow): Promise<void> => {
+    results.set(row, result);
+    return (saved = saved.then(() => session.onMatrix(matrix())));
+  };
+  await new RowRunner({ session, tester, rows: withoutJobs, limit, overheadMs: run.overheadMs ?? 0, onResult }).run();
   return matrix();
 }
 
 function isAmong(row: Row, selectors: readonly RowSelector[]): boolean {
   return selectors.some((selector) => matchesWords(selector, namesOf(row)));
-}
-
-function announcePlan(rows: readonly Row[], estimateMs: (row: Row) => number, session: ResilienceSession): void {
-  if (rows.length === 0) return;
-  const total = formatDuration(sum(rows, estimateMs));
-  session.onProgress(
-    `plan: ${plural(rows.length, 'row')} in about ${total}, and longer if there are weaknesses. --only and --skip choose rows`,
-  );
-  for (const [subject, same] of Map.groupBy(rows, rowSubject))
-    session.onProgress(`  ${subject}: ${same.map(({ failure }) => failure.name).join(', ')}`);
 }
 
 /** A check or the iterations of a flow get a column only if they failed in some row. */

@@ -1,6 +1,8 @@
 // Notes on a row that is no weakness, but that its reader should know.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import { listCallerExits } from './caller-exits.ts';
 import { describePastFailure, type RowEvidence } from './evidence.ts';
 import type { Detected, JudgedRun } from './judge.ts';
 import { observeLink } from './link-use.ts';
@@ -13,12 +15,25 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
     .flatMap(({ detected }) => detected)
     .filter(({ detector }) => weaknesses.every((weakness) => weakness.detector.kind !== detector.kind))
     .map(({ sentence }) => `In ${rowId(shown.row)}, one run showed what no other run confirmed: ${sentence}`);
-  return [...readinessNotes(shown), ...(weaknesses.length === 0 ? slowLinkNotes(shown) : []), ...unconfirmed];
+  return [
+    ...readinessNotes(shown),
+    ...restartNotes(shown),
+    ...(weaknesses.length === 0 ? slowLinkNotes(shown) : []),
+    ...unconfirmed,
+  ];
+}
+
+function restartNotes(evidence: RowEvidence): string[] {
+  const { from, to } = evidence.row;
+  const { length } = listCallerExits(evidence, 'restarted');
+  return length === 0
+    ? []
+    : [`\`${from}\` ended ${plural(length, 'time')} when it started without \`${to}\`, and its restart policy brought it back.`];
 }
 
 function slowLinkNotes(evidence: RowEvidence): string[] {
   const { row, recoveryMs } = evidence;
-  if (!isOutage(row)) return [];
+  if (!isOutage(row) || row.failure.isIdle) return [];
   return observeLink(evidence).flatMap(({ caller, backAfterMs = 0 }) =>
     backAfterMs > recoveryMs
       ? [`\`${caller}\` uses \`${row.to}\` again only ${formatDuration(backAfterMs)} after ${describePastFailure(row)}.`]

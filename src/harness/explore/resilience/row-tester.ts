@@ -5,10 +5,10 @@ import type { MatrixRow, Weakness } from '../../result/documents/resilience.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import { describeCell } from './cells.ts';
 import { LONGER_RUNS, type LongerRun } from './detector.ts';
-import { missingWatchMs, whyCold } from './doubts.ts';
+import { machineState, missingWatchMs, whyCold } from './doubts.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
-import { decideRow, type Detected, type JudgedRun, spoiledRun } from './judge.ts';
-import { hasReport } from './player.ts';
+import { decideRow, type Detected, type JudgedRun, type RowDecision, spoiledRun } from './judge.ts';
+import { hasReport, type PlayOutcome } from './player.ts';
 import { notesOnRow } from './row-notes.ts';
 import { helperKey, planRow, restartsMembers, type Row, rowId, type RowPlan, rowSubject, rowWords } from './rows.ts';
 import { matchesOperation, matchesWords, namesOf } from './selector.ts';
@@ -19,6 +19,8 @@ import { rowVariant } from './variant.ts';
 
 /** Time that a member gets to start again, until a run has shown that it needs longer. */
 const COMEBACK_MS = { process: 500, container: 4_000 };
+/** Further time for a caller to notice that its dependency is back, and for a pause of the load to outlast a restart. */
+const SLACK_MS = { restartsCaller: 3_000, isIdle: 500 };
 /** The warm-up grows by this much if the system was not working properly when the fault began. */
 const MORE_WARMUP_MS = 15_000;
 
@@ -29,20 +31,43 @@ interface Lessons {
   warmupMs: number;
 }
 
+/** A run that the rows of a group judge in turn. */
+export interface SharedRun {
+  readonly plan: RowPlan;
+  readonly played: PlayOutcome;
+  readonly folder: string;
+}
+
+export interface RowSurroundings {
+  /** The runs of earlier rows with the same faults. The row adds its own. */
+  readonly shared: SharedRun[];
+  /** Resolves when the rows have ended whose results are needed to judge this one. */
+  readonly earlier: Promise<unknown>;
+  readonly onProgress: (line: string) => void;
+}
+
+export interface TestedRow {
+  readonly result: MatrixRow;
+  /** Whether the row has a problem that other runs on the machine may have caused. */
+  readonly mayBeCrowded?: boolean;
+}
+
 export class RowTester {
   readonly notes = new Set<string>();
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
   /** Time that the system needs after its members count as ready. */
   readonly #startMs: number;
-  /** For each service, the time that it needed to start again. */
+  /** Time that stopped members needed to start again, by `comebackKey`. */
   readonly #comebacks = new Map<string, number>();
+  /** Number of runs so far, by the folder of a row. */
+  readonly #runCounts = new Map<string, number>();
   #warmupMs: number;
 
-  constructor(session: ResilienceSession, context: EvidenceContext, startMs: number) {
+  constructor(session: ResilienceSession, context: EvidenceContext) {
     this.#session = session;
     this.#context = context;
-    this.#startMs = withMargin(startMs);
+    this.#startMs = withMargin(context.survey.startMs);
     this.#warmupMs = Math.max(session.target.warmupMs, this.#startMs);
   }
 
@@ -57,10 +82,16 @@ export class RowTester {
       recoveryMs: target.recoveryMs + (restartsMembers(row) ? this.#startMs : 0),
       warmupMs: Math.max(warmupMs, ...[...knowledge.jobs.values()].map(withMargin)),
     };
+    const { restartsCaller, isIdle } = row.failure;
+    const usualMs = Math.max(
+      COMEBACK_MS[hasContainers ? 'container' : 'process'],
+      Math.ceil(survey.startMsOf(row.to) / 100) * 100,
+    );
+    const slackMs = restartsCaller ? SLACK_MS.restartsCaller : isIdle ? SLACK_MS.isIdle : 0;
     return planRow(row, survey, limits, {
       flowMs: survey.flowMs,
       hasContainers,
-      comebackMs: this.#comebacks.get(row.to) ?? COMEBACK_MS[hasContainers ? 'container' : 'process'] + this.#startMs,
+      comebackMs: this.#comebacks.get(comebackKey(row)) ?? usualMs + slackMs + this.#startMs,
       watchesLonger: wanted.has('watchesLonger'),
       watchesLongest: wanted.has('watchesLongest'),
       failsTwice: wanted.has('failsTwice'),
@@ -68,50 +99,77 @@ export class RowTester {
     });
   }
 
-  async test(row: Row): Promise<MatrixRow> {
-    const [session, context] = [this.#session, this.#context];
-    const { knowledge, survey } = context;
-    const folder = encodeURIComponent(rowWords(row).join('--'));
+  async test(row: Row, { shared, earlier, onProgress }: RowSurroundings): Promise<TestedRow> {
+    const [session, context] = [{ ...this.#session, onProgress }, this.#context];
+    const { knowledge } = context;
+    const folder = folderOf(row);
     const sideRuns = new SideRuns(row, folder, session, context);
     const lessons = this.#noLessons();
     const runs: JudgedRun[] = [];
-    const folders = new Map<JudgedRun, string>();
-    for (let number = 1; ; number++) {
-      const [plan, knownJobs] = [this.plan(row, lessons), knowledge.jobs.size];
-      const variant = rowVariant(session.target, rowId(row), plan, survey);
-      const runFolder = `${folder}/run-${number}`;
-      const played = await session.play(variant, runFolder, plan.durationMs);
+    const sources = new Map<JudgedRun, SharedRun>();
+    const unjudged = [...shared];
+    for (;;) {
+      const knownJobs = knowledge.jobs.size;
+      const number = (this.#runCounts.get(folder) ?? 0) + 1;
+      this.#runCounts.set(folder, number);
+      const source = takeFitting(unjudged, lessons) ?? (await this.#play(row, lessons, `${folder}/run-${number}`));
+      const { plan, played } = source;
+      await earlier;
       const evidence = 'problem' in played ? undefined : gatherEvidence(row, plan, played, context);
       const run =
         evidence === undefined
           ? spoiledRun('problem' in played ? played.problem : 'the fault did not begin')
           : await sideRuns.judge(evidence, plan, number);
       if (session.signal.aborted && ('problem' in played || run.needs.length > 0))
-        return untestedRow(row, 'it was interrupted', [...folders.values()]);
-      if (knowledge.isJob(row.from)) return untestedRow(row, describeJob(row.from), []);
+        return { result: untestedRow(row, 'it was interrupted', foldersOf([...sources.values()])) };
+      if (knowledge.isJob(row.from)) return { result: untestedRow(row, describeJob(row.from), []) };
       if (knowledge.jobs.size > knownJobs && evidence?.casualties.some(({ member }) => knowledge.isJob(member)) === true) {
-        session.onProgress(`  once more: after ${[...knowledge.jobs.keys()].join(', ')} has ended`);
+        onProgress(`once more: after ${[...knowledge.jobs.keys()].join(', ')} has ended`);
         continue;
       }
       runs.push(run);
-      if (hasReport(played)) folders.set(run, runFolder);
+      sources.set(run, source);
+      if (!shared.includes(source)) shared.push(source);
       this.#learn(run, plan, lessons);
       const decision = decideRow(
         runs,
         [...lessons.wanted].some((need) => !plan.extras[need] || run.problem !== undefined),
       );
-      if ('again' in decision) {
-        session.onProgress(`  once more: ${decision.again}`);
-        continue;
+      if (!('again' in decision)) {
+        const result = await this.#conclude(row, decision, sources, plan);
+        return { result, mayBeCrowded: result.problem !== undefined && runs.some(looksCrowded) };
       }
-      const { run: shown, problem } = decision;
-      const shownLast = [...folders].toSorted(([a], [b]) => Number(a === shown) - Number(b === shown)).map(([, path]) => path);
-      if (problem !== undefined && decision.weaknesses.length === 0) return untestedRow(row, problem, shownLast);
-      const shownEvidence = known(shown?.evidence, 'a decided row has a run with evidence');
-      for (const note of notesOnRow(shownEvidence, runs, decision.weaknesses)) this.notes.add(note);
-      const weaknesses = await this.#describe(decision.weaknesses, row, variant, folder);
-      return { ...testedRow(row, shownEvidence, weaknesses), ...(problem !== undefined && { problem }), runs: shownLast };
+      if (unjudged.length === 0) onProgress(`once more: ${decision.again}`);
     }
+  }
+
+  async #play(row: Row, lessons: Lessons, folder: string): Promise<SharedRun> {
+    const plan = this.plan(row, lessons);
+    const variant = rowVariant(this.#session.target, rowId(row), plan, this.#context.survey);
+    return { plan, folder, played: await this.#session.play(variant, folder, plan.durationMs) };
+  }
+
+  /** @param plan that of the last run */
+  async #conclude(
+    row: Row,
+    { run: shown, weaknesses: detected, problem }: Exclude<RowDecision, { readonly again: string }>,
+    sources: ReadonlyMap<JudgedRun, SharedRun>,
+    plan: RowPlan,
+  ): Promise<MatrixRow> {
+    const shownLast = [...sources].toSorted(([a], [b]) => Number(a === shown) - Number(b === shown)).map(([, source]) => source);
+    const runs = foldersOf(shownLast);
+    if (problem !== undefined && detected.length === 0) return untestedRow(row, problem, runs);
+    const evidence = known(shown?.evidence, 'a decided row has a run with evidence');
+    for (const note of notesOnRow(evidence, [...sources.keys()], detected)) this.notes.add(note);
+    const variant = rowVariant(this.#session.target, rowId(row), plan, this.#context.survey);
+    const weaknesses = await this.#describe(detected, row, variant, folderOf(row));
+    const links = shownLast.at(-1)?.played.links ?? [];
+    return {
+      ...testedRow(row, evidence, weaknesses),
+      ...(problem !== undefined && { problem }),
+      runs,
+      ...(links.length > 0 && { links: [...links] }),
+    };
   }
 
   #noLessons(): Lessons {
@@ -122,11 +180,12 @@ export class RowTester {
     for (const need of LONGER_RUNS) if (needs.includes(need)) lessons.wanted.add(need);
     if (evidence === undefined) return;
     const { row, fault, result } = evidence;
-    if (missingWatchMs(evidence) > 0) this.#comebacks.set(row.to, withMargin(fault.endMs - fault.startMs - plan.failureMs));
+    if (missingWatchMs(evidence) > 0)
+      this.#comebacks.set(comebackKey(row), withMargin(fault.endMs - fault.startMs - plan.failureMs));
     for (const each of result.faults)
       if (!plan.kinds.includes(each.kind) && !each.proof.proven) lessons.idleHelpers.add(helperKey(each));
     // Later rows keep a longer warm-up only if it has helped.
-    if (whyCold(evidence) === undefined) this.#warmupMs = lessons.warmupMs;
+    if (whyCold(evidence) === undefined) this.#warmupMs = Math.max(this.#warmupMs, lessons.warmupMs);
     else lessons.warmupMs = plan.limits.warmupMs + MORE_WARMUP_MS;
   }
 
@@ -154,6 +213,41 @@ export class RowTester {
     }
     return weaknesses;
   }
+}
+
+function folderOf(row: Row): string {
+  return encodeURIComponent(rowWords(row).join('--'));
+}
+
+function foldersOf(runs: readonly SharedRun[]): string[] {
+  return runs.filter(({ played }) => hasReport(played)).map(({ folder }) => folder);
+}
+
+/** Removes the first run that is as long as the row needs, and those before it. Removes all if there is none. */
+function takeFitting(runs: SharedRun[], { wanted }: Lessons): SharedRun | undefined {
+  const at = runs.findIndex(({ plan }) => [...wanted].every((need) => plan.extras[need]));
+  return runs.splice(0, at < 0 ? runs.length : at + 1)[at];
+}
+
+/** A dependency needs the same time in all rows that restart it alone. */
+function comebackKey(row: Row): string {
+  return row.failure.restartsCaller || row.failure.actsOn === 'system' ? `row ${rowId(row)}` : row.to;
+}
+
+/** Whether the system did not start or work before the fault, or the machine was busy. */
+function looksCrowded({ evidence, problem }: JudgedRun): boolean {
+  if (problem === undefined) return false;
+  if (evidence === undefined || whyCold(evidence) !== undefined) return true;
+  const { result, casualties, fault } = evidence;
+  const hasFailedStart = casualties.some(({ what, atMs }) => what === 'not-started' || atMs < fault.startMs);
+  const hasOtherReason = result.invalid.length > result.faults.filter(({ proof }) => !proof.proven).length;
+  return (
+    hasFailedStart ||
+    hasOtherReason ||
+    (result.lateness ?? []).length > 0 ||
+    machineState(evidence, Infinity) === 'overloaded' ||
+    missingWatchMs(evidence) > 0
+  );
 }
 
 export function describeJob(name: string): string {

@@ -14,7 +14,7 @@ export interface Dependency {
 }
 
 export interface Row extends Dependency {
-  /** In a deployment, `from` is the member that is stopped, and `to` is its service. */
+  /** In a deployment, `from` is the member that is stopped, and `to` is its service. A scenario's own row has '' for both. */
   readonly failure: Failure;
 }
 
@@ -46,6 +46,12 @@ export interface Extras {
   readonly failsTwice: boolean;
 }
 
+/** The load sends a burst at `burstMs`, and then nothing until `resumeMs`. */
+export interface LoadPause {
+  readonly burstMs: number;
+  readonly resumeMs: number;
+}
+
 export interface RowPlan {
   readonly faults: readonly Readonly<Record<string, unknown>>[];
   readonly durationMs: number;
@@ -55,13 +61,17 @@ export interface RowPlan {
   readonly secondMs: number;
   /** Planned duration of the failure. */
   readonly failureMs: number;
+  /** Present if the load pauses. */
+  readonly pause: LoadPause | undefined;
+  /** Time for recovery in the run's verdict. See `RowEvidence.mayRecoverLater` for when it is longer than that of `limits`. */
+  readonly allowedRecoveryMs: number;
   readonly limits: Limits;
   readonly extras: Extras;
 }
 
 const BASELINE_MS = 2_000;
 /** Time for which the load goes on after the recovery, or after a failure whose recovery is not judged. */
-const WATCH_MS = { usual: 2_000, longer: 12_000, unjudged: 1_000 };
+const WATCH_MS = { usual: 2_000, afterPause: 4_000, longer: 12_000, unjudged: 1_000 };
 /** Time from the end of a failure. Common circuit breakers stay open for 30 s or 60 s by default. */
 const LONGEST_WATCH_MS = 65_000;
 
@@ -70,10 +80,12 @@ export function rowId(row: Row): string {
 }
 
 export function rowWords({ from, to, failure }: Row): string[] {
+  if (failure.actsOn === 'system') return [failure.name];
   return failure.actsOn === 'replica' ? [from, failure.name] : [from, to, failure.name];
 }
 
 export function rowSubject({ from, to, failure }: Row): string {
+  if (failure.actsOn === 'system') return 'the scenario';
   return failure.actsOn === 'replica' ? from : `${from} -> ${to}`;
 }
 
@@ -82,13 +94,18 @@ export function isOutage({ failure }: Row): boolean {
   return failure.isOutage;
 }
 
-/** Whether the failure stops members, which then have to start again. */
+/** Whether the row is about one caller and one dependency. */
+export function hasLink({ failure }: Row): boolean {
+  return failure.actsOn === 'link' || failure.actsOn === 'dependency';
+}
+
+/** Whether the failure may stop members, which then have to start again. */
 export function restartsMembers({ failure }: Row): boolean {
   return failure.actsOn !== 'link';
 }
 
 /** Returns the rows in the order of the matrix. */
-export function listRows(survey: Survey): Row[] {
+export function listRows(survey: Survey, ownFailures: readonly Failure[]): Row[] {
   const { replica: ofReplicas = [], dependency: ofDependencies = [] } = Object.groupBy(FAILURES, ({ actsOn }) =>
     actsOn === 'replica' ? 'replica' : 'dependency',
   );
@@ -97,13 +114,19 @@ export function listRows(survey: Survey): Row[] {
       ofDependencies.filter((failure) => failure.appliesTo?.(each, survey) ?? true).map((failure) => ({ ...each, failure })),
     ),
     ...survey.replicas.flatMap(({ id, service }) => ofReplicas.map((failure) => ({ from: id, to: service, failure }))),
+    ...ownFailures.map((failure) => ({ from: '', to: '', failure })),
   ];
 }
 
-export function planRow(row: Row, survey: Survey, limits: Limits, extras: Extras): RowPlan {
-  const { faults: own, helpers = [] } = row.failure.plan(row, { ...limits, ...extras, survey });
+export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras): RowPlan {
+  // A long back-off is waited for only if a shorter run has shown the need.
+  const allowedRecoveryMs = Math.max(given.recoveryMs, row.failure.maxBackoffMs ?? 0);
+  const waitsForBackoff = allowedRecoveryMs > given.recoveryMs && (wanted.watchesLonger || wanted.watchesLongest);
+  const limits = waitsForBackoff ? { ...given, recoveryMs: allowedRecoveryMs } : given;
+  const extras = waitsForBackoff ? { ...wanted, watchesLonger: true, watchesLongest: true } : wanted;
+  const { faults: own, helpers = [], burstOffsetMs } = row.failure.plan(row, { ...limits, ...extras, survey });
   const failureMs = Math.max(...own.map(({ offsetMs = 0, durationMs }) => offsetMs + durationMs));
-  const leadMs = Math.max(0, ...helpers.map(({ offsetMs = 0 }) => -offsetMs));
+  const leadMs = Math.max(0, -(burstOffsetMs ?? 0), ...helpers.map(({ offsetMs = 0 }) => -offsetMs));
   const comebackMs = restartsMembers(row) ? extras.comebackMs : 0;
   const roundMs = leadMs + failureMs + comebackMs + watchMs(row, limits, extras);
   const firstMs = limits.warmupMs + BASELINE_MS + extras.flowMs;
@@ -121,6 +144,9 @@ export function planRow(row: Row, survey: Survey, limits: Limits, extras: Extras
         duration: durationText(durationMs),
       })),
   );
+  const failureStartMs = firstMs + leadMs;
+  const resumeMs = failureStartMs + failureMs + comebackMs + limits.recoveryMs;
+  const pause = burstOffsetMs === undefined ? undefined : { burstMs: failureStartMs + burstOffsetMs, resumeMs };
   const kinds = own.map(({ fault }) => fault.kind);
   return {
     faults,
@@ -128,6 +154,8 @@ export function planRow(row: Row, survey: Survey, limits: Limits, extras: Extras
     kinds,
     secondMs: starts[1] ?? Infinity,
     failureMs,
+    pause,
+    allowedRecoveryMs,
     limits,
     extras,
   };
@@ -142,5 +170,6 @@ export function helperKey({ kind, target }: { readonly kind: string; readonly ta
 function watchMs(row: Row, { recoveryMs }: Limits, { watchesLonger, watchesLongest, flowMs }: Extras): number {
   if (watchesLongest) return Math.max(LONGEST_WATCH_MS, recoveryMs + WATCH_MS.longer) + flowMs;
   if (watchesLonger) return recoveryMs + WATCH_MS.longer + flowMs;
+  if (row.failure.isIdle) return recoveryMs + WATCH_MS.afterPause + flowMs;
   return isOutage(row) ? recoveryMs + WATCH_MS.usual + flowMs : WATCH_MS.unjudged;
 }

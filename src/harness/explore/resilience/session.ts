@@ -3,6 +3,7 @@
 import type { Resilience, Weakness } from '../../result/documents/resilience.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import type { Detection } from './detector.ts';
+import type { RowMachine } from './machine.ts';
 import type { PlayOutcome } from './player.ts';
 import type { Row } from './rows.ts';
 import type { RowSelector } from './selector.ts';
@@ -21,6 +22,9 @@ export interface Selections {
 export interface ResilienceSession extends Selections {
   readonly target: ResilienceTarget;
   readonly signal: AbortSignal;
+  /** The number of rows that may run side by side, if the user has chosen it. */
+  readonly parallel: number | undefined;
+  readonly machine: RowMachine;
   /** Runs a scenario in a new folder, whose path is relative to the result. */
   play(variant: Variant<string>, folder: string, durationMs: number): Promise<PlayOutcome>;
   /** Writes the scenario that repeats a weakness. */

@@ -39,12 +39,12 @@ export class SideRuns {
       evidence = { ...evidence, control: knowledge.control };
     }
     if (needs.includes('counted')) {
-      session.onProgress(`  once more: with a link that counts the connections of ${row.from}`);
+      session.onProgress(`once more: with a link that counts the connections of ${row.from}`);
       evidence = { ...evidence, counted: await this.#playCounting(plan, `counted/run-${number}`) };
     }
     for (const suspect of findSuspects(judgeRun(evidence)).filter(({ name }) => !this.#triedAlone.has(name))) {
       this.#triedAlone.add(suspect.name);
-      session.onProgress(`  once more: ${suspect.name} alone, in case a cache hides that it uses ${row.to}`);
+      session.onProgress(`once more: ${suspect.name} alone, in case a cache hides that it uses ${row.to}`);
       const seen = await this.#playCounting(plan, `alone-${this.#triedAlone.size}/run-${number}`, suspect.load);
       if (seen !== undefined && showsUse(suspect, seen)) knowledge.addUsed(suspect.name, row);
     }
@@ -55,11 +55,12 @@ export class SideRuns {
   async #playControl({ warmupMs, casualties }: RowEvidence, folder: string): Promise<void> {
     const [session, { knowledge }] = [this.#session, this.#context];
     if (session.signal.aborted) return;
-    session.onProgress('  once more: without the failure, to compare');
+    session.onProgress('once more: without the failure, to compare');
     const durationMs = Math.ceil(Math.max(warmupMs + CONTROL_MS, ...casualties.map(({ atMs }) => atMs + JOB_MARGIN_MS)));
     const played = await playHealthy(session, commonWindows(session.target.valid, durationMs), `${this.#folder}/${folder}`);
     if ('problem' in played) return;
-    knowledge.control = { durationMs, traffic: played.details.traffic };
+    // Another row may have played a longer one meanwhile.
+    if (durationMs >= (knowledge.control?.durationMs ?? 0)) knowledge.control = { durationMs, traffic: played.details.traffic };
     knowledge.addExits(played.details.exits);
   }
 

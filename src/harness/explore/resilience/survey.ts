@@ -13,7 +13,7 @@ import { countCalls, describeFailures, failuresAmong, groupAssertions, groupCall
 import type { Played } from './player.ts';
 import type { Dependency } from './rows.ts';
 import { exchangedBytes, membersOf, readingAt, totalTraffic, trafficBetween } from './traffic.ts';
-import { type LoadWindow, MAX_FLOW_MS } from './variant.ts';
+import { hasUniqueUsers, type LoadWindow, MAX_FLOW_MS } from './variant.ts';
 
 export interface Survey {
   readonly dependencies: readonly Dependency[];
@@ -30,6 +30,12 @@ export interface Survey {
   readonly isOnPackets: boolean;
   /** Usual duration of the longest operation or flow, with its pauses. It is rounded down, so that quick ones give 0. */
   readonly flowMs: number;
+  /** Whether every load is an open loop in the rows, so that it can pause. */
+  readonly canPause: boolean;
+  /** Time from the start of the load until the operations worked. */
+  readonly startMs: number;
+  /** Returns the time that the slowest member of a service needed to become ready. */
+  startMsOf(service: string): number;
   /** Returns what the traffic of a dependency says about its use by a load. Undefined if it says nothing. */
   useBy(load: string, dependency: Dependency): DependencyUse | undefined;
   /** Whether the two services exchanged any bytes while the survey's loads ran. */
@@ -134,6 +140,10 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
     isOnPackets: last?.isOnPackets ?? false,
     hasChecks: assertions.some(({ assertion }) => assertion === 'check'),
     flowMs: Math.min(MAX_FLOW_MS, Math.floor(flowMs / 500) * 500),
+    canPause: !Object.values(scenario.loads).some(hasUniqueUsers),
+    startMs: run.readyMs,
+    startMsOf: (service) =>
+      Math.max(0, ...(details.starts ?? []).filter(({ member }) => ids(service).includes(member)).map(({ tookMs }) => tookMs)),
     useBy,
     hasTraffic: ({ from, to }) => exchangedBytes([details.traffic[0], last], ids(from), ids(to)) > 0,
     servicesOf(load) {

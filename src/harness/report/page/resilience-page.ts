@@ -31,8 +31,10 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
   const result = plainDeep(original);
   const link = (path: string, text: Part) =>
     markup`<a href="./${[...folder.split('/'), ...path.split('/')].filter(Boolean).map(encodeURIComponent).join('/')}">${text}</a>`;
-  const runLinks = ({ runs }: MatrixRow) =>
-    runs.toReversed().map((run, at) => markup`${at > 0 && ', '}${link(`${run}/${runPage}`, run.replace(/.*\/run-/, 'run '))}`);
+  const runLinks = ({ runs, links = [] }: MatrixRow) => [
+    ...runs.toReversed().map((run, at) => markup`${at > 0 && ', '}${link(`${run}/${runPage}`, run.replace(/.*\/run-/, 'run '))}`),
+    ...links.filter(({ url }) => /^https?:\/\//.test(url)).map(({ name, url }) => markup`, <a href="${url}">${name}</a>`),
+  ];
   const { symbol, words, exitCode } = resilienceOutcome(result);
   const rows = result.rows.map((row) => ({
     cells: [
@@ -48,7 +50,7 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
 <main id="matrix">
 <section><h2>${marked({ mark: symbol, text: words })} <span class="note">${result.status === 'running' ? 'still running' : `exit code ${exitCode}`}</span></h2>
 ${rows.length > 0 && dataTable('What each operation did in each failure', columns, rows)}
-<p class="note">Each row ran on a fresh system. A quick error while a required dependency fails is no weakness. Times with an arrow are medians. ${result.survey !== undefined && markup`The dependencies are those of ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
+<p class="note">Each failure ran on a fresh system. A quick error while a required dependency fails is no weakness. Times with an arrow are medians. ${result.survey !== undefined && markup`The dependencies are those of ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
 ${untestedRows(result).map(({ rows: which, problem }) => markup`<p class="alarm doubtful">${which}: ${withNames(problem)}</p>`)}
 ${result.notes.map((note) => markup`<p class="note">${withNames(note)}</p>`)}</section>
 ${groupWeaknesses(result).map((group) => weaknessPart(group, link))}

@@ -69,6 +69,16 @@ export const detailsSchema = z.strictObject({
     .array(memberReadiness)
     .optional()
     .describe('Results of readiness checks. They are polled once a second while operations fail, from the first fault on'),
+  starts: z
+    .array(z.strictObject({ member: z.string(), tookMs: z.number() }))
+    .optional()
+    .describe('Time that each member needed to become ready at its first start'),
+  outside: z
+    .array(z.string())
+    .optional()
+    .describe(
+      "Files and servers outside the run that members' processes had open at the end. Only in a run without faults, on Linux",
+    ),
   isCut: z.boolean().describe('Whether entries are missing because of a limit'),
 });
 export type Details = z.infer<typeof detailsSchema>;

@@ -33,8 +33,11 @@ const cell = z.strictObject({
 });
 export type MatrixCell = z.infer<typeof cell>;
 
+const link = z.strictObject({ name: z.string().describe("Such as 'trace' or 'dashboard'"), url: z.string() });
+export type RowLink = z.infer<typeof link>;
+
 const row = z.strictObject({
-  id: z.string().describe("Such as 'api:db:silent' or 'api-1:deploy'"),
+  id: z.string().describe("Such as 'api:db:silent', 'api-1:deploy', or the name of a scenario's own row"),
   subject: z.string().describe("Such as 'api -> db' or 'api-1'"),
   failure: z.string().describe('Such as silent. docs/guides/resilience.md lists them, and a scenario may add its own'),
   outcome: z.enum(['passed', 'weak', 'accepted', 'untested']).describe('accepted: all its weaknesses are accepted'),
@@ -42,6 +45,7 @@ const row = z.strictObject({
   cells: z.array(cell).describe('Empty if the row was not tested'),
   weaknesses: z.array(weakness),
   runs: z.array(z.string()).describe('Folders of its runs, relative to resilience.json. The cells are those of the last one'),
+  links: z.array(link).optional().describe('Pages that show the last run, if `windtunnel stack` was up'),
 });
 export type MatrixRow = z.infer<typeof row>;
 

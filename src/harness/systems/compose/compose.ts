@@ -12,6 +12,7 @@ import type { ComposeModel } from './model.ts';
 import { composeFileSchema, type ValidComposeFile } from './options.ts';
 import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort } from './outline.ts';
 import { readProject } from './read-model.ts';
+import { findSharedResource } from './shared-resources.ts';
 
 export const composeFileKind: SystemKind<ValidComposeFile> = {
   describes: 'system',
@@ -31,8 +32,11 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const outline = outlineOf(model, system[definition]);
     const problems = outlineProblems(outline, system);
     if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
-    return { ...system, found: { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) } };
+    const found = { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) };
+    const shared = findSharedResource(model);
+    return { ...system, found: { ...found, ...(shared !== undefined && { shared }) } };
   },
+  sharedBetweenRuns: ({ found }) => found?.shared,
   facts(system) {
     const named = Object.keys(system.services);
     const { members, services } = system.found ?? {

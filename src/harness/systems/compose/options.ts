@@ -141,7 +141,7 @@ export interface ValidComposeFile extends Omit<z.output<typeof written>, 'servic
   /**
    * Member and service names, once the file has been read. The rest of the file is not stored, because it may contain secrets.
    */
-  readonly found?: { readonly members: readonly KnownMember[]; readonly services: readonly string[] };
+  readonly found?: { readonly members: readonly KnownMember[]; readonly services: readonly string[]; readonly shared?: string };
 }
 
 export const composeFileSchema = written.transform(({ services, ...same }): ValidComposeFile => ({

@@ -44,6 +44,8 @@ export interface SeenMember {
    * after its start. Never rejects.
    */
   pollReadiness?(signal: AbortSignal): Promise<boolean | undefined>;
+  /** Time that the member needed to become ready at its first start. */
+  readonly firstStartMs?: number | undefined;
   /** Path of the member's HTTP readiness check, if it has one. */
   readonly readinessPath?: string | undefined;
 }

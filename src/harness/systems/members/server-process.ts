@@ -33,6 +33,7 @@ const STOP_TIMEOUT_MS = 5_000;
 
 export abstract class ServerProcess implements SeenMember {
   readonly id: string;
+  firstStartMs: number | undefined;
   readonly #options: ServerProcessOptions;
   readonly #log: LogFile;
   /** Defined from the call of `spawn` until the server has exited. */
@@ -124,6 +125,7 @@ export abstract class ServerProcess implements SeenMember {
       throw error;
     }
     this.#handle = handle;
+    const spawnedMs = this.clock.now();
     const { promise: failed, reject: fail } = Promise.withResolvers<never>();
     // Avoid an unhandled rejection: `failed` also rejects when the server exits long after a successful start.
     failed.catch(() => {});
@@ -158,6 +160,7 @@ export abstract class ServerProcess implements SeenMember {
     try {
       await Promise.race([this.serves(over.signal), failed]);
       state = 'ready';
+      this.firstStartMs ??= this.clock.now() - spawnedMs;
       this.emit({ type: 'started' });
     } catch (error) {
       await this.abandon();

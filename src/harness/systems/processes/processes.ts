@@ -27,6 +27,9 @@ export const processesKind: SystemKind<ValidProcesses> = {
     return { ...serviceFacts(system, offers), network, comesFrom: 'folder', needs: [] };
   },
   canRunTwice,
+  // Each run with a private network has namespaces of its own.
+  sharedBetweenRuns: (system) =>
+    system.network === 'private' || canRunTwice(system) === true ? undefined : 'the system has a fixed port',
   // A private network has no links to leave out.
   withoutLinks: (system) => (system.network === 'private' ? system : withoutLinks(system)),
   async launch(system, context) {

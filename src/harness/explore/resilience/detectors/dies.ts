@@ -1,4 +1,5 @@
 import type { MemberFailure } from '../../../result/schema.ts';
+import { judgeCallerExit } from '../caller-exits.ts';
 import type { Detection, Scope, Suspicion, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 import { mayBeJob } from '../jobs.ts';
@@ -10,7 +11,17 @@ export const JOB_MARGIN_MS = 5_000;
 export const dies: WeaknessDetector = {
   kind: 'dies',
   remedy: "Handle the errors of idle connections and background tasks too, such as a client's 'error' event, and reconnect.",
-  explains: ['spreads', 'no-recovery', 'hangs', 'needs-optional', 'amplifies', 'leaks', 'multiplies-delay', 'drops-requests'],
+  explains: [
+    'spreads',
+    'stale-connections',
+    'no-recovery',
+    'hangs',
+    'needs-optional',
+    'amplifies',
+    'leaks',
+    'multiplies-delay',
+    'drops-requests',
+  ],
   causes: (effect, evidence) => deathsIn(evidence).some((death) => reaches(death, effect, evidence)),
   names: (reason, _, evidence) =>
     reason.kind === 'casualty' && deathsIn(evidence).some((death) => death === evidence.result.casualties?.[reason.casualty]),
@@ -20,7 +31,6 @@ export const dies: WeaknessDetector = {
     const [first] = ended;
     if (first === undefined) return [];
     const names = [...new Set(ended.map(({ member }) => member))];
-    const lastError = first.lastLines.findLast((line) => /error|exception|panic|fatal/i.test(line) && !/^\s+at /.test(line));
     const isInDoubt = ended.some(
       ({ member, atMs }) => mayBeJob(member, survey, members) && (control?.durationMs ?? 0) < atMs + JOB_MARGIN_MS,
     );
@@ -28,7 +38,7 @@ export const dies: WeaknessDetector = {
       {
         label: `dies: ${names.join(', ')}`,
         sentence: `\`${names.join('`, `')}\` ${names.length === 1 ? 'dies' : 'die'} ${describeFailure(row)}.`,
-        evidence: [first.reason, ...(lastError === undefined ? [] : [`it printed: ${lastError.trim()}`])],
+        evidence: describeDeath(first),
         certainty: 'certain',
         thresholds: {},
       },
@@ -37,12 +47,19 @@ export const dies: WeaknessDetector = {
   },
 };
 
-function deathsIn({ casualties, fault }: RowEvidence): MemberFailure[] {
-  return casualties.filter(({ what, atMs }) => what === 'ended' && atMs >= fault.startMs);
+export function describeDeath({ reason, lastLines }: MemberFailure): string[] {
+  const lastError = lastLines.findLast((line) => /error|exception|panic|fatal/i.test(line) && !/^\s+at /.test(line));
+  return [reason, ...(lastError === undefined ? [] : [`it printed: ${lastError.trim()}`])];
+}
+
+function deathsIn(evidence: RowEvidence): MemberFailure[] {
+  return evidence.casualties.filter(
+    (each) => each.what === 'ended' && each.atMs >= evidence.fault.startMs && judgeCallerExit(each, evidence) === undefined,
+  );
 }
 
 /** A death explains only what depends on the member, and only until the member is back. */
-function reaches(
+export function reaches(
   death: MemberFailure,
   { kind, operation, service }: Scope & { readonly kind: string },
   evidence: RowEvidence,

@@ -2,14 +2,17 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, unanswered } from '../evidence.ts';
+import type { LongCall } from '../long-calls.ts';
 import { tookMs } from '../operations.ts';
 import { isOutage } from '../rows.ts';
+
+const MAX_NAMED_CALLS = 3;
 
 export const hangs: WeaknessDetector = {
   kind: 'hangs',
   remedy: 'Set a timeout on connecting, on waiting for the pool, and on every call.',
   explains: ['needs-optional'],
-  detect: ({ row, operations, timeoutMs }) =>
+  detect: ({ row, operations, timeoutMs, longCalls }) =>
     operations.flatMap((operation): Detection[] => {
       const { name, load, before, during, isStep } = operation;
       // One is enough. A service that lacks only a timeout on its queries hangs once for each connection of its pool.
@@ -30,6 +33,9 @@ export const hangs: WeaknessDetector = {
           sentence: `\`${name}\` hangs ${describeFailure(row)}.`,
           evidence: [
             `${hung.length - inTime} of ${during.length} requests got no response in ${limit}${nearly}; before, the slowest took ${formatDuration(tookMs(before, 1))}`,
+            ...describeCalls(
+              longCalls.filter((call) => call.load === load && (isStep || call.operation === operation.operation)),
+            ),
           ],
           certainty: 'likely',
           // A flow may catch the error, and no threshold would see it.
@@ -38,3 +44,9 @@ export const hangs: WeaknessDetector = {
       ];
     }),
 };
+
+function describeCalls(calls: readonly LongCall[]): string[] {
+  const names = Map.groupBy(calls, ({ service, name }) => `\`${service}\` waits in \`${name.replaceAll('`', '')}\``);
+  const usual = [...names].toSorted(([, a], [, b]) => b.length - a.length).slice(0, MAX_NAMED_CALLS);
+  return usual.length === 0 ? [] : [`the traces show that ${usual.map(([text]) => text).join(', and that ')}`];
+}

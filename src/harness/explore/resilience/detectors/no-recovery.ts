@@ -19,10 +19,14 @@ export const noRecovery: WeaknessDetector = {
     'Discard broken connections, give each one back to its pool on every path, and reconnect with a back-off of a few seconds at most.',
   explains: ['leaks', 'needs-optional', 'no-recovery'],
   watchesAfterwards: true,
-  names: (reason, { operation }) =>
-    operation !== undefined && unrecoveredIn(reason).some((subject) => isAbout(subject, operation, true)),
+  names: (reason, { operation }) => operation !== undefined && namesUnrecovered(reason, operation),
   detect: (evidence) => [...evidence.operations, ...evidence.assertions].flatMap((each) => judgeRecovery(each, evidence)),
 };
+
+/** Whether the reason says that the operation, or a flow around it, has not recovered. */
+export function namesUnrecovered(reason: Reason, operation: OperationId): boolean {
+  return unrecoveredIn(reason).some((subject) => isAbout(subject, operation, true));
+}
 
 function unrecoveredIn(reason: Reason): readonly SubjectId[] {
   if (reason.kind === 'recovery-unknown') return reason.subjects;
@@ -49,6 +53,7 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
   // A few failures may be chance, or one broken connection in a pool.
   if (!isInVerdict && !isWorse(calm, counts))
     return counts.failed * calm.tried > 2 * calm.failed * counts.tried ? [{ operation, needs: 'watchesLonger' }] : [];
+  if (evidence.mayRecoverLater) return [{ operation, needs: 'watchesLongest' }];
   const failing = after.slice(0, after.indexOf(lastFailure) + 1);
   const meanGap = failing.length / failuresAmong(failing).length;
   const worksAgain = after.length - failing.length >= MIN_SUCCESSES * meanGap ** 2;
@@ -64,7 +69,8 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
       `without faults, ${calm.failed} of ${calm.tried} failed`,
     ],
     ...(worksAgain && { remedy: SLOW_REMEDY }),
-    certainty: 'likely',
+    // No busy machine fails every request for a minute.
+    certainty: isWatchedLongest && countCalls(after).succeeded === 0 ? 'certain' : 'likely',
     // The default verdict of a run has this rule.
     thresholds: {},
   };

@@ -3,6 +3,7 @@ import { abandonsLink } from './abandons-link.ts';
 import { amplifies } from './amplifies.ts';
 import { dies } from './dies.ts';
 import { dropsRequests } from './drops-requests.ts';
+import { failsToStart } from './fails-to-start.ts';
 import { failsVerdict } from './fails-verdict.ts';
 import { hangs } from './hangs.ts';
 import { leaks } from './leaks.ts';
@@ -10,14 +11,17 @@ import { multipliesDelay } from './multiplies-delay.ts';
 import { needsOptional } from './needs-optional.ts';
 import { noRecovery } from './no-recovery.ts';
 import { spreads } from './spreads.ts';
+import { staleConnections } from './stale-connections.ts';
 import { wrongResults } from './wrong-results.ts';
 
 /** Causes come before their consequences. */
 // prettier-ignore
 export const WEAKNESS_DETECTORS: readonly WeaknessDetector[] = [
   wrongResults,
+  failsToStart,
   dies,
   spreads,
+  staleConnections,
   noRecovery,
   abandonsLink,
   hangs,

@@ -1,5 +1,8 @@
 import type { Failure } from '../failure.ts';
 import { deploy } from './deploy.ts';
+import { downAtStart } from './down-at-start.ts';
+import { idleRestart } from './idle-restart.ts';
+import { longOutage } from './long-outage.ts';
 import { reset } from './reset.ts';
 import { restart } from './restart.ts';
 import { silent } from './silent.ts';
@@ -12,5 +15,8 @@ export const FAILURES: readonly Failure[] = [
   silent,
   restart,
   reset,
+  longOutage,
+  idleRestart,
+  downAtStart,
   deploy,
 ];

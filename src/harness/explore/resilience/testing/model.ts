@@ -6,9 +6,12 @@ import type { Call, Details, TrafficReading } from '../../../result/documents/de
 import type { FaultWindow, ScenarioResult } from '../../../result/schema.ts';
 import { defineScenario, processes, type Scenario, type Variant } from '../../../scenario/scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
+import type { ValidLoad } from '../../../scenario/valid-scenario.ts';
+import type { ValidStage } from '../../../workloads/executors/stages.ts';
 import { varied } from '../../../scenario/variant.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
-import type { Played } from '../player.ts';
+import type { RowMachine } from '../machine.ts';
+import type { Played, PlayOutcome } from '../player.ts';
 import { testResilience } from '../resilience.ts';
 import type { Matrix } from '../session.ts';
 import { parseSelector } from '../selector.ts';
@@ -59,6 +62,13 @@ export interface Model {
   readonly skip?: readonly string[];
   /** The row's run during which Ctrl-C is pressed, counted over all rows. */
   readonly interruptedIn?: number;
+  readonly resilience?: Scenario['resilience'];
+  /** Lets rows run side by side. Default: they run in sequence. */
+  readonly machine?: Partial<RowMachine>;
+  readonly parallel?: number;
+  readonly dbPort?: number;
+  /** Called for each run, with the folders of all runs in progress. May change its outcome. */
+  readonly onPlay?: (folder: string, running: readonly string[]) => Promise<Partial<PlayOutcome> | undefined | false>;
 }
 
 const closedLoop = (url: string) =>
@@ -73,16 +83,18 @@ export async function testModel(
     name: 'shop',
     description: 'A model.',
     system: processes({
-      db: { command: ['db'] },
+      db: { command: ['db'], ...(model.dbPort !== undefined && { port: model.dbPort }) },
       idle: { command: ['idle'] },
       api: { count: model.hasOneReplica === true ? 1 : 2, command: ['api'] },
     }),
+    ...(model.resilience && { resilience: model.resilience }),
     loads: model.loads ?? { orders: closedLoop('/orders'), price: closedLoop('/price') },
   });
   const parse = (text: string) => parseSelector(text, 'selector', text.split(/[:=]/));
   const interruption = new AbortController();
   const variants: Variant<string>[] = [];
   const progress: string[] = [];
+  const running = new Set<string>();
   const matrix = await testResilience({
     target: {
       valid: validateScenario(written, 'shop', '/shop.ts'),
@@ -97,15 +109,27 @@ export async function testModel(
     optional: (model.optional ?? []).map(parse),
     accept: (model.accept ?? []).map(parse),
     signal: interruption.signal,
+    parallel: model.machine === undefined ? 1 : model.parallel,
+    machine: {
+      cores: 2,
+      freeBytes: () => 8e9,
+      async waitForRoom() {},
+      findChangedFile: async () => undefined,
+      ...model.machine,
+    },
     async play(variant, folder) {
       if (variants.length === model.interruptedIn) interruption.abort();
       variants.push(variant);
       if (interruption.signal.aborted) return { problem: 'interrupted', hasReport: true };
-      return playModel(
+      running.add(folder);
+      const changes = await model.onPlay?.(folder, [...running]);
+      running.delete(folder);
+      const played = playModel(
         varied(written, variant, 'shop'),
         variant.faults?.length === 0 ? 0 : Number(/run-(\d+)$/.exec(folder)?.[1]),
         model,
       );
+      return { ...played, ...changes } as PlayOutcome;
     },
     async writeRepeat(variant, file) {
       validateScenario(varied(written, variant, 'shop'), file, '/shop.ts');
@@ -135,9 +159,8 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
   const isCut = faults.some(({ kind }) => kind === 'partition');
   const isSlowed = (atMs: number) =>
     faults.some(({ kind, startMs, endMs }) => kind === 'latency' && atMs >= startMs && atMs < endMs);
-  const sent = Object.entries(valid.loads).flatMap(([load, { startTimeMs, durationMs }]) =>
-    Array.from({ length: durationMs / 100 }, (_, index) => {
-      const atMs = startTimeMs + index * 100;
+  const sent = Object.entries(valid.loads).flatMap(([load, options]) =>
+    arrivalsOf(options).map((atMs, index) => {
       const fault = failures.findLast(({ startMs }) => startMs <= atMs);
       const isDuring = fault !== undefined && atMs < fault.endMs;
       const isDown = isDuring && fault.kind !== 'latency' && fault.kind !== 'restart';
@@ -198,6 +221,16 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
     result: result as unknown as ScenarioResult,
     details: { ...details, ...model.details?.(failures[0], valid.totalDurationMs) },
   };
+}
+
+/** Returns ten arrivals a second, except in the stages without a rate. */
+function arrivalsOf({ startTimeMs, durationMs, ...load }: ValidLoad): number[] {
+  const stages = (load['stages'] as readonly ValidStage[] | undefined) ?? [{ target: 1, durationMs }];
+  const isSending = (atMs: number): boolean =>
+    stages.find((_, at) => atMs < sum(stages.slice(0, at + 1), (stage) => stage.durationMs))?.target !== 0;
+  return Array.from({ length: durationMs / 100 }, (_, index) => index * 100)
+    .filter(isSending)
+    .map((atMs) => startTimeMs + atMs);
 }
 
 function workerTraffic(untilMs: number, fault: FaultWindow | undefined, { worker }: Model): TrafficReading['directions'] {

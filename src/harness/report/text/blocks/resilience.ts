@@ -151,6 +151,7 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
     },
     { kind: 'list', marker: '-', tone: 'faint', items: result.notes.map((note) => ({ text: withNames(note) })) },
     ...repeatBlocks(groups),
+    linkBlock(groups),
     GAP,
     resilienceOutcome(result),
     paragraph(page === undefined ? '' : phrase`page: ${quote(page)}`, { only: 'terminal', tone: 'faint' }),
@@ -179,6 +180,13 @@ function repeatBlocks(groups: readonly WeaknessGroup[]): Block[] {
       items: commands.map((command) => ({ text: phrase`To repeat: ${quote(command)}` })),
     },
   ];
+}
+
+/** Lists the pages of the stack for the first row of each weakness. The report's page has those of all rows. */
+function linkBlock(groups: readonly WeaknessGroup[]): Block {
+  const rows = new Set(groups.filter(({ first }) => !first.isAccepted).flatMap(({ rows: [row] }) => row ?? []));
+  const items = [...rows].flatMap(({ id, links = [] }) => links.map(({ name, url }) => [plain(`    ${name} of ${id}: ${url}`)]));
+  return drawing((style) => [{ rank: RANK.detail, head: ['', style.faint('  in the stack:')], items }]);
 }
 
 function withNames(sentence: string): Phrase {

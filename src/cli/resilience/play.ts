@@ -1,0 +1,73 @@
+// Plays the runs of `windtunnel resilience` in child processes, and says which ones are still running.
+
+import { join } from 'node:path';
+import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
+import { formatDuration } from '../../runtime/duration.ts';
+import { freshSeed } from '../../runtime/random.ts';
+import { playVariant } from '../../harness/explore/resilience/player.ts';
+import type { ResilienceSession } from '../../harness/explore/resilience/session.ts';
+import { runLinks } from '../../harness/observe/stack/links.ts';
+import { answering } from '../../harness/observe/stack/stack.ts';
+import type { RowLink } from '../../harness/result/documents/resilience.ts';
+import type { Run } from '../../harness/result/schema.ts';
+import { wantedTools } from '../../harness/run/plan/outside-tools.ts';
+
+export interface PlayerOptions {
+  /** The folder of the result. */
+  readonly folder: string;
+  readonly timeoutMs: number;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly say: (line: string) => void;
+}
+
+const PROGRESS_EVERY_MS = 9_000;
+
+export async function createPlayer({ folder, say, ...common }: PlayerOptions): Promise<Pick<ResilienceSession, 'play'>> {
+  const seed = freshSeed();
+  const { stack } = await wantedTools(undefined, true);
+  const answers = stack && (await answering(stack));
+  const linksTo = ({ id, startedAt, finishedAt }: Run): RowLink[] => {
+    if (stack === undefined || answers?.prometheus !== true) return [];
+    const times = { fromMs: Date.parse(startedAt), toMs: Date.parse(finishedAt) };
+    return runLinks(stack, answers, id, times)
+      .slice(0, 1)
+      .map(([name, url]) => ({ name, url }));
+  };
+  /** The duration of each run in progress, by its folder. */
+  const running = new Map<string, number>();
+  let cancelProgress: Cancel | undefined;
+  let hasSpans = false;
+  let hasRows = false;
+  return {
+    async play(variant, path, durationMs) {
+      hasRows ||= (variant.faults ?? []).length > 0;
+      // Tracing costs CPU time in every run, so rows are traced only if the survey has shown that somebody would gain from it.
+      const keepsTraces = !hasRows || hasSpans || answers?.jaeger === true;
+      if (running.size === 0) cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () => say(describeRunning(running)));
+      running.set(path, durationMs);
+      try {
+        const played = await playVariant(variant, {
+          ...common,
+          folder: join(folder, path),
+          durationMs,
+          seed,
+          keepsTraces,
+          linksTo,
+        });
+        hasSpans ||= 'hasSpans' in played && played.hasSpans === true;
+        return played;
+      } finally {
+        running.delete(path);
+        if (running.size === 0) cancelProgress?.();
+      }
+    },
+  };
+}
+
+function describeRunning(running: ReadonlyMap<string, number>): string {
+  const longest = formatDuration(Math.max(...running.values()));
+  return running.size === 1
+    ? `  still running: the system starts, and is loaded for ${longest}`
+    : `  still running: ${running.size} systems, of which the longest is loaded for ${longest}`;
+}

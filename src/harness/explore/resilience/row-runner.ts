@@ -1,0 +1,131 @@
+// Runs the rows, several side by side if the session allows it, and reports their progress.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import type { MatrixRow } from '../../result/documents/resilience.ts';
+import { estimateTotalMs, groupRows, orderSideBySide, type RowGroup } from './row-groups.ts';
+import type { RowTester, SharedRun } from './row-tester.ts';
+import { type Row, rowId, rowSubject } from './rows.ts';
+import type { ResilienceSession } from './session.ts';
+
+export interface RowRunnerOptions {
+  readonly session: ResilienceSession;
+  readonly tester: RowTester;
+  /** Returns the rows to test. A row leaves the list when its caller turns out to be a job. */
+  readonly rows: () => readonly Row[];
+  /** Number of runs that may go side by side. */
+  readonly limit: number;
+  /** Time that a run takes besides its load. */
+  readonly overheadMs: number;
+  readonly onResult: (row: Row, result: MatrixRow) => Promise<void>;
+}
+
+/** The estimate assumes at most this time between two starts. A longer overhead is mostly waiting, or a build. */
+const MAX_START_GAP_MS = 5_000;
+
+export class RowRunner {
+  readonly #options: RowRunnerOptions;
+  readonly #running = new Map<RowGroup, Promise<void>>();
+  /** The groups that have run beside another one. */
+  readonly #accompanied = new Set<RowGroup>();
+  /** Rows that other runs may have spoiled. They run again at the end, alone. */
+  readonly #postponed: Row[] = [];
+  readonly #errors: unknown[] = [];
+  #limit: number;
+  #finished = 0;
+
+  constructor(options: RowRunnerOptions) {
+    this.#options = options;
+    this.#limit = options.limit;
+  }
+
+  /** Resolves when no run is left, also after an interrupt. */
+  async run(): Promise<void> {
+    const groups = this.#group(this.#options.rows());
+    const ordered = this.#limit > 1 ? orderSideBySide(groups) : groups;
+    this.#announce(ordered);
+    await this.#runAll(ordered);
+    this.#limit = 1;
+    await this.#runAll(this.#group(this.#postponed));
+    if (this.#errors.length > 0) throw this.#errors[0];
+  }
+
+  #group(rows: readonly Row[]): RowGroup[] {
+    const { tester, overheadMs } = this.#options;
+    return groupRows(rows, (row) => tester.plan(row), overheadMs);
+  }
+
+  #announce(groups: readonly RowGroup[]): void {
+    const { session, overheadMs } = this.#options;
+    const rows = this.#options.rows();
+    if (rows.length === 0) return;
+    const limit = Math.min(this.#limit, groups.length);
+    const total = formatDuration(estimateTotalMs(groups, limit, Math.min(overheadMs, MAX_START_GAP_MS)));
+    const how = limit > 1 ? `, up to ${limit} side by side,` : '';
+    const unless = limit > 1 ? ' or the machine is busy' : '';
+    session.onProgress(
+      `plan: ${plural(rows.length, 'row')}${how} in about ${total}, and longer if there are weaknesses${unless}. --only and --skip choose rows`,
+    );
+    for (const [subject, same] of Map.groupBy(rows, rowSubject))
+      session.onProgress(`  ${subject}: ${same.map(({ failure }) => failure.name).join(', ')}`);
+  }
+
+  async #runAll(groups: readonly RowGroup[]): Promise<void> {
+    for (const group of groups) {
+      await this.#waitForTurn();
+      if (this.#options.session.signal.aborted || this.#errors.length > 0) break;
+      if (this.#running.size > 0) for (const each of [group, ...this.#running.keys()]) this.#accompanied.add(each);
+      const ended = this.#test(group)
+        .catch((error: unknown) => void this.#errors.push(error))
+        .finally(() => this.#running.delete(group));
+      this.#running.set(group, ended);
+    }
+    await Promise.all(this.#running.values());
+  }
+
+  async #waitForTurn(): Promise<void> {
+    do {
+      while (this.#running.size >= this.#limit) await Promise.race(this.#running.values());
+      if (this.#running.size === 0) return;
+      const over = new AbortController();
+      await Promise.race([this.#options.session.machine.waitForRoom(over.signal), Promise.all(this.#running.values())]);
+      over.abort();
+    } while (this.#running.size >= this.#limit);
+  }
+
+  async #test(group: RowGroup): Promise<void> {
+    const { session, tester, rows, onResult } = this.#options;
+    const isSideBySide = this.#options.limit > 1;
+    const delays = [...this.#running].filter(
+      ([
+        {
+          rows: [other],
+        },
+      ]) => other.failure.addsDelay && other.to === group.rows[0].to,
+    );
+    const earlier = Promise.all(delays.map(([, ended]) => ended));
+    const shared: SharedRun[] = [];
+    for (const row of group.rows) {
+      if (!rows().includes(row) || (session.signal.aborted && shared.length === 0)) continue;
+      const id = rowId(row);
+      const onProgress = (line: string): void => session.onProgress(isSideBySide ? `  ${id}: ${line}` : `  ${line}`);
+      if (!isSideBySide) session.onProgress(`[${this.#finished + 1}/${rows().length}] ${id}`);
+      const { result, mayBeCrowded } = await tester.test(row, { shared, earlier, onProgress });
+      await onResult(row, result);
+      if (!rows().includes(row)) continue;
+      if (mayBeCrowded && this.#accompanied.has(group) && !session.signal.aborted) {
+        if (!group.rows.some((other) => this.#postponed.includes(other))) this.#limit = Math.ceil(this.#limit / 2);
+        this.#postponed.push(row);
+        onProgress(`runs alone at the end, and at most ${this.#limit} now run side by side: ${result.problem}`);
+        continue;
+      }
+      this.#finished++;
+      if (isSideBySide) session.onProgress(`[${this.#finished}/${rows().length}] ${id}: ${summarise(result)}`);
+      else onProgress(summarise(result));
+    }
+  }
+}
+
+function summarise({ weaknesses, problem }: MatrixRow): string {
+  return weaknesses.map(({ label }) => label).join('; ') || (problem === undefined ? 'no weakness' : `not tested: ${problem}`);
+}
