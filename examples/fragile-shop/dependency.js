@@ -10,7 +10,7 @@ import { RetryBudget } from '@windtunnel/harness/retry/budget';
 export function dependency({ open, isOpen, close }, mistakes) {
   const timeoutMs = mistakes.noTimeout ? 3_600_000 : 1_500;
   const recycle = (connection) => {
-    if (!mistakes.keepsBroken && !isOpen(connection)) throw new Error('the connection has ended');
+    if (!mistakes.keepsBroken && !mistakes.trustsIdle && !isOpen(connection)) throw new Error('the connection has ended');
   };
   const pool = new Pool(
     { create: open, recycle, destroy: mistakes.neverCloses ? () => {} : close },
@@ -26,7 +26,7 @@ export function dependency({ open, isOpen, close }, mistakes) {
   // A second attempt hides a connection that broke while it was idle. The budget keeps retries from multiplying the load.
   const limits = mistakes.retriesAtOnce
     ? { attempts: 25, baseMs: 1, capMs: 1 }
-    : { attempts: 2, baseMs: 20, capMs: 100, budget: new RetryBudget({ ratio: 0.1, capacity: 10 }) };
+    : { attempts: mistakes.trustsIdle ? 1 : 2, baseMs: 20, capMs: 100, budget: new RetryBudget({ ratio: 0.1, capacity: 10 }) };
   const retries = new RetryPolicy({ ...limits, random: new Random(freshSeed()) });
 
   async function attempt(use, signal) {

@@ -20,7 +20,13 @@ const db = dependency(
     isOpen: (client) => !client.connection.stream.destroyed,
     close: (client) => void client.connection.stream.destroy(),
   },
-  { noTimeout: has('hangs'), keepsBroken: has('no-recovery'), retriesAtOnce: has('amplifies'), noBreaker: has('amplifies') },
+  {
+    noTimeout: has('hangs'),
+    keepsBroken: has('no-recovery'),
+    trustsIdle: has('stale-connections'),
+    retriesAtOnce: has('amplifies'),
+    noBreaker: has('amplifies'),
+  },
 );
 
 const cache = dependency(
@@ -53,6 +59,8 @@ const routes = {
     return { price: (await (has('needs-optional') ? cached : cached.catch(() => null))) ?? 42 };
   },
 };
+
+if (has('fails-to-start')) await query('select 1');
 
 const server = createServer((request, response) => void handle(request, response)).listen(process.env.PORT);
 

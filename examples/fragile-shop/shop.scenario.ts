@@ -2,9 +2,20 @@
 
 import { defineScenario, processes } from '@windtunnel/harness/scenario';
 
-const WEAKNESSES = 'none hangs no-recovery dies spreads amplifies leaks multiplies-delay drops-requests needs-optional'.split(
-  ' ',
-);
+const WEAKNESSES = [
+  'none',
+  'hangs',
+  'no-recovery',
+  'dies',
+  'spreads',
+  'amplifies',
+  'leaks',
+  'multiplies-delay',
+  'drops-requests',
+  'needs-optional',
+  'stale-connections',
+  'fails-to-start',
+];
 const weakness = process.env.WEAKNESS ?? 'none';
 if (!WEAKNESSES.includes(weakness)) throw new Error(`WEAKNESS must be one of ${WEAKNESSES.join(', ')}, not '${weakness}'`);
 

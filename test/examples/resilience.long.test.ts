@@ -59,6 +59,8 @@ const PLANTED = [
   { weakness: 'multiplies-delay', rows: 'db:slow' },
   { weakness: 'drops-requests', rows: 'api-1:deploy' },
   { weakness: 'needs-optional', rows: 'cache:restart' },
+  { weakness: 'stale-connections', rows: 'db:idle-restart' },
+  { weakness: 'fails-to-start', rows: 'db:down-at-start' },
 ];
 
 describe.skipIf(!isReady)('fragile-shop', { timeout: TIMEOUT_MS }, () => {
@@ -75,7 +77,7 @@ describe.skipIf(!isReady)('fragile-shop', { timeout: TIMEOUT_MS }, () => {
   test('the sound shop has no weakness', { tags: 'nightly' }, async () => {
     const { code, result, output } = await resilience('none', []);
     expect(kindsIn(result), output).toEqual([]);
-    expect([code, result.rows.length, result.operations], output).toEqual([0, 10, ['GET /orders', 'GET /price']]);
+    expect([code, result.rows.length, result.operations], output).toEqual([0, 18, ['GET /orders', 'GET /price']]);
     expect(result.rows[0]?.cells[0], output).toMatchObject({ operation: 'GET /orders', state: 'slower' });
   });
 });
