@@ -52,7 +52,7 @@ try {
     /^ +✗ correctness violated.*$/m,
   ]);
   await photograph(join(results, known(globSync('*/report.html', { cwd: results })[0], 'the run has a page')));
-  const matrix = ['resilience', 'examples/fragile-shop/shop.scenario.ts', '--only', 'db'];
+  const matrix = ['resilience', 'examples/fragile-shop/shop.scenario.ts', '--only', 'db:basic'];
   quote('matrix', matrix, await outputOf(matrix, EXIT.thresholds, { WEAKNESS: 'hangs' }), [/^ +GET .*\n(?: .*\n)+/m]);
 } finally {
   rmSync(results, { recursive: true, force: true });

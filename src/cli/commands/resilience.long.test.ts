@@ -58,6 +58,7 @@ test.for([hasPackets ? 'private' : 'links', ...nightly('links')])(
       file,
       '--only',
       'restart,reset',
+      '--parallel=1',
       '--results',
       folder.path,
       '--reporter',

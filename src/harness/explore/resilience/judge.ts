@@ -74,7 +74,11 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
   const isExcused = ({ kind }: Reason): boolean => hasDeath && (kind === 'invalid' || kind === 'unproven-fault');
   const doubts = unnamedReasons(evidence, detected).filter((reason) => !blamesSystem(reason) && !isExcused(reason));
   if (doubts.some(({ kind }) => kind === 'recovery-unknown')) needs.push('watchesLonger');
-  const [doubt] = doubts.map((reason) => describeReason(reason, evidence.result) ?? reason.kind);
+  const [doubt] = doubts.map((reason) =>
+    reason.kind === 'recovery-unknown' && evidence.mayRecoverLater
+      ? 'the operations still failed when the load ended, and a back-off may take longer'
+      : (describeReason(reason, evidence.result) ?? reason.kind),
+  );
   const isClean = detected.length === 0 && needs.every((need) => need === 'control' || need === 'counted');
   const problem =
     (hasFailedStart ? undefined : whyTooShort(evidence)) ??

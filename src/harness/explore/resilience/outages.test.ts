@@ -1,9 +1,11 @@
 // The rows long-outage, idle-restart and down-at-start, and a scenario's own rows.
 
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
 import { defineScenario, processes } from '../../scenario/scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';
+import { FAILURES } from './failures/registry.ts';
 import { during, HANGS, type Model, type ModelRequest, testModel } from './testing/model.ts';
 
 async function judge(row: string, model: Model) {
@@ -16,6 +18,11 @@ const FAILS = { error: 'HTTP_503' };
 const sinceEnd = ({ fault, atMs }: ModelRequest) => (fault === undefined ? -Infinity : atMs - fault.endMs);
 const failingUntil = (untilMs: number): Model => ({
   respond: (r) => r.load === 'orders' && r.fault && sinceEnd(r) < untilMs && FAILS,
+});
+
+test.for(FAILURES)('the guide has the summary of $name', ({ name, summary }) => {
+  const guide = readFileSync(new URL('../../../../docs/guides/resilience.md', import.meta.url), 'utf8');
+  expect(guide).toContain(`| \`${name}\` | ${summary}`);
 });
 
 describe('long-outage', () => {

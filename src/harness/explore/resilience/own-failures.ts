@@ -21,7 +21,7 @@ export function listOwnFailures({ valid, written }: Pick<ResilienceTarget, 'vali
       summary: 'the faults that the scenario lists',
       actsOn: 'system',
       isOutage: true,
-      // These need to know the one link that fails.
+      // These detectors need to know the one link that fails.
       skipsDetectors: ['amplifies', 'leaks'],
       plan: () => ({ faults }),
       describe: () => `during \`${name}\``,

@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { ServiceTrace } from '../../observe/traces/testing/service-trace.ts';
+import type { KeptTrace } from '../../result/parts/traces.ts';
 import type { Resilience } from '../../result/documents/resilience.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { RESILIENCE_FORMATS } from '../../report/formats/resilience.ts';
 import { compareResilience } from './compare.ts';
+import { findLongCalls } from './long-calls.ts';
 import { exitCodeOf } from './resilience.ts';
 import type { Matrix } from './session.ts';
 import { during, HANGS, type Model, type ModelRequest, testModel } from './testing/model.ts';
@@ -52,6 +55,41 @@ test('a response just before the timeout is not counted as none', async () => {
     r.load === 'orders' && r.isDuring && (r.atMs === r.fault?.startMs ? HANGS : { tookMs: 9_700, error: undefined });
   const [weakness] = (await testModel(['silent'], { respond })).rows[0]?.weaknesses ?? [];
   expect(weakness?.evidence[0]).toMatch(/^1 of \d+ requests got no response in 10.0s, and \d+ waited nearly as long;/);
+});
+
+test('hangs names the innermost long call of the kept traces, and the page links to the stack', async () => {
+  const trace = new ServiceTrace(10_000);
+  const server = trace.serve(0, 11_000);
+  const handler = trace.add(server, 'internal', 'api: handler', [0, 11_000]);
+  const spans = [
+    server,
+    handler,
+    trace.add(handler, 'client', 'api: quick', [0, 5]),
+    trace.add(handler, 'client', 'api: query', [5, 11_000]),
+  ];
+  const kept = [{ traceId: server.traceId, load: 'orders', operation: 'GET' }] as KeptTrace[];
+  expect(findLongCalls(kept, new Map([[server.traceId, [server]]]), 5_000)).toEqual([]);
+  const longCalls = findLongCalls(kept, new Map([[server.traceId, spans]]), 5_000);
+  const links = [
+    { name: 'trace', url: 'http://127.0.0.1:16686/trace/1' },
+    { name: 'bad', url: 'javascript:alert(1)' },
+  ];
+  const {
+    variants: _,
+    progress: _progress,
+    ...matrix
+  } = await testModel(['silent'], {
+    ...during('orders', HANGS),
+    onPlay: async () => ({ longCalls, links }),
+  });
+  expect(matrix.rows[0]?.weaknesses[0]?.evidence[1]).toBe('the traces show `api` waiting in `query`');
+  const result = { ...matrix, id: 'id', scenario: 'shop', elapsedMs: 1, timeoutMs: 1, recoveryMs: 1, exitCode: 99 } as Resilience;
+  const page = await RESILIENCE_FORMATS['html']?.(result, { resultPath: '/r/resilience.json' });
+  expect(page).toContain('<a href="http://127.0.0.1:16686/trace/1">trace</a>');
+  expect(page).not.toContain('javascript:alert');
+  expect(await RESILIENCE_FORMATS['text']?.(result, { resultPath: '' })).toContain(
+    'trace of api:db:silent: http://127.0.0.1:16686/trace/1',
+  );
 });
 
 test('without replicas, the missing deploy row is explained', async () => {

@@ -34,7 +34,9 @@ export class SideRuns {
     const [row, session, { knowledge }] = [this.#row, this.#session, this.#context];
     let evidence = given;
     const { needs } = judgeRun(evidence);
-    if (needs.includes('control')) {
+    // A longer run may explain why a link is unused, and asks for the control run again if it does not.
+    const canWait = needs.includes('watchesLongest') && evidence.casualties.length === 0;
+    if (needs.includes('control') && !canWait) {
       await this.#playControl(evidence, `healthy/run-${number}`);
       evidence = { ...evidence, control: knowledge.control };
     }

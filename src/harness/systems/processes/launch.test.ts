@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -8,6 +8,7 @@ import { freshSeed, Random } from '../../../runtime/random.ts';
 import { processes, processesSchema, type Service } from './options.ts';
 import type { RunningSystem } from '../running-system.ts';
 import { membersOfFamily } from '../members/process-family.ts';
+import { findOutsideUse } from '../sockets/outside-use.ts';
 import { launchSystem } from './launch.ts';
 import { START_DAEMON } from '../testing/processes.ts';
 import { systemContract } from '../testing/system-contract.ts';
@@ -72,6 +73,29 @@ describe('a system of programs', () => {
     });
     return system;
   };
+
+  test.runIf(process.platform === 'linux')('files and servers outside the run are found, and no others', async () => {
+    const elsewhere = mkdtempSync(join(tmpdir(), 'windtunnel-elsewhere-'));
+    onTestFinished(() => rmSync(elsewhere, { recursive: true }));
+    const file = join(realpathSync(elsewhere), 'shop.db');
+    const source = `const [fs, net] = [require('node:fs'), require('node:net')];
+      const { DATA, PEER, FILE, PORT } = process.env;
+      for (const path of [FILE, FILE + '.log', DATA + '/own.db']) fs.openSync(path, 'w');
+      fs.openSync(process.execPath, 'r');
+      // The listener is closed after one connection, so its port looks like that of a server outside the run.
+      const gone = net.createServer(() => (gone.close(), net.createServer().listen(PORT))).listen(0, '127.0.0.1');
+      net.connect(PEER.split(':')[1], '127.0.0.1', () => net.connect(gone.address().port, '127.0.0.1'));`;
+    const running = await launch({
+      store: { command },
+      api: {
+        command: [process.execPath, '-e', source],
+        env: ({ data, address }) => ({ DATA: data, FILE: file, PEER: address('store') }),
+      },
+    });
+    const [written, ...connected] = findOutsideUse(running);
+    expect(written).toBe(`api writes to ${file}`);
+    expect(connected).toEqual(Array.from({ length: 2 }, () => expect.stringMatching(/^api connects to 127\.0\.0\.1:\d+$/)));
+  });
 
   describe('with a restart policy', () => {
     /** A program that ends with these exit codes at its first starts, and then stays. It prints 'up' when it stays. */

@@ -46,7 +46,9 @@ export const hangs: WeaknessDetector = {
 };
 
 function describeCalls(calls: readonly LongCall[]): string[] {
-  const names = Map.groupBy(calls, ({ service, name }) => `\`${service}\` waits in \`${name.replaceAll('`', '')}\``);
-  const usual = [...names].toSorted(([, a], [, b]) => b.length - a.length).slice(0, MAX_NAMED_CALLS);
-  return usual.length === 0 ? [] : [`the traces show that ${usual.map(([text]) => text).join(', and that ')}`];
+  return [...Map.groupBy(calls, ({ service }) => service)].slice(0, MAX_NAMED_CALLS).map(([service, own]) => {
+    const usual = [...Map.groupBy(own, ({ name }) => name)].toSorted(([, a], [, b]) => b.length - a.length);
+    const names = usual.slice(0, MAX_NAMED_CALLS).map(([name]) => `\`${name.replaceAll('`', '')}\``);
+    return `the traces show \`${service}\` waiting in ${names.join(', or in ')}`;
+  });
 }

@@ -9,7 +9,7 @@ const MIN_START_MS = 4_000;
 
 export const downAtStart: Failure = {
   name: 'down-at-start',
-  summary: 'both are killed, and the caller starts again first. The dependency follows when the caller has had time to start',
+  summary: 'both are killed, and the caller starts again first',
   actsOn: 'dependency',
   isOutage: true,
   restartsCaller: true,

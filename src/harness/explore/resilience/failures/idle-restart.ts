@@ -12,7 +12,8 @@ const DOWN_MS = 1_000;
 
 export const idleRestart: Failure = {
   name: 'idle-restart',
-  summary: 'a burst fills the pool. Then the load pauses while the dependency restarts, and for `--recovery` after that',
+  summary:
+    'a burst on a slowed link fills the pool. Then the load pauses while the dependency restarts, and for `--recovery` after that',
   actsOn: 'dependency',
   isOutage: true,
   isIdle: true,

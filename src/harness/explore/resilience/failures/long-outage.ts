@@ -9,7 +9,7 @@ export const longOutage: Failure = {
   isOutage: true,
   // A back-off that doubles may wait for as long again as the outage has lasted.
   maxBackoffMs: DOWN_MS,
-  // These would repeat the whole minute for what the short rows show too.
+  // These detectors would repeat the whole minute for what the short rows show too.
   skipsDetectors: ['spreads', 'amplifies', 'leaks'],
   plan: ({ to }) => ({ faults: [{ fault: { kind: 'crash', target: to }, durationMs: DOWN_MS }] }),
   describe: ({ to }) => `while \`${to}\` is down for a minute`,
