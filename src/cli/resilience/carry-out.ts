@@ -29,6 +29,7 @@ import {
 } from '../../harness/result/documents/resilience.ts';
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
+import { systemKind } from '../../harness/systems/registry.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
@@ -91,6 +92,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
 
   if (compose !== undefined) say(describeFiles(compose));
   const seed = freshSeed();
+  await using _shared = await systemKind(target.valid.system).shareBuilds?.();
   const matrix = await testResilience({
     ...loaded,
     signal,

@@ -12,7 +12,7 @@ test('the scenario has the files, the port and the request, but no secret header
   const load = { files: ['/p/compose.yaml', '/p/test.yaml'], traffic: { requests }, service: 'my-api', port: 8_080 };
   const { source, variables } = composeScenarioSource(load, '/p/results/a.ts');
   expect(source).toContain(
-    "compose(['../compose.yaml', '../test.yaml'], { 'my-api': { port: 8080, job: false } }, { requestsTo: 'my-api' })",
+    "compose(['../compose.yaml', '../test.yaml'], { 'my-api': { port: 8080, job: false } }, { requestsTo: 'my-api', ports: 'free' })",
   );
   expect(source).toContain(
     `method: 'POST', body: '{"a":"\${b}"}', headers: { Host: 'shop.test', Authorization: process.env.HEADER_AUTHORIZATION`,

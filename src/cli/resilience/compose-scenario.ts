@@ -66,7 +66,7 @@ export function composeScenarioSource(
   const paths = files.map(pathSource);
   // With a port alone, the other services would not count as under test.
   const services = service === undefined || port === undefined ? '{}' : `{ ${property(service)}: { port: ${port}, job: false } }`;
-  const more = service === undefined ? '' : `, ${services}, { requestsTo: ${quote(service)} }`;
+  const more = `, ${services}, { ${service === undefined ? '' : `requestsTo: ${quote(service)}, `}ports: 'free' }`;
   const source = `import { ${['compose', 'defineScenario', ...imports].join(', ')} } from ${quote(PACKAGE)};
 ${declarations}
 export default defineScenario({

@@ -192,6 +192,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   withoutLinks?(system: Valid): Valid;
   /** Returns true if two such systems can run side by side, or else why not. Default: they may not. */
   canRunTwice?(system: Valid): true | string;
+  /** Makes the runs that this process starts build their images only once, until the result is disposed. */
+  shareBuilds?(): Promise<AsyncDisposable>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }

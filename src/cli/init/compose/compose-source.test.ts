@@ -18,7 +18,7 @@ test('it loads the front and crashes one of its replicas, never a job', () => {
     db: { ports: ['5432:5432'] },
     shop: { ports: ['3000'], deploy: { replicas: 2 }, depends_on: { migrate: { condition: 'service_completed_successfully' } } },
   });
-  expect(system).toEqual(['compose.yaml', {}, { requestsTo: 'shop' }]);
+  expect(system).toEqual(['compose.yaml', {}, { requestsTo: 'shop', ports: 'free' }]);
   expect(faults).toMatchObject([{ kind: 'crash', target: 'shop-1' }]);
 });
 
@@ -43,7 +43,7 @@ test.each([[['6379']], [['443']], [['50051']], [[]]])('a system with the ports %
 test('names stay text', () => {
   const name = `a'"\`\${b}\\\n\u2028throw 1;//`;
   const { system, faults } = written({ [name]: { ports: ['80'] }, [`${name}2`]: {} }, [name, 'b.yaml'], [name]);
-  expect(system).toEqual([[name, 'b.yaml'], {}, { requestsTo: name, profiles: [name] }]);
+  expect(system).toEqual([[name, 'b.yaml'], {}, { requestsTo: name, profiles: [name], ports: 'free' }]);
   expect(faults).toMatchObject([{ target: name }]);
 });
 

@@ -32,11 +32,9 @@ export function composeSource(options: ComposeSourceOptions): { readonly source:
   const more = [
     ...(front ? [`requestsTo: ${quote(front.name)}`] : []),
     ...(profiles.length > 0 ? [`profiles: ${list(profiles)}`] : []),
+    "ports: 'free'",
   ];
-  const args = [
-    files.length === 1 ? quote(files[0] ?? '.') : list(files),
-    ...(more.length > 0 ? ['{}', `{ ${more.join(', ')} }`] : []),
-  ];
+  const args = [files.length === 1 ? quote(files[0] ?? '.') : list(files), '{}', `{ ${more.join(', ')} }`];
   const source = `// Your editor shows the documentation of every option. For a list of all kinds of workloads and
 // faults: npx --no-install windtunnel run --list
 
@@ -48,6 +46,7 @@ export default defineScenario({
 
   // The run starts a project of its own, with new volumes, and removes it afterwards. The second
   // argument takes what the file does not say, such as { api: { metrics: '/metrics' } }.
+  // Remove the option ports if your code connects to a published port by its number.
   // Members: ${inComment(running.flatMap(({ members }) => members).join(', '))}.
   system: compose(${args.join(', ')}),
 

@@ -11,6 +11,7 @@ import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
 import { networkOwner, openInternalNetworks, publish } from './publishing.ts';
 import { splitReplicas } from './replicas.ts';
+import { needsComposeToStart, needsOf } from './startup.ts';
 import { type Created, insidePorts } from './system.ts';
 import { setVariables } from './variables.ts';
 
@@ -38,6 +39,8 @@ export async function arrange(
     if (!receivers.has(network)) receivers.set(network, await receiverBy(await wayBack(project.engine, network), tracing));
     return receivers.get(network);
   };
+  const files = [model.secrets, model.configs].flatMap((some) => Object.values(some ?? {}));
+  const hasInlineFiles = files.some((each) => each?.file === undefined);
   const places: Omit<Created, 'container'>[] = [];
   for (const service of outline)
     for (const [index, name] of service.members.entries()) {
@@ -50,7 +53,9 @@ export async function arrange(
           `${service.name} sends its spans to another collector. For the run to get them, give it \`env: { ${elsewhere}: undefined }\``,
         );
       const ports = await publishAll(model, name, insidePorts(service), place, freePorts);
-      places.push({ name, index, outline: service, ports, host: { address: place.host, directAddress: place.host } });
+      const host = { address: place.host, directAddress: place.host };
+      const start = { needs: needsOf(own), isByCompose: project.mayBeV1 || needsComposeToStart(own, hasInlineFiles) };
+      places.push({ name, index, outline: service, ports, host, start });
     }
   return places;
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { withPackage } from '../../../runtime/optional-package.ts';
 import { ScenarioError } from '../../options/options.ts';
+import { shareBuilds } from '../docker/share-builds.ts';
 import { metricsAt } from '../found/metrics-paths.ts';
 import { LaunchError } from '../running-system.ts';
 import { launchedServices } from '../services/facts.ts';
@@ -56,6 +57,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
       needs: ['Docker Compose'],
     };
   },
+  shareBuilds,
   async launch(system, context) {
     const load = () => import('./launch.ts');
     const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);

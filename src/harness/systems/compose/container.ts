@@ -5,7 +5,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { poll } from '../../../runtime/wait.ts';
+import { abortable, poll } from '../../../runtime/wait.ts';
 import { ContainerHandle } from '../docker/container-handle.ts';
 import { type ProcessEnd, endOfExitCode } from '../members/process-handle.ts';
 import { LaunchError } from '../running-system.ts';
@@ -20,12 +20,14 @@ interface Death {
 }
 
 const ASK_AGAIN_MS = 100;
+export const START_FAILURE = 'the Docker engine could not start the services';
 
 export class ServiceContainer {
   readonly #engine: ContainerRuntimeClient;
   readonly #clock: Clock;
   /** Handle for the container's first start. It is attached before the start, so that no output and no exit is missed. */
   #first: ContainerHandle | undefined;
+  readonly #firstStart = Promise.withResolvers<void>();
   /** Times of the container's latest start and latest exit, by the engine's clock. */
   #startedMs: number;
   #endedMs = 0;
@@ -33,7 +35,7 @@ export class ServiceContainer {
   /** The result of inspecting the container before its first start. */
   readonly created: ContainerFacts;
 
-  /** Attaches to a member's container. Call this before Compose starts the container. @throws LaunchError */
+  /** Attaches to a member's container. Call this before the container starts. @throws LaunchError */
   static async of(project: ComposeProject, member: string, clock: Clock): Promise<ServiceContainer> {
     const { engine } = project;
     const created = await engine.container.getById(await project.containerOf(member)).inspect();
@@ -70,9 +72,34 @@ export class ServiceContainer {
       });
   }
 
+  /** Runs a command in the container, as its user. Resolves with the exit code. */
+  async exec(command: readonly string[]): Promise<number> {
+    return (await this.#engine.container.exec(this.#engine.container.getById(this.created.Id), [...command])).exitCode;
+  }
+
+  /** Starts the container for the first time. @param by starts it in place of the engine's API. @throws LaunchError */
+  async start(by?: () => Promise<void>): Promise<void> {
+    const byEngine = () =>
+      this.#engine.container
+        .getById(this.created.Id)
+        .start()
+        .catch((error: unknown) => {
+          throw new LaunchError(`${START_FAILURE}: ${this.member}: ${errorMessage(error)}`, { cause: error });
+        });
+    await (by ?? byEngine)();
+    this.#firstStart.resolve();
+  }
+
+  /** Resolves with the exit code when the container has ended, and will not be restarted. */
+  async exitCode(signal: AbortSignal): Promise<number | undefined> {
+    return poll(this.#clock, { intervalMs: ASK_AGAIN_MS, signal }, async () => {
+      const { Running: isRunning, Restarting: isRestarting, ExitCode: code } = (await this.inspect()).State;
+      return !isRunning || (isRestarting && code === 0) ? code : undefined;
+    });
+  }
+
   /**
-   * Returns a handle of the running container. The first call waits until Compose has started the container. Later calls start
-   * the container again.
+   * Returns a handle of the running container. The first call waits for `start`. Later calls start the container again.
    * @throws LaunchError
    */
   async run(signal: AbortSignal): Promise<ContainerHandle> {
@@ -82,7 +109,7 @@ export class ServiceContainer {
       this.#startedMs = Date.parse((await this.inspect()).State.StartedAt);
       return handle;
     }
-    await poll(this.#clock, { intervalMs: ASK_AGAIN_MS, signal }, async () => (await this.inspect()).State.Status !== 'created');
+    await abortable(this.#firstStart.promise, signal);
     this.#first = undefined;
     return first;
   }

@@ -1,4 +1,4 @@
-// The health check of a container, from the compose file or from its image. The engine runs it.
+// The health check of a container, from the compose file or from its image.
 
 import type { ContainerFacts } from './container.ts';
 
@@ -15,13 +15,28 @@ export function hasHealthCheck({ Config: { Healthcheck: check } }: ContainerFact
   return check?.Test?.[0] !== undefined && check.Test[0] !== 'NONE';
 }
 
+export function healthTimes({ Config: config }: ContainerFacts) {
+  const { Interval = 0, Timeout = 0, Retries = 0, StartPeriod = 0 } = config.Healthcheck ?? {};
+  return {
+    intervalMs: Interval / NS_PER_MS || USUAL.intervalMs,
+    timeoutMs: Timeout / NS_PER_MS || USUAL.timeoutMs,
+    retries: Retries || USUAL.retries,
+    startPeriodMs: StartPeriod / NS_PER_MS,
+  };
+}
+
+/** Returns the command that the engine runs for a health check. */
+export function healthCommand({ Config: config }: ContainerFacts): string[] {
+  const [form, ...args] = config.Healthcheck?.Test ?? [];
+  return form === 'CMD-SHELL' ? [...((config as { Shell?: string[] }).Shell ?? ['/bin/sh', '-c']), ...args] : args;
+}
+
 /** The longest time from a start until the engine says healthy or unhealthy. 0 without a check. */
 export function healthBudgetMs(facts: ContainerFacts): number {
   if (!hasHealthCheck(facts)) return 0;
-  const { Interval = 0, Timeout = 0, Retries = 0, StartPeriod = 0 } = facts.Config.Healthcheck ?? {};
-  const roundMs = (Interval / NS_PER_MS || USUAL.intervalMs) + (Timeout / NS_PER_MS || USUAL.timeoutMs);
+  const { intervalMs, timeoutMs, retries, startPeriodMs } = healthTimes(facts);
   // Cap the time, because Node fires a timer at once if its delay is too long.
-  return Math.min(StartPeriod / NS_PER_MS + (Retries || USUAL.retries) * roundMs, 2 ** 30);
+  return Math.min(startPeriodMs + retries * (intervalMs + timeoutMs), 2 ** 30);
 }
 
 /** Returns whether the last health check passed. Undefined unless it began just now. */
@@ -33,6 +48,8 @@ export function recentHealth({ State: state }: ContainerFacts, nowWallMs: number
 export interface Health {
   /** The status that the engine reports: 'starting', 'healthy' or 'unhealthy'. */
   readonly status: string;
+  /** Whether the container has ended, and will not be restarted. */
+  readonly hasEnded: boolean;
   /** Result of the last check, as a sentence without a final period. */
   readonly last: string;
 }
@@ -44,6 +61,7 @@ export function healthOf({ State: state }: ContainerFacts): Health {
   const output = check?.Output.trim().replaceAll(/\s+/g, ' ').slice(-LONGEST_OUTPUT);
   return {
     status: (isUp && state.Health?.Status) || 'starting',
+    hasEnded: !state.Running,
     last:
       check === undefined
         ? 'its health check has not run yet'

@@ -1,6 +1,7 @@
 // The images of a compose file: builds them, reads their ports, and removes what builds leave.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
+import { hasImage } from '../docker/shared-images.ts';
 import { composeFailure } from './compose-program.ts';
 import { isStorePort } from './front.ts';
 import type { ComposeModel, ModelService } from './model.ts';
@@ -10,11 +11,14 @@ import type { ComposeProject } from './project.ts';
 
 export class BuiltImages {
   readonly #project: ComposeProject;
+  readonly #isShared: boolean;
   #names: string[] = [];
   /** IDs of the intermediate images of build steps, children first. */
   #steps: string[] = [];
 
-  constructor(project: ComposeProject) {
+  /** @param isShared whether the images outlive the run. They are then built only if they are missing. */
+  constructor(project: ComposeProject, isShared = false) {
+    this.#isShared = isShared;
     this.#project = project;
   }
 
@@ -26,10 +30,17 @@ export class BuiltImages {
   async build(model: ComposeModel, order: readonly (readonly string[])[], onStep: (step: string) => void): Promise<void> {
     const built = Object.entries(model.services ?? {}).filter(([, { build }]) => build !== undefined);
     if (built.length === 0) return;
+    const names = built.flatMap(([, { image }]) => image ?? []);
+    const isBuilt =
+      this.#isShared && (await Promise.all(names.map((name) => hasImage(this.#project.engine, name)))).every(Boolean);
+    if (isBuilt) {
+      for (const [, service] of built) delete service.build;
+      return;
+    }
     onStep(`building ${built.map(([name]) => name).join(', ')}`);
     const { dockerode } = this.#project.engine.container;
     const before = await dockerode.listImages();
-    this.#names = built.flatMap(([, { image }]) => image ?? []);
+    if (!this.#isShared) this.#names = names;
     await this.#project.write(model);
     let output = '';
     let problem: string | undefined;

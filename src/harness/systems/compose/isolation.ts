@@ -9,6 +9,7 @@ import type { ComposeModel, ComposeResource, ModelService } from './model.ts';
 import { addAlias } from './replicas.ts';
 import { BUILT_LABEL } from '../docker/docker-engine.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';
+import type { SharedImages } from '../docker/shared-images.ts';
 
 const BUILD_LABEL = 'windtunnel.built-for';
 
@@ -18,6 +19,8 @@ export interface Isolation {
   /** Labels for every resource that the run creates. */
   readonly labels: Readonly<Record<string, string>>;
   readonly copies: Pick<MountCopies, 'add' | 'placeOf'>;
+  /** Present if built images are shared with other runs. */
+  readonly shared?: SharedImages | undefined;
   /** Receives notes on changes that may surprise the user. */
   readonly onNote: (note: string) => void;
 }
@@ -55,7 +58,7 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
   model.volumes = Object.fromEntries(volumes.map(({ key, volume }) => [key, ownVolume(volume, isolation)]));
   const networks = Object.entries({ default: null, ...model.networks });
   model.networks = Object.fromEntries(networks.map(([key, network]) => [key, ownNetwork(key, network ?? {}, isolation)]));
-  const builders = renameBuiltImages(services, isolation.project);
+  const builders = renameBuiltImages(services, isolation);
   const newNames = new Map(networks.map(([key, network]) => [oldNameOf(key, network ?? {}), `${isolation.project}_${key}`]));
   for (const [, service] of services) {
     service.labels = { ...service.labels, ...labels };
@@ -142,18 +145,21 @@ function renameNetworksIn(service: ModelService, newNames: ReadonlyMap<string | 
 }
 
 /** Renames built images. Otherwise the build would move the user's tag in `image` to the new image. */
-function renameBuiltImages(services: readonly (readonly [string, ModelService])[], project: string): Map<string, string> {
+function renameBuiltImages(
+  services: readonly (readonly [string, ModelService])[],
+  { project, shared }: Isolation,
+): Map<string, string> {
   const builders = new Map<string, string>();
   const renamed = new Map<string, string>();
   for (const [at, [name, service]] of services.entries()) {
     if (service.build === undefined) continue;
-    const image = `${project}:${at}`;
+    const image = `${shared?.name ?? project}:${at}`;
     if (service.image !== undefined) renamed.set(withTag(service.image), image);
     for (const tag of [service.image ?? [], service.build.tags ?? []].flat()) builders.set(withTag(tag), name);
     service.image = image;
-    service.labels = { ...service.labels, [BUILT_LABEL]: image };
+    if (shared === undefined) service.labels = { ...service.labels, [BUILT_LABEL]: image };
     // The label forces a new image ID. A fully cached build could otherwise return the ID of one of the user's images.
-    service.build.labels = { ...service.build.labels, [BUILD_LABEL]: project };
+    service.build.labels = { ...service.build.labels, [BUILD_LABEL]: project, ...shared?.labels };
     delete service.build.tags;
     delete service.build.cache_to;
     delete service.pull_policy;

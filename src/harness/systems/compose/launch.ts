@@ -6,11 +6,14 @@ import { known } from '../../../runtime/assert.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { abortable } from '../../../runtime/wait.ts';
+import { SwitchError } from '../docker/container-switch.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { uniqueName } from '../docker/docker-network.ts';
 import { engineFiles } from '../docker/engine-files.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
+import { chooseNetwork, type NetworkChoice } from '../docker/network-choice.ts';
+import { sharedImages } from '../docker/shared-images.ts';
 import { Guard } from '../members/guard.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { LaunchError } from '../running-system.ts';
@@ -18,20 +21,21 @@ import { definition } from '../services/options.ts';
 import type { LaunchContext } from '../system-kind.ts';
 import { arrange } from './arrangement.ts';
 import { buildOrder } from './build-order.ts';
-import { ServiceContainer } from './container.ts';
+import { ServiceContainer, START_FAILURE } from './container.ts';
 import { frontOf } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
+import { leadToLinks } from './linking.ts';
 import type { ValidComposeFile } from './options.ts';
-import { outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
-import { refuseTakenPorts, takenPortError } from './publishing.ts';
+import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
+import { dropFixedPorts, refuseTakenPorts, takenPortError } from './publishing.ts';
 import { ComposeProject } from './project.ts';
 import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
 import { ComposeSystem, type Created } from './system.ts';
 
 export interface ComposeFileOptions extends Pick<
   LaunchContext,
-  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults' | 'signal'
+  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults' | 'needsLinks' | 'prefersLinks' | 'signal'
 > {
   /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
@@ -69,10 +73,19 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const random = new Random(freshSeed());
   const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
-  const running = await launchOnFreePorts(most, random, async (ports) => {
-    const attempt = await launchOn(ports, { ...options, onNote, engine, name, random, outline, read: structuredClone(read) });
-    launched = attempt;
-    return attempt.running;
+  const launchWith = (network: NetworkChoice): Promise<ComposeSystem> =>
+    launchOnFreePorts(most, random, async (ports) => {
+      const common = { ...options, onNote, engine, name, random, outline, network };
+      const attempt = await launchOn(ports, { ...common, read: structuredClone(read) });
+      launched = attempt;
+      return attempt.running;
+    });
+  const choice = chooseNetwork(system.network, options);
+  const running = await launchWith(choice).catch((error: unknown) => {
+    if (!(error instanceof SwitchError) || choice !== 'packets or links') throw error;
+    onNote(error.message);
+    onNote("so faults act on links. `network: 'links'` in the third argument of compose() chooses them at once");
+    return launchWith('links');
   });
   return { ...known(launched, 'it was launched'), running };
 }
@@ -83,6 +96,7 @@ interface Attempt extends ComposeFileOptions {
   /** Name of the Compose project. */
   readonly name: string;
   readonly random: Random;
+  readonly network: NetworkChoice;
   readonly read: ReadProject;
   readonly outline: readonly ServiceOutline[];
 }
@@ -93,7 +107,8 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
   const labels = labelsOf(name);
   const copies = new MountCopies(engineFiles(engine, labels), onNote);
   const project = new ComposeProject(engine, name, read, join(copies.folder, 'compose.json'));
-  const images = new BuiltImages(project);
+  const shared = sharedImages();
+  const images = new BuiltImages(project, shared !== undefined);
   const guard = new Guard();
   const created: Created[] = [];
   let removal: Promise<void> | undefined;
@@ -114,17 +129,21 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     signal?.throwIfAborted();
     await guard.watchMark(name);
     await guard.watchEngine(thisHarness());
+    if (system.ports === 'free') dropFixedPorts(model);
     await refuseTakenPorts(model, engine);
-    const builders = await isolate(model, { project: name, labels, copies, onNote });
+    const builders = await isolate(model, { project: name, labels, copies, onNote, shared });
     await images.build(model, buildOrder(model, builders, read.directory, copies.folder), onStep);
     signal?.throwIfAborted();
     const outline = await withImagePorts(attempt.outline, model, project, onStep);
     const front = chosenFront(outline, system, onNote);
     const places = await arrange(model, outline, [...freePorts], project, attempt);
+    const members = longRunning(outline).flatMap((service) => service.members);
+    const linkNetworks = attempt.network === 'links' ? leadToLinks(model, members, name) : undefined;
+    const packetFaults = attempt.network === 'links' ? undefined : attempt.packetFaults;
     await project.create(model);
     for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
     signal?.throwIfAborted();
-    const running = new ComposeSystem({ ...attempt, project, front, remove }, created);
+    const running = new ComposeSystem({ ...attempt, project, front, remove, linkNetworks, packetFaults }, created);
     const start = () =>
       abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, freePorts));
     return { running: await startedOrStopped(running, start), outline, front };
@@ -166,6 +185,7 @@ function explainTakenPort(error: Error, ours: readonly number[]): never {
   const [, port] =
     /:(\d+)(?::[\d.]+:\d+\/\w+)?(?: failed|: bind)?: (?:port is already allocated|address already in use)/.exec(error.message) ??
     [];
-  if (port === undefined || !error.message.startsWith('Docker Compose') || ours.includes(Number(port))) throw error;
+  const isOfStart = ['Docker Compose', START_FAILURE].some((subject) => error.message.startsWith(subject));
+  if (port === undefined || !isOfStart || ours.includes(Number(port))) throw error;
   throw takenPortError(port, { cause: error });
 }

@@ -13,7 +13,8 @@ import type { CommonDefinition, Member } from '../services/options.ts';
 import { ServiceMember } from '../services/service-member.ts';
 import { ServiceHandle } from './service-handle.ts';
 import { ServiceContainer } from './container.ts';
-import { hasHealthCheck, healthOf, recentHealth } from './health.ts';
+import { HealthWatch } from './health-watch.ts';
+import { hasHealthCheck, recentHealth } from './health.ts';
 import {
   becomeFinished,
   becomeServing,
@@ -51,6 +52,7 @@ const NOT_NAMED = 'The scenario does not list it';
 
 export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
   readonly #options: ComposeMemberOptions;
+  readonly #health: HealthWatch;
   #container: ServiceContainer;
   #handle: ServiceHandle | undefined;
   #state: MemberState = INITIAL_STATE;
@@ -70,6 +72,13 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     super({ ...options, service: { ...options.service, ready }, environment: {}, onEvent });
     this.#options = options;
     this.#container = options.container;
+    const hasPort = options.member.endpoint !== '' && options.outline.portsFrom !== 'image of another program';
+    this.#health = new HealthWatch({
+      inspect: () => this.#container.inspect(),
+      exec: (command) => this.#container.exec(command),
+      checkPort: async () => (hasPort ? this.#askPort() : undefined),
+      clock: options.clock,
+    });
   }
 
   get container(): ServiceContainer {
@@ -85,6 +94,10 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     } catch (error) {
       if (this.#state.phase !== 'finished-at-launch') throw error;
     }
+  }
+
+  get health(): HealthWatch {
+    return this.#health;
   }
 
   /** Throws LaunchError if the member was already broken, so that the fault that is about to begin is not blamed. */
@@ -132,7 +145,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     if (next === 'compose') {
       await project.createAgain(this.id);
       this.#container = await ServiceContainer.of(project, this.id, clock);
-      await project.startAlone(this.id);
+      await this.#container.start(() => project.startAlone(this.id));
     }
     const running = await (next === 'engine' ? this.#container.restarted(stopping) : this.#container.run(stopping));
     if (running === undefined) throw new LaunchError(`the Docker engine did not restart the container of ${this.id}`);
@@ -197,7 +210,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     if (this.#handle?.isDown === true)
       throw new Error("the member's container keeps exiting, and the Docker engine keeps restarting it");
     if (hasHealthCheck(this.#container.created)) {
-      const { status, last } = healthOf(await this.#container.inspect());
+      const { status, last } = await this.#health.read();
       // After a fault, an unhealthy member may still recover, for example when a dependency comes back.
       if (status === 'unhealthy' && !this.#isLaunched)
         this.#onUnhealthy(

@@ -26,11 +26,12 @@ export interface ModelService {
   pull_policy?: string;
   provider?: unknown;
   container_name?: string;
+  hostname?: string;
   environment?: Record<string, unknown>;
   labels?: Labels;
   volumes?: ComposeMount[];
   volumes_from?: string[];
-  networks?: Record<string, { aliases?: string[] } | null>;
+  networks?: Record<string, { aliases?: string[]; ipv4_address?: string } | null>;
   network_mode?: string;
   pid?: string;
   ipc?: string;
@@ -42,9 +43,15 @@ export interface ModelService {
   profiles?: string[];
   scale?: number;
   deploy?: { replicas?: number };
-  depends_on?: Record<string, { condition?: string }>;
+  depends_on?: Record<string, { condition?: string; required?: boolean }>;
   /** 'service' or 'service:alias'. */
   links?: string[];
+  /** 'name:alias', which Compose passes to the engine as it is. */
+  external_links?: string[];
+  secrets?: unknown[];
+  configs?: unknown[];
+  pre_start?: unknown;
+  post_start?: unknown;
 }
 
 /** A volume or a network. */
@@ -54,6 +61,7 @@ export interface ComposeResource {
   internal?: boolean;
   driver?: string;
   driver_opts?: Record<string, string>;
+  ipam?: { config?: { subnet?: string; gateway?: string }[] };
   labels?: Labels;
 }
 

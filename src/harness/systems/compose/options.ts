@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
-import { duration, integer, options, text, trueOrFalse } from '../../options/options.ts';
+import { duration, integer, oneOf, options, text, trueOrFalse } from '../../options/options.ts';
 import { type MetricsPaths, metricsPaths } from '../found/metrics-paths.ts';
 import type { Member as KnownMember } from '../running-system.ts';
 import {
@@ -65,6 +65,16 @@ export interface ComposeFiles {
    * File with values for the compose file's variables, relative to the folder of the scenario file. Default: the project's .env.
    */
   readonly envFile?: string;
+  /**
+   * 'fixed': the ports that the file publishes keep their numbers, and the run is refused if one is in use. 'free': the run
+   * publishes free ports instead, so it works beside your own project. Default 'fixed'.
+   */
+  readonly ports?: 'fixed' | 'free';
+  /**
+   * How network faults are applied. 'packets': to all traffic between containers, by a privileged helper container. 'links': to
+   * TCP connections to the members' names, without privileges. Default: packets, or links where packets are not possible.
+   */
+  readonly network?: 'packets' | 'links';
   /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
   readonly metrics?: MetricsPaths;
 }
@@ -131,6 +141,8 @@ const written = options({
   profiles: z.array(text('the name of a profile'), "must be a list such as ['cache']").optional(),
   env: environment.optional(),
   envFile: text('a path').optional(),
+  ports: oneOf('fixed', 'free').optional(),
+  network: oneOf('packets', 'links').optional(),
   metrics: metricsPaths(),
 });
 

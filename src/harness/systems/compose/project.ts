@@ -1,4 +1,4 @@
-// The Compose project of one run. It is started by Testcontainers from a rewritten copy of the user's compose file.
+// The Compose project of one run. Its containers are created by Testcontainers from a rewritten copy of the user's compose file.
 
 import { writeFile } from 'node:fs/promises';
 import { type ContainerRuntimeClient, DockerComposeEnvironment } from 'testcontainers';
@@ -32,6 +32,11 @@ export class ComposeProject {
       environment: { ...read.env, [MARK]: name },
       ...(read.program.length === 1 && { executable: { standalone: true } }),
     };
+  }
+
+  /** Compose v1 sets a container's further networks and its links only when it starts the container itself. */
+  get mayBeV1(): boolean {
+    return this.#read.program.length === 1;
   }
 
   /** Writes the model. Call this before each command that has a new model. @throws LaunchError after `cancel` */
@@ -72,11 +77,6 @@ export class ComposeProject {
       );
     }
     await this.write(model);
-  }
-
-  /** Resolves when all containers have started, in the order of `depends_on`. @throws LaunchError */
-  start(): Promise<void> {
-    return this.#up('start the services', ['--no-recreate']);
   }
 
   /** Makes the container of a service again, with its missing volumes. @throws LaunchError */

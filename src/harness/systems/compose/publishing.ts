@@ -7,7 +7,7 @@ import { type EnginePlace, enginePlace, hostOfPublished } from '../docker/engine
 import { isFree } from '../members/free-ports.ts';
 import { LaunchError } from '../running-system.ts';
 import type { ComposeModel, ModelService } from './model.ts';
-import { isFixed, publishedTcp, shortForm } from './ports.ts';
+import { isFixed, publicationOf, publishedTcp, shortForm } from './ports.ts';
 
 /**
  * Publishes the port `target` of a member in `model`, and returns the published port, which the harness reaches at `place.host`.
@@ -62,6 +62,12 @@ export function openInternalNetworks({ services = {}, networks = {} }: ComposeMo
   }
 }
 
+/** Removes the file's published ports that another project could hold. The run then publishes free ones. Changes `model`. */
+export function dropFixedPorts({ services = {} }: ComposeModel): void {
+  for (const service of Object.values(services))
+    if (service.ports) service.ports = service.ports.filter((port) => publicationOf(port).published === '');
+}
+
 /** Checks the fixed ports before images are built, which may take minutes. The engine finds what this misses. @throws LaunchError */
 export async function refuseTakenPorts(
   { services = {}, networks = {} }: ComposeModel,
@@ -84,7 +90,7 @@ export async function refuseTakenPorts(
 
 export function takenPortError(port: string, options?: ErrorOptions): LaunchError {
   return new LaunchError(
-    `the port ${port}, which the compose file publishes, is in use, perhaps by a running project of the same file. Stop that, or load it with external({...})`,
+    `the port ${port}, which the compose file publishes, is in use, perhaps by a running project of the same file. If the scenario does not connect to that port by its number, give compose() the option { ports: 'free' }. Otherwise stop that project, or load it with external({...})`,
     options,
   );
 }

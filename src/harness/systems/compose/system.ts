@@ -1,4 +1,4 @@
-// The running services of a compose file. Compose starts their containers, and the harness watches them.
+// The running services of a compose file. Compose creates their containers, and the harness starts and watches them.
 
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
@@ -6,8 +6,11 @@ import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { withTimeout } from '../../../runtime/wait.ts';
-import { ContainerSwitch } from '../docker/container-switch.ts';
+import { poll, withTimeout } from '../../../runtime/wait.ts';
+import { ContainerSwitch, type SwitchedMember } from '../docker/container-switch.ts';
+import { ContainerLinks } from '../docker/links/container-links.ts';
+import type { LinkNetwork } from '../docker/links/link-container.ts';
+import type { MemberChange } from '../links/member-port.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
 import type { DisconnectControl } from '../parts.ts';
 import { LaunchError, memberAt } from '../running-system.ts';
@@ -16,23 +19,29 @@ import { MAIN_PORT, type Place, ServiceSystem } from '../services/service-system
 import type { PacketFaults } from '../system-kind.ts';
 import type { ServiceContainer } from './container.ts';
 import { disconnectingOf } from './disconnecting.ts';
-import { healthBudgetMs } from './health.ts';
+import { hasHealthCheck, healthBudgetMs, healthOf } from './health.ts';
 import { Job, JOB_WITHIN_MS } from './job.ts';
 import { ComposeServiceMember } from './member.ts';
 import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
+import { type Needs, startInOrder } from './startup.ts';
 
 /** A member or a job whose container has been created. */
 export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' | 'ports'> {
   readonly outline: ServiceOutline;
   readonly container: ServiceContainer;
+  /** `isByCompose`: whether Compose must start the container. */
+  readonly start: { readonly needs: Needs; readonly isByCompose: boolean };
 }
 
 export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> {
   readonly project: ComposeProject;
   /** The service that receives requests that name only a path. */
   readonly front: string | undefined;
+  /** Present if the members get the switch. */
   readonly packetFaults?: PacketFaults | undefined;
+  /** Present if the members get links. Has the networks of each member's link container. */
+  readonly linkNetworks?: ReadonlyMap<string, readonly LinkNetwork[]> | undefined;
   /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
   readonly onNote: (note: string) => void;
@@ -44,9 +53,10 @@ type ComposePlace = Place<Member, CommonDefinition> & Created;
 
 /** Default time for a member to become ready, beyond the time that its health check may take. */
 const READY_WITHIN_MS = 60_000;
-/** Time for Compose's own work, besides its waits for dependencies. */
+/** Time to start the containers, besides the waits for dependencies. */
 const COMPOSE_WITHIN_MS = 30_000;
-/** Time to wait after Compose reports a failed dependency, so that the member's own, more specific error is reported first. */
+const HEALTH_POLL_MS = 100;
+/** Time to wait after a dependency has failed, so that the member's own, more specific error is reported first. */
 const REASON_WITHIN_MS = 3_000;
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
@@ -54,6 +64,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   /** Notes on members that have ended, or have not become ready, without failing the launch. */
   readonly notes: string[] = [];
   readonly #options: ComposeSystemOptions;
+  readonly #created: readonly Created[];
   readonly #jobs: readonly Job[];
   readonly #stopping = new AbortController();
   /** The ports inside each member's container. */
@@ -62,16 +73,18 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   readonly #containers: ReadonlyMap<string, string>;
   /** For each member with `network_mode: service:NAME`, the member whose network it uses. */
   readonly #networkOwners: ReadonlyMap<string, string | undefined>;
-  /** Time limit for `compose up`, which may wait for each member and job in turn. */
+  /** Time limit for the start, which may wait for each member and job in turn. */
   readonly #upWithinMs: number;
   #switch: ContainerSwitch | undefined;
-  #switchStart: Promise<void> | undefined;
+  #links: ContainerLinks | undefined;
+  #networkStart: Promise<void> | undefined;
 
   constructor(options: ComposeSystemOptions, created: readonly Created[]) {
     const places = created.filter(({ outline }) => !outline.isJob).map(placeOf);
     super({ ...options, links: undefined }, places);
     const { clock, project } = options;
     this.#options = options;
+    this.#created = created;
     this.#ports = new Map(places.map(({ name, outline }) => [name, insidePorts(outline)]));
     this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
     const modes = new Map(places.map(({ name, container }) => [`container:${container.created.Id}`, name]));
@@ -83,6 +96,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       const server = this.server(member);
       server.assertWasSound();
       await server.rememberPorts();
+      if (server.isRunning) await this.tellLinks(member, 'stopping');
       return server;
     };
     this.processes = {
@@ -91,6 +105,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       shutDown: async (member) => (await prepared(member)).stop(),
       restart: async (member) => {
         await this.server(member).start();
+        await this.tellLinks(member, 'started');
         this.#noteSidecarsOf(member);
       },
       seenOfReturn: (member) => seenOfReturn(this.server(member).container),
@@ -116,10 +131,11 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   /** Resolves when all members are ready, and all jobs have succeeded. @throws LaunchError */
   override async start(): Promise<void> {
-    await (this.#switchStart = this.#startSwitch());
+    await (this.#networkStart = this.#startSwitch().then(() => this.#startLinks()));
     this.#stopping.signal.throwIfAborted();
     await Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
     await this.#connectSwitch();
+    await this.#connectLinks();
   }
 
   /** Kills all containers without a grace period: their data is removed anyway, and many containers ignore their stop signal. */
@@ -127,12 +143,17 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
     this.#options.project.cancel();
     await this.closeClients();
-    await this.#switchStart?.catch(() => {});
+    await this.#networkStart?.catch(() => {});
     await this.#switch?.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.kill()));
+    await this.#links?.stop();
     await this.#options.remove();
     await super.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.closeLog()));
+  }
+
+  protected override async tellLinks(member: string, change: MemberChange): Promise<void> {
+    await this.#links?.follow(member, change);
   }
 
   protected memberOf(_place: ComposePlace, common: Member): Member {
@@ -172,30 +193,86 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
    * @throws LaunchError
    */
   async #up(): Promise<void> {
-    const problem = `Docker Compose has not started all services after ${formatDuration(this.#upWithinMs)}: it may still wait for a condition in depends_on`;
+    const problem = `the run has not started all services after ${formatDuration(this.#upWithinMs)}: it still waits for a condition in depends_on`;
+    const { project } = this.#options;
+    const startables = this.#created.map(({ name, container, start: { needs, isByCompose } }) => ({
+      name,
+      needs,
+      start: async () => {
+        this.#stopping.signal.throwIfAborted();
+        await container.start(isByCompose ? () => project.startAlone(name) : undefined);
+      },
+      reach: (condition: string) => this.#reach(container, condition),
+    }));
     try {
-      await withTimeout(this.clock, this.#upWithinMs, this.#options.project.start(), () => {
+      await withTimeout(this.clock, this.#upWithinMs, startInOrder(startables), () => {
         throw new LaunchError(problem);
       });
     } catch (error) {
-      if (/dependency|unhealthy|complete successfully|exited with code/i.test(errorMessage(error)))
+      if (errorMessage(error).includes('its dependency'))
         await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
       throw error;
     }
   }
 
-  async #startSwitch(): Promise<void> {
-    const { project, packetFaults: faults, seed = 0, logFolder, clock } = this.#options;
-    if (faults === undefined) return;
-    const members = [...this.#ports].map(([id, { [MAIN_PORT]: port }]) => ({
+  /** See `Startable.reach`. */
+  async #reach(container: ServiceContainer, condition: string): Promise<string | undefined> {
+    const { signal } = this.#stopping;
+    if (condition === 'service_completed_successfully') {
+      const code = await container.exitCode(signal);
+      return code === 0 ? undefined : `ended with exit code ${code}`;
+    }
+    if (condition === 'service_healthy') {
+      if (!hasHealthCheck(container.created)) return 'has no health check, which the condition service_healthy requires';
+      const health = await poll(this.clock, { intervalMs: HEALTH_POLL_MS, signal }, async () => {
+        const now = await (this.servers.get(container.member)?.health.read() ?? container.inspect().then(healthOf));
+        return (now.status !== 'starting' || now.hasEnded) && now;
+      });
+      if (health?.status !== 'healthy') return health?.hasEnded === true ? 'has ended' : `is unhealthy: ${health?.last}`;
+    }
+    await this.tellLinks(container.member, 'started');
+    return undefined;
+  }
+
+  async #startLinks(): Promise<void> {
+    const { project, linkNetworks, seed = 0, logFolder, clock } = this.#options;
+    if (linkNetworks === undefined) return;
+    this.#links = await ContainerLinks.start({
+      engine: project.engine,
+      owner: project.name,
+      members: this.#reachable().map((member) => ({ ...member, networks: linkNetworks.get(member.id) ?? [] })),
+      seed,
+      logFolder,
+      clock,
+      report: this.report,
+      signal: this.#stopping.signal,
+    });
+  }
+
+  async #connectLinks(): Promise<void> {
+    const links = this.#links;
+    if (links === undefined) return;
+    await Promise.all(this.members.map(({ id }) => links.follow(id, 'started')));
+    this.network = links;
+    this.#leadLoadThrough(links);
+  }
+
+  /** Returns the members, with the ports that the load may connect to. */
+  #reachable(): SwitchedMember[] {
+    return [...this.#ports].map(([id, { [MAIN_PORT]: port }]) => ({
       id,
       container: this.containerName(id),
       ports: port === undefined ? [] : [port],
     }));
+  }
+
+  async #startSwitch(): Promise<void> {
+    const { project, packetFaults: faults, seed = 0, logFolder, clock } = this.#options;
+    if (faults === undefined) return;
     this.#switch = await ContainerSwitch.start({
       engine: project.engine,
       owner: project.name,
-      members,
+      members: this.#reachable(),
       faults,
       seed,
       logFolder,
@@ -212,6 +289,10 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.network = carrier;
     this.sockets = carrier.sockets;
     this.processes = carrier.following(this.processes);
+    this.#leadLoadThrough(carrier);
+  }
+
+  #leadLoadThrough(carrier: ContainerSwitch | ContainerLinks): void {
     this.members = this.members.map((member) => {
       const entrance = carrier.endpointOf(member.id, this.#ports.get(member.id)?.[MAIN_PORT] ?? 0);
       return entrance === undefined ? member : { ...member, ...memberAt(member.id, entrance, member.directEndpoint) };

@@ -1,4 +1,5 @@
 import { withPackage } from '../../../runtime/optional-package.ts';
+import { shareBuilds } from '../docker/share-builds.ts';
 import { containersSchema, type ValidContainers } from './options.ts';
 import type { SystemKind } from '../system-kind.ts';
 import { commonOptions, launchedServices, serviceFacts, withoutLinks } from '../services/facts.ts';
@@ -10,11 +11,13 @@ export const containersKind: SystemKind<ValidContainers> = {
   schema: containersSchema,
   facts: (system) => ({ ...serviceFacts(system, { disconnecting: true }), needs: ['a Docker engine'] }),
   withoutLinks,
+  shareBuilds,
   async launch(system, context) {
     const load = () => import('./system.ts');
     const { launchContainerSystem } = await withPackage('testcontainers', 'containers need', load);
-    const { tracing, packetFaults } = context;
-    const running = await launchContainerSystem({ ...commonOptions(system, context), system, tracing, packetFaults });
+    const { tracing, packetFaults, needsLinks = false, prefersLinks = false } = context;
+    const own = { system, tracing, packetFaults, needsLinks, prefersLinks };
+    const running = await launchContainerSystem({ ...commonOptions(system, context), ...own });
     return launchedServices(running, system);
   },
 };

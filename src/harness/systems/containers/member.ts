@@ -20,6 +20,8 @@ export interface ContainerMemberOptions extends ServiceMemberOptions<Member, Con
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
+  /** Entries of the engine's `Links`, which lead the names of other members to their link containers. */
+  readonly redirections: readonly string[];
   readonly ports: readonly PublishedPort[];
   /** Host address to which the published ports are bound. See `EnginePlace`. */
   readonly bindAddress: string;
@@ -87,7 +89,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
   }
 
   #make(): GenericContainer {
-    const { member, service, name, labels, network, ports, bindAddress, controlGroup } = this.#options;
+    const { member, service, name, labels, network, redirections, ports, bindAddress, controlGroup } = this.#options;
     const container = this.#definition();
     const given = Object.entries(this.variables()).filter((variable): variable is [string, string] => variable[1] !== undefined);
     container
@@ -100,7 +102,9 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     const { createOpts, hostConfig } = container as unknown as Inside;
     Object.assign(createOpts, {
       // Set the alias directly, because `withNetworkAliases` would also leave the container in the default network.
-      NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [member.name] } } },
+      NetworkingConfig: {
+        EndpointsConfig: { [network]: { Aliases: [member.name], ...(redirections.length > 0 && { Links: redirections }) } },
+      },
       ExposedPorts: Object.fromEntries(ports.map(({ inside }) => [`${inside}/tcp`, {}])),
     });
     Object.assign(hostConfig, {

@@ -45,7 +45,11 @@ describe.skipIf(problem !== undefined)('containers on links', { tags: 'nightly' 
   testContract('links');
 });
 
-function testContract(network: 'links' | 'packets'): void {
+describe.skipIf(problem !== undefined)('containers on link containers', { tags: 'nightly' }, () => {
+  testContract('link-containers');
+});
+
+function testContract(network: 'links' | 'packets' | 'link-containers'): void {
   systemContract(network, {
     launch: (options) =>
       launch(
@@ -79,8 +83,8 @@ function testContract(network: 'links' | 'packets'): void {
             },
           },
         },
-        { ...options, packetFaults },
-        { network },
+        { ...options, packetFaults, prefersLinks: true },
+        network === 'link-containers' ? {} : { network },
       ),
     async remains(systemId) {
       const filters = { label: ['windtunnel.cluster'] };

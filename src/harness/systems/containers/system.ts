@@ -1,5 +1,5 @@
-// A system of containers on its own network. Network faults act on its packets. If that is not possible, the faults act on links
-// (proxies) instead. The links run in a process on this machine, and the containers connect to that process.
+// A system of containers on its own network. Network faults act on its packets, or on links (proxies). The links run in link
+// containers, or else in a process on this machine, to which the containers connect.
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -8,8 +8,12 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { CLIENT } from '../links/rule.ts';
 import type { DisconnectControl } from '../parts.ts';
-import type { PacketFaults } from '../system-kind.ts';
-import { ContainerSwitch } from '../docker/container-switch.ts';
+import type { MemberChange } from '../links/member-port.ts';
+import type { LaunchContext } from '../system-kind.ts';
+import { ContainerSwitch, type SwitchedMember } from '../docker/container-switch.ts';
+import { ContainerLinks } from '../docker/links/container-links.ts';
+import { linkAlias, redirections } from '../docker/links/link-names.ts';
+import { chooseNetwork } from '../docker/network-choice.ts';
 import type { ContainerServiceDefinition, ValidContainers } from './options.ts';
 import { definition, type Member } from '../services/options.ts';
 import { ContainerMember } from './member.ts';
@@ -23,11 +27,11 @@ import { MountCopies } from '../docker/mount-copies.ts';
 import { linkKey, MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
 import { tracingEnvironment, type TraceReceiverAddresses } from '../members/tracing-environment.ts';
 
-export interface ContainerSystemOptions extends LocalSystemOptions {
+export interface ContainerSystemOptions
+  extends LocalSystemOptions, Pick<LaunchContext, 'packetFaults' | 'needsLinks' | 'prefersLinks'> {
   readonly system: ValidContainers;
   /** Where members send their spans. Undefined if they need not send any. */
   readonly tracing: TraceReceiverAddresses | undefined;
-  readonly packetFaults?: PacketFaults | undefined;
 }
 
 type ContainerPlace = Place<Member, ContainerServiceDefinition>;
@@ -72,6 +76,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
   readonly #places: readonly ContainerPlace[];
   readonly #copies: MountCopies;
   #switch: ContainerSwitch | undefined;
+  #linkContainers: ContainerLinks | undefined;
   #network: ContainerNetwork | undefined;
   #wayBack: WayBack | undefined;
   #receiver: string | undefined;
@@ -89,26 +94,35 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     const { tracing } = this.#options;
     await this.guard.watchEngine(thisHarness());
     this.#network = await ContainerNetwork.create(engine, name, labelsOf(name));
-    this.disconnecting = this.#network.disconnecting((member) => this.servers.get(member)?.container);
+    this.disconnecting = this.#network.disconnecting(
+      (member) => this.servers.get(member)?.container,
+      (member) => this.#redirectionsOf(member),
+    );
     this.#wayBack = await wayBack(engine, name);
     this.#receiver = tracing && (await receiverBy(this.#wayBack, tracing));
     await super.start();
     await this.#switch?.connect(this.report);
+    await Promise.all(this.#places.map(async (place) => this.#linkContainers?.follow(place.name, 'started')));
   }
 
   override async stop(): Promise<void> {
     await super.stop();
     await this.#switch?.stop();
+    await this.#linkContainers?.stop();
     await removeMadeFor(this.#means.engine, this.#means.name, this.#copies);
     this.#network = undefined;
   }
 
   protected override async openNetwork(): Promise<ReadonlyMap<string, string>> {
-    const carrier = (this.#switch = await this.#startSwitch());
+    const { system, links } = this.#options;
+    const choice = links === undefined || system.network === 'links' ? 'direct' : chooseNetwork(system.network, this.#options);
+    if (choice === 'links') this.#linkContainers = await this.#startLinkContainers();
+    else if (choice !== 'direct') this.#switch = await this.#startSwitch();
+    const carrier = this.#switch ?? this.#linkContainers;
     if (carrier === undefined) return super.openNetwork();
     this.network = carrier;
-    this.sockets = carrier.sockets;
-    this.processes = carrier.following(this.processes);
+    this.sockets = this.#switch?.sockets;
+    this.processes = this.#switch?.following(this.processes) ?? this.processes;
     return new Map(
       this.#places.flatMap((place) =>
         Object.entries(insidePorts(place)).map(([name, port]) => [
@@ -120,27 +134,45 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
   }
 
   /**
-   * Starts the switch, the helper container that applies network faults to packets. Returns undefined if no fault needs it, or if
-   * links (user-space proxies) carry the faults instead.
+   * Starts the switch, the helper container that applies network faults to packets. Returns undefined if links (user-space
+   * proxies) carry the faults instead.
    */
   async #startSwitch(): Promise<ContainerSwitch | undefined> {
     const { system, packetFaults: faults, links, logFolder, clock } = this.#options;
     const { engine, name: owner } = this.#means;
-    if (faults === undefined || links === undefined || system.network === 'links') return undefined;
-    const members = this.#places.map((place) => ({
-      id: place.name,
-      container: this.#containerOf(place),
-      ports: [...new Set(Object.values(insidePorts(place)))],
-    }));
+    if (faults === undefined || links === undefined) return undefined;
+    const members = this.#reachable();
     try {
       return await ContainerSwitch.start({ engine, owner, members, faults, seed: links.seed, logFolder, clock });
     } catch (error) {
       if (system.network === 'packets') throw error;
-      process.stderr.write(
-        `windtunnel: ${errorMessage(error)}\nwindtunnel: so faults act on links, which carry only connections to address()\n`,
-      );
-      return undefined;
+      return noteFallback(error);
     }
+  }
+
+  /** Returns undefined if the links must run on this machine instead. */
+  async #startLinkContainers(): Promise<ContainerLinks | undefined> {
+    const { links: { seed = 0 } = {}, logFolder, clock } = this.#options;
+    const { engine, name: owner } = this.#means;
+    const members = this.#reachable().map((each) => ({ ...each, networks: [{ name: owner, aliases: [linkAlias(each.id)] }] }));
+    return ContainerLinks.start({ engine, owner, members, seed, logFolder, clock, report: this.report }).catch(noteFallback);
+  }
+
+  #reachable(): SwitchedMember[] {
+    return this.#places.map((place) => ({
+      id: place.name,
+      container: this.#containerOf(place),
+      ports: [...new Set(Object.values(insidePorts(place)))],
+    }));
+  }
+
+  #redirectionsOf(member: string): string[] {
+    if (this.#linkContainers === undefined) return [];
+    return this.#places.filter(({ name }) => name !== member).flatMap(({ name }) => redirections(name));
+  }
+
+  protected override async tellLinks(member: string, change: MemberChange): Promise<void> {
+    await (this.#linkContainers?.follow(member, change) ?? super.tellLinks(member, change));
   }
 
   #containerOf({ name }: ContainerPlace): string {
@@ -180,6 +212,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
       name: this.#containerOf(place),
       labels: labelsOf(name),
       network: known(this.#network, 'it was made first').name,
+      redirections: this.#redirectionsOf(place.name),
       ports: Object.entries(place.ports).map(([port, outside]) => ({ inside: this.portOf(place, port), outside })),
       environment: this.#receiver === undefined ? {} : tracingEnvironment(place.service, this.#receiver),
       logFile: join(logFolder, `${place.name}.log`),
@@ -187,6 +220,13 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
       onEvent: this.report,
     });
   }
+}
+
+function noteFallback(error: unknown): undefined {
+  process.stderr.write(
+    `windtunnel: ${errorMessage(error)}\nwindtunnel: so faults act on links, which carry only connections to address()\n`,
+  );
+  return undefined;
 }
 
 function insidePorts({ definition: { port, ports } }: Pick<ContainerPlace, 'definition'>): Readonly<Record<string, number>> {

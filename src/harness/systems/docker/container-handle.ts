@@ -125,7 +125,19 @@ export class ContainerHandle implements ProcessHandle {
     }
   }
 
-  /** Attaches to a container that another program is about to start. */
+  /** Starts a created container that reads its standard input. It is not removed on exit. */
+  static async startWithInput(engine: Engine, id: string): Promise<ContainerHandle> {
+    const handle = await ContainerHandle.#attach(engine, id, 'stays');
+    try {
+      await engine.container.getById(id).start();
+      return handle;
+    } catch (error) {
+      handle.leave();
+      throw error;
+    }
+  }
+
+  /** Attaches to a container that is about to be started. */
   static expect(engine: Engine, { Id: id, Config: config }: Inspected): Promise<ContainerHandle> {
     return ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
   }

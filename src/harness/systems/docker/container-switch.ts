@@ -56,6 +56,9 @@ const MAX_TRIES = 5;
 const TRY_AGAIN_MS = 200;
 const LAST_LINES = 5;
 
+/** The engine cannot run the switch, or a fault does not work on packets. */
+export class SwitchError extends LaunchError {}
+
 export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements NetworkControl {
   readonly sockets: ContainerSockets;
   readonly #options: ContainerSwitchOptions;
@@ -86,7 +89,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       return made;
     } catch (error) {
       await made?.stop();
-      throw new LaunchError(`network faults cannot be applied to the containers' packets: ${errorMessage(error)}`, {
+      throw new SwitchError(`network faults cannot be applied to the containers' packets: ${errorMessage(error)}`, {
         cause: error,
       });
     }

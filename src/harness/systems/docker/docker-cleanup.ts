@@ -12,18 +12,15 @@ import type { MountCopies } from './mount-copies.ts';
 export async function removeMadeFor(engine: ContainerRuntimeClient, owner: string, copies: MountCopies): Promise<void> {
   const say = (problem: string): void =>
     void process.stderr.write(`windtunnel: ${problem}; windtunnel doctor --clean removes it\n`);
-  const remove = async (some: readonly Leftover[]): Promise<void> => {
-    for (const each of some)
-      await each
-        .remove()
-        .catch((error: unknown) => say(`the ${each.kind} ${each.name} could not be removed: ${errorMessage(error)}`));
-  };
+  const remove = (each: Leftover): Promise<void> =>
+    each.remove().catch((error: unknown) => say(`the ${each.kind} ${each.name} could not be removed: ${errorMessage(error)}`));
   const made = await madeFor(engine, owner).catch((error: unknown) => {
     say(`the run's resources in the Docker engine could not be listed: ${errorMessage(error)}`);
     return [];
   });
-  await remove(made.filter(({ kind }) => kind !== 'image'));
+  await Promise.all(made.filter(({ kind }) => kind === 'container').map(remove));
+  await Promise.all(made.filter(({ kind }) => kind === 'network' || kind === 'volume').map(remove));
   const problem = await copies.remove(engine, [...new Set(made.flatMap(({ image }) => image ?? []))]);
   if (problem !== undefined) process.stderr.write(`windtunnel: ${problem}\n`);
-  await remove(made.filter(({ kind }) => kind === 'image'));
+  for (const image of made.filter(({ kind }) => kind === 'image')) await remove(image);
 }

@@ -134,10 +134,11 @@ async function labelled(
 ): Promise<Leftover[]> {
   const { dockerode } = engine.container;
   const filters = { label: [HARNESS_LABEL] };
-  const [containers, networks, { Volumes: volumes }] = await Promise.all([
+  const [containers, networks, { Volumes: volumes }, images] = await Promise.all([
     dockerode.listContainers({ all: true }),
     dockerode.listNetworks({ filters }),
     dockerode.listVolumes({ filters }),
+    dockerode.listImages({ filters }),
   ]);
   const meant = containers.filter(isMeantContainer);
   const built = new Set(meant.flatMap(({ Labels: labels }) => labels[BUILT_LABEL] ?? []));
@@ -161,6 +162,12 @@ async function labelled(
       name,
       remove: () => dockerode.getImage(name).remove({ noprune: true }),
     })),
+    // These images outlive their containers. Newer ones come first, because they may be built on older ones.
+    ...images
+      .filter(({ Labels: labels }) => isMeant(labels))
+      .toSorted((a, b) => b.Created - a.Created)
+      .flatMap(({ RepoTags: tags }) => (tags ?? []).filter((tag) => tag !== '<none>:<none>'))
+      .map((name) => ({ kind: 'image' as const, name, remove: () => dockerode.getImage(name).remove() })),
   ];
   return found.map(({ remove, ...same }) => ({
     ...same,

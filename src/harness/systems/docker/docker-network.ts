@@ -55,8 +55,12 @@ export class ContainerNetwork {
   /**
    * Returns the control that takes members off this network and puts them back.
    * @param find returns the container of a member, or undefined if it is not running
+   * @param linksOf returns the engine's `Links` of a member
    */
-  disconnecting(find: (member: string) => string | undefined): DisconnectControl {
+  disconnecting(
+    find: (member: string) => string | undefined,
+    linksOf: (member: string) => string[] = () => [],
+  ): DisconnectControl {
     const container = (member: string) => {
       const id = find(member);
       if (id === undefined) throw new LaunchError(`${member} is not running, so its network cannot be changed`);
@@ -68,7 +72,7 @@ export class ContainerNetwork {
         await network().disconnect({ Container: container(member), Force: true });
       },
       reconnect: async (member) => {
-        await network().connect({ Container: container(member), EndpointConfig: { Aliases: [member] } });
+        await network().connect({ Container: container(member), EndpointConfig: { Aliases: [member], Links: linksOf(member) } });
       },
       isConnected: async (member) => {
         const { NetworkSettings: settings } = await this.#engine.container.getById(container(member)).inspect();

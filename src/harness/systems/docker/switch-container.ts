@@ -18,7 +18,7 @@ export interface SwitchContainerPlan {
 }
 
 /** Image to use if this machine's own tools cannot be copied into the container. */
-const DEFAULT_IMAGE = 'node:26-bookworm-slim';
+export const DEFAULT_IMAGE = 'node:26-bookworm-slim';
 
 const INSTALL_AND_RUN = `{ command -v nft && command -v tc; } >/dev/null ||
   { apt-get update && apt-get install -y --no-install-recommends nftables iproute2; } </dev/null >&2 ||
@@ -50,7 +50,7 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
   }
 }
 
-async function makeEmptyImage({ container: { dockerode } }: ContainerRuntimeClient): Promise<string> {
+export async function makeEmptyImage({ container: { dockerode } }: ContainerRuntimeClient): Promise<string> {
   // The tag is part of `repo`, because Podman ignores a separate tag.
   const repo = `windtunnel-switch:${randomBytes(6).toString('hex')}`;
   const progress = (await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo })) as Readable;

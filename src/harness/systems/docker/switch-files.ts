@@ -1,4 +1,4 @@
-// Lists the files to copy into the switch's container: its program, and this machine's tools.
+// Lists the files to copy into the container of the switch or of links: its program, and this machine's tools.
 
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
@@ -25,9 +25,9 @@ const TOOLS = ['ip', 'tc', 'ss', 'nft', 'nsenter', 'unshare', 'mount', 'sh', 'ca
 /** Path of the program in the container. */
 export const SWITCH_PROGRAM = placeOf(PROGRAM);
 
-/** Returns the switch program and all files that it imports. It imports no packages. */
-export function programFiles(): CopiedFile[] {
-  const files = new Set([PROGRAM, RELAY, fileURLToPath(SAMPLE_WORKER)]);
+/** Returns the programs and all files that they import. They import no packages. Default: those of the switch. */
+export function programFiles(programs: readonly string[] = [PROGRAM, RELAY, fileURLToPath(SAMPLE_WORKER)]): CopiedFile[] {
+  const files = new Set(programs);
   for (const file of files)
     for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(/^(?:import|export) (?!type )(?:[^;']*from )?'(\.[^']+)';/gm))
       files.add(join(dirname(file), path));
@@ -39,9 +39,9 @@ export function programFiles(): CopiedFile[] {
  * @param architecture the engine's architecture, as Go names it
  * @returns undefined if a tool is missing, or if the tools would not run there
  */
-export async function toolFiles(architecture: string): Promise<CopiedFile[] | undefined> {
+export async function toolFiles(architecture: string, tools: readonly string[] = TOOLS): Promise<CopiedFile[] | undefined> {
   if (process.platform !== 'linux' || architecture !== (process.arch === 'x64' ? 'amd64' : process.arch)) return undefined;
-  const programs = [['node', process.execPath], ...TOOLS.map((name) => [name, tool(name)] as const)] as const;
+  const programs = [['node', process.execPath], ...tools.map((name) => [name, tool(name)] as const)] as const;
   if (programs.some(([, path]) => !isAbsolute(path))) return undefined;
   // ldd fails for a program that needs no library.
   const listed = await Promise.all(programs.map(([, path]) => runTool(['ldd', path]).catch(() => '')));
@@ -55,6 +55,7 @@ export async function toolFiles(architecture: string): Promise<CopiedFile[] | un
   ].map(([source, target]) => ({ source: realpathSync(source), target, mode: 0o755 }));
 }
 
-function placeOf(source: string): string {
+/** Returns the path of a source file in the container. */
+export function placeOf(source: string): string {
   return posix.join(SWITCH_FOLDER, ...relative(SOURCES, source).split(sep));
 }

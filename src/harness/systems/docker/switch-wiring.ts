@@ -106,7 +106,7 @@ function subnetOf(address: string, bits: number): string {
   return `${kept.join('.')}/${bits}`;
 }
 
-function undefinedIfMissing(error: unknown): undefined {
+export function undefinedIfMissing(error: unknown): undefined {
   if ((error as { statusCode?: number }).statusCode !== 404) throw error;
   return undefined;
 }

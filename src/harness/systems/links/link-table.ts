@@ -77,6 +77,11 @@ export class LinkTable {
     return Promise.all(plans.map((plan) => this.#openOne(plan)));
   }
 
+  /** Returns the route of a connection that another listener has accepted. Rules and counters then know its two directions. */
+  route({ from, to }: Direction, upstream: Address): Route {
+    return { ...this.#route({ from, to }, 'unused:0'), upstream };
+  }
+
   /** Applies fault rules together, under one name. If it throws LinkError, nothing has changed. */
   apply(name: string, rules: readonly DirectedRule[]): void {
     const found = rules.map(({ rule, ...direction }) => ({ rule, state: this.#direction(direction) }));

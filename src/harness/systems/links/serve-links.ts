@@ -36,7 +36,7 @@ async function answer<All extends Commands<All>>(act: CarryOut<All>, line: strin
   output.write(`${JSON.stringify(response)}\n`);
 }
 
-function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): unknown {
+export function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): unknown {
   switch (request.command) {
     case 'open':
       return table.open(request.links);

@@ -125,6 +125,7 @@ export abstract class ServiceSystem<
     const cancel = this.clock.scheduleBackground(SLOW_START_MS, () => (this.#awaited.add(member.id), tell()));
     try {
       await member.start();
+      await this.tellLinks(member.id, 'started');
     } finally {
       cancel();
       if (this.#awaited.delete(member.id)) tell();

@@ -1,0 +1,226 @@
+// The `network` part of a system of containers, without privileges. Each member gets a link container, to which the other members'
+// names for it lead. That container listens on the member's ports, and forwards connections through links.
+
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { known } from '../../../../runtime/assert.ts';
+import { jsonObjectIn } from '../../../../runtime/attempt.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { MemberChange } from '../../links/member-port.ts';
+import { type AppliedRules, CLIENT, type DirectedRule, type Direction, type DirectionCounters } from '../../links/rule.ts';
+import { LogFile } from '../../members/log-file.ts';
+import { readLines } from '../../members/output-lines.ts';
+import type { NetworkControl } from '../../parts.ts';
+import { LaunchError, type SystemEvent } from '../../running-system.ts';
+import { controlGroupOf, labelsOf } from '../docker-engine.ts';
+import { enginePlace } from '../engine-place.ts';
+import { LinkContainer, type LinkNetwork, type LinkSetting } from './link-container.ts';
+import { makeLinkImage } from './link-image.ts';
+import { MemberWatch } from './member-watch.ts';
+import { mergeCounters } from './merge-counters.ts';
+
+export interface LinkedMember {
+  readonly id: string;
+  /** Name of the member's container, which need not exist yet. */
+  readonly container: string;
+  /** Ports inside the container that the load may connect to. */
+  readonly ports: readonly number[];
+  /** The member's networks, with the aliases of its link container. Empty if the member has no network of its own. */
+  readonly networks: readonly LinkNetwork[];
+}
+
+export interface ContainerLinksOptions {
+  readonly engine: ContainerRuntimeClient;
+  /** The system ID that was passed to `labelsOf`. With these labels, `removeMadeFor` also removes the link containers. */
+  readonly owner: string;
+  readonly members: readonly LinkedMember[];
+  readonly seed: number;
+  readonly logFolder: string;
+  readonly clock: Clock;
+  /** Receives an event if a link container exits, which stops the traffic to its member. */
+  readonly report: (event: SystemEvent) => void;
+  readonly signal?: AbortSignal;
+}
+
+/** The load's ports in a link container lie above the ports that Linux chooses, where members rarely listen. */
+const FIRST_ENTRANCE = 61_100;
+
+interface Linked {
+  readonly member: LinkedMember;
+  readonly container: LinkContainer;
+  readonly watch: MemberWatch;
+  /** The host:port at which the load reaches each port of the member. */
+  readonly endpoints: ReadonlyMap<number, string>;
+}
+
+export class ContainerLinks implements NetworkControl {
+  readonly #options: ContainerLinksOptions;
+  readonly #linked = new Map<string, Linked>();
+  readonly #log: LogFile;
+  #events: Readable | undefined;
+  #isStopping = false;
+
+  /** Starts the link containers. Call this after the networks are made, and before any member starts. @throws LaunchError */
+  static async start(options: ContainerLinksOptions): Promise<ContainerLinks> {
+    const links = new ContainerLinks(options);
+    try {
+      await links.#open();
+      return links;
+    } catch (error) {
+      await links.stop();
+      throw new LaunchError(`the links between the containers could not be started: ${errorMessage(error)}`, { cause: error });
+    }
+  }
+
+  private constructor(options: ContainerLinksOptions) {
+    this.#options = options;
+    this.#log = new LogFile(join(options.logFolder, 'links.log'));
+  }
+
+  /** Returns the host:port at which the load reaches a member through a link. Undefined if the member has no links. */
+  endpointOf(member: string, port: number): string | undefined {
+    return this.#linked.get(member)?.endpoints.get(port);
+  }
+
+  /** Resolves when the links to a member accept or refuse connections as it does. Never rejects. */
+  async follow(member: string, change: MemberChange): Promise<void> {
+    const linked = this.#linked.get(member);
+    const following = change === 'stopping' ? linked?.container.send('stopping', {}) : linked?.watch.refresh();
+    await following?.catch((error: unknown) => this.#fail(errorMessage(error)));
+  }
+
+  async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
+    const applied = await Promise.all(this.#split(rules).map(([container, own]) => container.apply(own)));
+    return { lift: async () => void (await Promise.all(applied.map((each) => each.lift()))) };
+  }
+
+  async reset(directions: readonly Direction[]): Promise<number> {
+    return sum(await Promise.all(this.#split(directions).map(([container, own]) => container.reset(own))));
+  }
+
+  async counters(): Promise<readonly DirectionCounters[]> {
+    const all = this.#options.members.flatMap(({ id }) => this.#linked.get(id) ?? []);
+    return mergeCounters(await Promise.all(all.map(({ container }) => container.counters())));
+  }
+
+  async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
+    const [container] = known(this.#split([direction])[0], 'one end is a member');
+    return container.probe(direction, messages, timeoutMs);
+  }
+
+  joins({ from, to }: Direction): boolean {
+    const [sender = [], receiver = []] = [from, to].map((end) => this.#linked.get(end)?.member.networks.map(({ name }) => name));
+    if (from === CLIENT || to === CLIENT) return sender.length + receiver.length > 0;
+    return sender.some((name) => receiver.includes(name));
+  }
+
+  /** Removes the link containers. Never rejects. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    this.#events?.destroy();
+    await Promise.all([...this.#linked.values()].flatMap(({ watch, container }) => [watch.close(), container.remove()]));
+    await this.#log.close();
+  }
+
+  async #open(): Promise<void> {
+    const { engine, owner, members, signal } = this.#options;
+    const { dockerode } = engine.container;
+    if (/podman/i.test(JSON.stringify((await dockerode.version()).Components ?? '')))
+      throw new LaunchError('Podman cannot lead a name to another container for only some callers');
+    const [image, place, controlGroup] = await Promise.all([
+      makeLinkImage(engine, owner),
+      enginePlace(engine),
+      controlGroupOf(engine),
+    ]);
+    signal?.throwIfAborted();
+    const setting = { engine, image, place, controlGroup, labels: labelsOf(owner), log: (line: string) => this.#log.write(line) };
+    const linkable = members.filter(({ networks }) => networks.length > 0);
+    // Wait for all starts, so that none creates a container after the cleanup.
+    const started = await Promise.allSettled(linkable.map((member) => this.#link(member, setting)));
+    for (const each of started) if (each.status === 'rejected') throw each.reason;
+    const filters = { type: ['container' as const, 'network' as const], event: ['start', 'die', 'connect', 'disconnect'] };
+    this.#events = (await dockerode.getEvents({ filters })) as Readable;
+    const ids = new Map<string, string>();
+    const onEvent = (line: string): void => {
+      const { Actor: { ID: id = '', Attributes: { name = '', container = id } = {} } = {} }: EngineEvent =
+        jsonObjectIn(line) ?? {};
+      const member = linkable.find((each) => each.container === name)?.id ?? ids.get(container);
+      if (member === undefined) return;
+      // The events of a network name the container only by its ID.
+      ids.set(container, member);
+      void this.follow(member, 'started');
+    };
+    void readLines(this.#events, onEvent)
+      .catch(() => {})
+      .then(() => this.#fail('the engine sends no more events, so the links would not find members that start again'));
+  }
+
+  async #link(member: LinkedMember, setting: LinkSetting): Promise<void> {
+    const { members, seed, clock } = this.#options;
+    const entrances = member.ports.map((port, at) => ({ port, listens: FIRST_ENTRANCE + at }));
+    const container = await LinkContainer.start(setting, {
+      name: `${member.container}.links`,
+      networks: member.networks,
+      ports: entrances.map(({ listens }) => listens),
+    });
+    const { Networks: networks, Ports: published } = (await container.inspect()).NetworkSettings;
+    const host = Object.values(networks).some(({ GlobalIPv6Address: address }) => address) ? '::' : '0.0.0.0';
+    const callers = members.filter(({ id, networks: own }) => id !== member.id && own.length > 0).map(({ id }) => id);
+    await container.send('start', { member: member.id, callers, entrances, host, seed }).catch(async (error: unknown) => {
+      throw new LaunchError(`the link container of ${member.id} ended with ${await container.ended}`, { cause: error });
+    });
+    const watch = new MemberWatch({
+      setting,
+      clock,
+      container: member.container,
+      onAddresses: () => this.#tellAddresses(),
+      onPlace: async (place) => void (await container.send('place', place)),
+      onError: (error) => this.#fail(errorMessage(error)),
+    });
+    const endpoints = entrances.flatMap(({ port, listens }) =>
+      (published[`${listens}/tcp`] ?? [])
+        .slice(0, 1)
+        .map(({ HostPort: outside }) => [port, `${setting.place.host}:${outside}`] as const),
+    );
+    this.#linked.set(member.id, { member, container, watch, endpoints: new Map(endpoints) });
+    void container.ended.then((how) => this.#fail(how));
+  }
+
+  async #tellAddresses(): Promise<void> {
+    const all = [...this.#linked.values()];
+    const byAddress = Object.fromEntries(
+      all.flatMap(({ member, watch }) => watch.addresses.map((address) => [address, member.id])),
+    );
+    await Promise.all(all.map(({ container }) => container.send('callers', { byAddress })));
+  }
+
+  /**
+   * Returns the link containers that carry these directions, each with its own.
+   * @throws LaunchError if a direction includes a member without links
+   */
+  #split<Some extends Direction>(directions: readonly Some[]): [LinkContainer, Some[]][] {
+    const unlinked = directions.flatMap(({ from, to }) => [from, to]).find((end) => end !== CLIENT && !this.#linked.has(end));
+    if (unlinked !== undefined)
+      throw new LaunchError(
+        `the fault cannot act on the connections of ${unlinked}: its network_mode gives it no network of its own. Name other sides with \`between\``,
+      );
+    return [...this.#linked].flatMap(([id, { container }]) => {
+      const own = directions.filter(({ from, to }) => from === id || to === id);
+      return own.length === 0 ? [] : [[container, own]];
+    });
+  }
+
+  #fail(how: string): void {
+    if (this.#isStopping) return;
+    this.#isStopping = true;
+    const { report, clock } = this.#options;
+    report({ type: 'exited', member: 'links', wallMs: clock.wallTime(), expected: false, how, isOurs: true });
+  }
+}
+
+interface EngineEvent {
+  readonly Actor?: { readonly ID?: string; readonly Attributes?: { readonly name?: string; readonly container?: string } };
+}

@@ -1,0 +1,23 @@
+// The traffic from one member to another passes two link containers: requests that of the receiver, and responses that of the sender.
+
+import { sum } from '../../../../runtime/sum.ts';
+import { type DirectionCounters, directionKey } from '../../links/rule.ts';
+
+/** @param readings the counters of each link container, always in the same order */
+export function mergeCounters(readings: readonly (readonly DirectionCounters[])[]): DirectionCounters[] {
+  const resetsOfMachine = sum(readings, ([first]) => first?.resetsOfMachine ?? 0);
+  const between = readings.flat().filter(({ from, to }) => from !== to);
+  return [...Map.groupBy(between, directionKey).values()].map((same) => ({
+    ...same.reduce((total, each) => ({ ...(added(total, each) as DirectionCounters), atMs: total.atMs })),
+    resetsOfMachine,
+  }));
+}
+
+function added(a: unknown, b: unknown): unknown {
+  if (typeof a === 'number' && typeof b === 'number') return a + b;
+  if (typeof a === 'boolean' && typeof b === 'boolean') return a || b;
+  if (Array.isArray(a) && Array.isArray(b)) return [...a, ...b];
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a ?? b;
+  const [ofA, ofB] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  return Object.fromEntries([...new Map([...ofA, ...ofB]).keys()].map((key) => [key, added(ofA.get(key), ofB.get(key))]));
+}

@@ -1,0 +1,7 @@
+import { withPackage } from '../../../runtime/optional-package.ts';
+
+/** `SystemKind.shareBuilds` for containers. Loads Testcontainers only when it is called. */
+export async function shareBuilds(): Promise<AsyncDisposable> {
+  const { shareImages } = await withPackage('testcontainers', 'containers need', () => import('./shared-images.ts'));
+  return shareImages();
+}
