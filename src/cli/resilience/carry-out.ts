@@ -30,6 +30,7 @@ import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { folderOf } from '../../harness/scenario/valid-scenario.ts';
 import type { Variant } from '../../harness/scenario/scenario.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
+import { systemKind } from '../../harness/systems/registry.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
@@ -96,6 +97,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const { system, basedOn, module } = target.valid;
   // Containers get copies of the folders that they mount.
   const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : undefined;
+  await using _shared = await systemKind(target.valid.system).shareBuilds?.();
   const matrix = await testResilience({
     ...loaded,
     signal,

@@ -205,6 +205,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
    * nothing.
    */
   sharedBetweenRuns?(system: Valid): string | undefined;
+  /** Makes the runs that this process starts build their images only once, until the result is disposed. */
+  shareBuilds?(): Promise<AsyncDisposable>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }
