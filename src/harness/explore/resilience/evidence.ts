@@ -1,6 +1,6 @@
 // Divides the calls of a row's run into those before, during and after the failure. Detectors read the result.
 
-import type { Call, MemberExit, MemberReadiness, TrafficReading } from '../../result/documents/details.ts';
+import type { Call, LinkCall, MemberExit, MemberReadiness, TrafficReading } from '../../result/documents/details.ts';
 import type { FaultWindow, MemberFailure, ScenarioResult } from '../../result/schema.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import type { Member } from '../../systems/running-system.ts';
@@ -50,6 +50,8 @@ export interface RowEvidence extends Limits {
   /** The checks and iterations of flows. Only their failures say something, and not their times. */
   readonly assertions: readonly ObservedOperation[];
   readonly traffic: readonly TrafficReading[];
+  /** The HTTP and gRPC calls between members. */
+  readonly linkCalls: readonly LinkCall[];
   readonly exits: readonly MemberExit[];
   /** The run's casualties, without jobs that ended with exit code 0, and without callers that their restart policy covers. */
   readonly casualties: readonly MemberFailure[];
@@ -136,6 +138,7 @@ export function gatherEvidence(
     operations: groupCalls(details.calls, target.valid.loads).map(observe),
     assertions: groupAssertions(details, target.valid.loads).map(observe),
     traffic: details.traffic,
+    linkCalls: details.linkCalls ?? [],
     casualties: (result.casualties ?? []).filter(counts),
     resumeMs: plan.pause?.resumeMs,
     longCalls,

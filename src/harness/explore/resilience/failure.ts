@@ -52,6 +52,8 @@ export interface Failure {
   readonly addsDelay?: true;
   /** Set if the caller gets no reply at all for longer than the timeout. */
   readonly isSilent?: true;
+  /** Set if the dependency asks its caller to wait. A request may then rightly last as long as the failure. */
+  readonly asksToWait?: true;
   /** Set if chance decides whether a request fails. A comparison then ignores errors that are no weakness. */
   readonly failsByChance?: true;
   /** Set if the load pauses from before the failure until the time for recovery is over. */

@@ -3,6 +3,8 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { listCallerExits } from './caller-exits.ts';
+import { notesOnDeadConnections } from './detectors/keeps-dead-connections.ts';
+import { notesOnRepeatedWrites } from './detectors/repeats-writes.ts';
 import { describePastFailure, type RowEvidence } from './evidence.ts';
 import type { Detected, JudgedRun } from './judge.ts';
 import { observeLink } from './link-use.ts';
@@ -18,6 +20,8 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
   return [
     ...readinessNotes(shown),
     ...restartNotes(shown),
+    ...notesOnRepeatedWrites(shown),
+    ...notesOnDeadConnections(shown),
     ...(weaknesses.length === 0 ? slowLinkNotes(shown) : []),
     ...unconfirmed,
   ];

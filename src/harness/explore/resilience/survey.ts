@@ -4,11 +4,12 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
-import type { Details } from '../../result/documents/details.ts';
+import type { Details, LinkCall } from '../../result/documents/details.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
+import { callsOn, within } from './link-calls.ts';
 import { countCalls, describeFailures, failuresAmong, groupAssertions, groupCalls, type Operation } from './operations.ts';
 import type { Played } from './player.ts';
 import type { Dependency } from './rows.ts';
@@ -38,6 +39,8 @@ export interface Survey {
   startMsOf(service: string): number;
   /** Returns what the traffic of a dependency says about its use by a load. Undefined if it says nothing. */
   useBy(load: string, dependency: Dependency): DependencyUse | undefined;
+  /** Returns the HTTP and gRPC calls of a dependency since the operations worked. Empty for other protocols and for TLS. */
+  callsOf(dependency: Dependency): readonly LinkCall[];
   /** Whether the two services exchanged any bytes while the survey's loads ran. */
   hasTraffic(dependency: Dependency): boolean;
   /** Returns the services that a load's requests may reach, directly or through others. */
@@ -145,6 +148,7 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
     startMsOf: (service) =>
       Math.max(0, ...(details.starts ?? []).filter(({ member }) => ids(service).includes(member)).map(({ tookMs }) => tookMs)),
     useBy,
+    callsOf: (dependency) => within(callsOn(dependency, details.linkCalls ?? [], members), [run.readyMs, Infinity]),
     hasTraffic: ({ from, to }) => exchangedBytes([details.traffic[0], last], ids(from), ids(to)) > 0,
     servicesOf(load) {
       const reached = new Set(frontsOf(load));

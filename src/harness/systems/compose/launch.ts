@@ -35,7 +35,17 @@ import { ComposeSystem, type Created } from './system.ts';
 
 export interface ComposeFileOptions extends Pick<
   LaunchContext,
-  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults' | 'needsLinks' | 'prefersLinks' | 'signal'
+  | 'systemId'
+  | 'folder'
+  | 'logFolder'
+  | 'clock'
+  | 'tracing'
+  | 'onStep'
+  | 'packetFaults'
+  | 'needsLinks'
+  | 'prefersLinks'
+  | 'callReading'
+  | 'signal'
 > {
   /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;

@@ -235,13 +235,14 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   async #startLinks(): Promise<void> {
-    const { project, linkNetworks, seed = 0, logFolder, clock } = this.#options;
+    const { project, linkNetworks, seed = 0, callReading, logFolder, clock } = this.#options;
     if (linkNetworks === undefined) return;
     this.#links = await ContainerLinks.start({
       engine: project.engine,
       owner: project.name,
       members: this.#reachable().map((member) => ({ ...member, networks: linkNetworks.get(member.id) ?? [] })),
       seed,
+      callReading,
       logFolder,
       clock,
       report: this.report,
@@ -254,6 +255,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     if (links === undefined) return;
     await Promise.all(this.members.map(({ id }) => links.follow(id, 'started')));
     this.network = links;
+    this.proxies = true;
+    this.requests = this.#options.callReading && links;
     this.#leadLoadThrough(links);
   }
 

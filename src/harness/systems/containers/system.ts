@@ -121,6 +121,8 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     const carrier = this.#switch ?? this.#linkContainers;
     if (carrier === undefined) return super.openNetwork();
     this.network = carrier;
+    this.proxies = this.#linkContainers && true;
+    this.requests = this.#options.callReading && this.#linkContainers;
     this.sockets = this.#switch?.sockets;
     this.processes = this.#switch?.following(this.processes) ?? this.processes;
     return new Map(
@@ -152,10 +154,12 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
 
   /** Returns undefined if the links must run on this machine instead. */
   async #startLinkContainers(): Promise<ContainerLinks | undefined> {
-    const { links: { seed = 0 } = {}, logFolder, clock } = this.#options;
+    const { links: { seed = 0 } = {}, logFolder, clock, callReading } = this.#options;
     const { engine, name: owner } = this.#means;
     const members = this.#reachable().map((each) => ({ ...each, networks: [{ name: owner, aliases: [linkAlias(each.id)] }] }));
-    return ContainerLinks.start({ engine, owner, members, seed, logFolder, clock, report: this.report }).catch(noteFallback);
+    return ContainerLinks.start({ engine, owner, members, seed, callReading, logFolder, clock, report: this.report }).catch(
+      noteFallback,
+    );
   }
 
   #reachable(): SwitchedMember[] {

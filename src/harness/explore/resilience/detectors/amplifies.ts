@@ -2,11 +2,14 @@ import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts
 import { sum } from '../../../../runtime/sum.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
+import { type CallRate, callsOn, measureCallRate } from '../link-calls.ts';
 import type { Dependency } from '../rows.ts';
 import { membersOf, readingAt, trafficBetween } from '../traffic.ts';
 
 /** Three attempts for each request stay below this factor. */
 const FACTOR = 4;
+/** Calls are counted exactly, so three retries, the default of many libraries, must stay below this factor too. */
+const CALL_FACTOR = 4.5;
 /** Fewer new connections than this may be a pool that fills up again. */
 const MIN_CONNECTIONS = 50;
 /** Bytes that a new connection may need for TLS and for logging in. They are not counted as calls. */
@@ -60,15 +63,24 @@ function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atM
   const calm = measure(link, evidence.warmupMs, fault.startMs, evidence);
   // Begin at the first reading in the fault, so that its start and earlier requests do not count.
   const firstMs = evidence.traffic.find(({ atMs }) => atMs >= startMs)?.atMs ?? startMs;
-  const failing = measure(link, firstMs, Math.min(fault.endMs, fault.startMs + failureMs) + 200, evidence);
+  const endMs = Math.min(fault.endMs, fault.startMs + failureMs);
+  const failing = measure(link, firstMs, endMs + 200, evidence);
+  const calls = callsOn(link, evidence.linkCalls, evidence.members);
+  const rate = calls.length === 0 ? undefined : measureCallRate(link, calls, [startMs, endMs], evidence);
+  if (rate !== undefined && rate.factor >= CALL_FACTOR) return atMost ? [] : [describeCalls(link, rate, evidence)];
   if (Math.min(calm.requests, failing.requests) < MIN_REQUESTS) return [];
   const { requests } = failing;
   // Each reset justifies one new connection. The kernel repeats a SYN that gets no reply, so those are not counted.
   const isUnanswered = row.failure.isSilent && evidence.traffic.some(({ isOnPackets }) => isOnPackets);
   const opened = isUnanswered ? 0 : atMost ? failing.resetsOfMachine : failing.opened - failing.resets;
-  const connectionFactor = opened < MIN_CONNECTIONS ? 0 : opened / requests / Math.max(1, calm.opened / calm.requests);
+  // Connections that carried a call have been judged with the calls.
+  const connectionFactor =
+    opened < Math.max(MIN_CONNECTIONS, 1.1 * (rate?.calls ?? 0))
+      ? 0
+      : opened / requests / Math.max(1, calm.opened / calm.requests);
   const usualBytes = calm.bytes / calm.requests;
-  const callFactor = usualBytes < MIN_BYTES ? 0 : (failing.bytes - failing.opened * HANDSHAKE_BYTES) / requests / usualBytes;
+  const callFactor =
+    rate !== undefined || usualBytes < MIN_BYTES ? 0 : (failing.bytes - failing.opened * HANDSHAKE_BYTES) / requests / usualBytes;
   const factor = Math.floor(Math.max(connectionFactor, callFactor));
   if (factor < FACTOR) return [];
   const what = connectionFactor >= callFactor ? 'connections' : 'traffic';
@@ -83,6 +95,17 @@ function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atM
       certainty: factor < 2 * FACTOR ? 'possible' : 'likely',
     },
   ];
+}
+
+function describeCalls({ from, to }: Dependency, rate: CallRate, { row }: RowEvidence): Detection {
+  const describe = (calls: number, requests: number): string => `${plural(calls, 'call')} for ${plural(requests, 'request')}`;
+  return {
+    service: from,
+    label: `amplifies: ${formatCount(Math.round(rate.factor))}x the calls`,
+    sentence: `\`${from}\` amplifies the failure: it multiplies its calls to \`${to}\` ${describeFailure(row)}.`,
+    evidence: [`${describe(rate.calls, rate.requests)}; before, ${describe(rate.calmCalls, rate.calmRequests)}`],
+    certainty: rate.factor < 1.5 * CALL_FACTOR ? 'possible' : 'likely',
+  };
 }
 
 function measure({ from, to }: Dependency, startMs: number, endMs: number, { traffic, members, operations }: RowEvidence) {

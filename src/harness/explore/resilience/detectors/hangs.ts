@@ -12,12 +12,12 @@ export const hangs: WeaknessDetector = {
   kind: 'hangs',
   remedy: 'Set a timeout on connecting, on waiting for the pool, and on every call.',
   explains: ['needs-optional'],
-  detect: ({ row, operations, timeoutMs, longCalls }) =>
+  detect: ({ row, operations, timeoutMs, failureMs, longCalls }) =>
     operations.flatMap((operation): Detection[] => {
       const { name, load, before, during, isStep } = operation;
       // One is enough. A service that lacks only a timeout on its queries hangs once for each connection of its pool.
       const hung = unanswered(during, timeoutMs);
-      if (!isOutage(row) || hung.length === 0) return [];
+      if (!isOutage(row) || hung.length === 0 || (row.failure.asksToWait && timeoutMs <= failureMs)) return [];
       const code = hung.find(({ error }) => error !== undefined)?.error;
       const thresholds = {
         [`service_time{load:${load}}`]: [`max<${timeoutMs}`],

@@ -6,10 +6,14 @@ import { dropsRequests } from './drops-requests.ts';
 import { failsToStart } from './fails-to-start.ts';
 import { failsVerdict } from './fails-verdict.ts';
 import { hangs } from './hangs.ts';
+import { ignoresRetryAfter } from './ignores-retry-after.ts';
+import { keepsDeadConnections } from './keeps-dead-connections.ts';
 import { leaks } from './leaks.ts';
 import { multipliesDelay } from './multiplies-delay.ts';
 import { needsOptional } from './needs-optional.ts';
 import { noRecovery } from './no-recovery.ts';
+import { repeatsWrites } from './repeats-writes.ts';
+import { retriesAtOnce } from './retries-at-once.ts';
 import { spreads } from './spreads.ts';
 import { staleConnections } from './stale-connections.ts';
 import { wrongResults } from './wrong-results.ts';
@@ -24,8 +28,12 @@ export const WEAKNESS_DETECTORS: readonly WeaknessDetector[] = [
   staleConnections,
   noRecovery,
   abandonsLink,
+  keepsDeadConnections,
   hangs,
   needsOptional,
+  repeatsWrites,
+  ignoresRetryAfter,
+  retriesAtOnce,
   amplifies,
   leaks,
   multipliesDelay,

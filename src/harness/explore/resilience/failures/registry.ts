@@ -1,8 +1,11 @@
 import type { Failure } from '../failure.ts';
+import { deadConnections } from './dead-connections.ts';
 import { deploy } from './deploy.ts';
 import { downAtStart } from './down-at-start.ts';
+import { errorStatus } from './error-status.ts';
 import { idleRestart } from './idle-restart.ts';
 import { longOutage } from './long-outage.ts';
+import { lostResponse } from './lost-response.ts';
 import { reset } from './reset.ts';
 import { restart } from './restart.ts';
 import { silent } from './silent.ts';
@@ -15,6 +18,9 @@ export const FAILURES: readonly Failure[] = [
   silent,
   restart,
   reset,
+  errorStatus,
+  lostResponse,
+  deadConnections,
   longOutage,
   idleRestart,
   downAtStart,

@@ -10,10 +10,11 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { MemberChange } from '../../links/member-port.ts';
+import type { CallReading, RecordedCalls } from '../../links/requests/calls.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction, type DirectionCounters } from '../../links/rule.ts';
 import { LogFile } from '../../members/log-file.ts';
 import { readLines } from '../../members/output-lines.ts';
-import type { NetworkControl } from '../../parts.ts';
+import type { CallWitness, NetworkControl } from '../../parts.ts';
 import { LaunchError, type SystemEvent } from '../../running-system.ts';
 import { controlGroupOf, labelsOf } from '../docker-engine.ts';
 import { enginePlace } from '../engine-place.ts';
@@ -38,6 +39,7 @@ export interface ContainerLinksOptions {
   readonly owner: string;
   readonly members: readonly LinkedMember[];
   readonly seed: number;
+  readonly callReading?: CallReading | undefined;
   readonly logFolder: string;
   readonly clock: Clock;
   /** Receives an event if a link container exits, which stops the traffic to its member. */
@@ -56,7 +58,7 @@ interface Linked {
   readonly endpoints: ReadonlyMap<number, string>;
 }
 
-export class ContainerLinks implements NetworkControl {
+export class ContainerLinks implements NetworkControl, CallWitness {
   readonly #options: ContainerLinksOptions;
   readonly #linked = new Map<string, Linked>();
   readonly #log: LogFile;
@@ -104,6 +106,15 @@ export class ContainerLinks implements NetworkControl {
   async counters(): Promise<readonly DirectionCounters[]> {
     const all = this.#options.members.flatMap(({ id }) => this.#linked.get(id) ?? []);
     return mergeCounters(await Promise.all(all.map(({ container }) => container.counters())));
+  }
+
+  /** Each container has a clock of its own, so all times are counted from the reading. */
+  async calls(): Promise<RecordedCalls> {
+    const all = await Promise.all([...this.#linked.values()].map(({ container }) => container.send('calls', {})));
+    const calls = all.flatMap(({ nowMs, calls: own }) =>
+      own.map(({ startMs, endMs, ...call }) => ({ ...call, startMs: startMs - nowMs, ...(endMs && { endMs: endMs - nowMs }) })),
+    );
+    return { nowMs: 0, calls: calls.toSorted((a, b) => a.startMs - b.startMs) };
   }
 
   async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
@@ -159,7 +170,7 @@ export class ContainerLinks implements NetworkControl {
   }
 
   async #link(member: LinkedMember, setting: LinkSetting): Promise<void> {
-    const { members, seed, clock } = this.#options;
+    const { members, seed, clock, callReading } = this.#options;
     const entrances = member.ports.map((port, at) => ({ port, listens: FIRST_ENTRANCE + at }));
     const container = await LinkContainer.start(setting, {
       name: `${member.container}.links`,
@@ -172,6 +183,7 @@ export class ContainerLinks implements NetworkControl {
     await container.send('start', { member: member.id, callers, entrances, host, seed }).catch(async (error: unknown) => {
       throw new LaunchError(`the link container of ${member.id} ended with ${await container.ended}`, { cause: error });
     });
+    if (callReading !== undefined) await container.send('readCalls', callReading);
     const watch = new MemberWatch({
       setting,
       clock,

@@ -1,0 +1,34 @@
+import type { Failure } from '../failure.ts';
+import { areRegular } from '../link-calls.ts';
+import type { Dependency } from '../rows.ts';
+import type { Survey } from '../survey.ts';
+
+const MAX_ROUTES = 20;
+
+export const lostResponse: Failure = {
+  name: 'lost-response',
+  summary:
+    'the dependency applies each write, and the response is lost: with a reset for 2 s, then in silence for 4 s. Only for POST, PATCH and gRPC calls that do not look like reads',
+  actsOn: 'link',
+  isOutage: true,
+  failsByChance: true,
+  // Each lost response costs a connection.
+  skipsDetectors: ['amplifies'],
+  appliesTo: (dependency, survey) => listWriteRoutes(dependency, survey).length > 0,
+  plan(row, { survey }) {
+    const route = listWriteRoutes(row, survey);
+    // Some writes must succeed, or those that follow them would never be sent.
+    const share = route.length === 1 ? 1 : 0.5;
+    const mode = ['reset', 'timeout', 'timeout'];
+    return { faults: [{ fault: { kind: 'lost-response', between: [row.from, row.to], route, share, mode }, durationMs: 6_000 }] };
+  },
+  describe: ({ to }) => `when responses of \`${to}\` are lost`,
+  describePast: ({ to }) => `the lost responses of \`${to}\``,
+};
+
+function listWriteRoutes(dependency: Dependency, survey: Survey): string[] {
+  const writes = survey.callsOf(dependency).filter(({ isWrite, route }) => isWrite === true && /^[A-Z]+ \/\S*$/.test(route));
+  const routes = [...new Set(writes.map(({ route }) => route))];
+  if (!areRegular(writes)) return [];
+  return routes.length > MAX_ROUTES ? ['POST', 'PATCH'] : routes;
+}
