@@ -16,16 +16,21 @@ const MIN_RETRIES = 10;
 export const retriesAtOnce: WeaknessDetector = {
   kind: 'retries-at-once',
   remedy: 'Wait before each retry, longer each time, and add jitter.',
-  detect: (evidence) =>
-    evidence.row.failure === errorStatus
-      ? listErrorTurns(evidence)
-          .flatMap((turn) => judgeTurn(turn, evidence))
-          .slice(-1)
-      : [],
+  detect(evidence) {
+    const turns = evidence.row.failure === errorStatus ? listErrorTurns(evidence) : [];
+    return turns.flatMap((turn, at) => judgeTurn(turn, countDeferred(turns[at - 1]), evidence)).slice(-1);
+  },
 };
 
-function judgeTurn({ status, period, calls, retries, areDistinct }: ErrorTurn, { row, operations }: RowEvidence): Detection[] {
-  const attempts = calls.length / (calls.length - retries);
+/** Returns how many retries of a turn may come in the next one, because they have waited for Retry-After. */
+function countDeferred(turn: ErrorTurn | undefined): number {
+  return turn?.status === 429 && !turn.areDistinct ? Math.max(0, turn.calls.length - 2 * turn.retries) : 0;
+}
+
+function judgeTurn(turn: ErrorTurn, deferred: number, { row, operations }: RowEvidence): Detection[] {
+  const { status, period, calls, areDistinct } = turn;
+  const retries = turn.retries - deferred;
+  const attempts = 1 + retries / (calls.length - turn.retries);
   const immediate = calls.filter(({ pauseMs = Infinity }) => pauseMs < MIN_PAUSE_MS).length;
   if (retries < MIN_RETRIES || attempts < MIN_ATTEMPTS || immediate < MIN_IMMEDIATE_SHARE * retries) return [];
   // If all calls are alike, the call before a retry may be that of another request. A back-off then shows in the requests' times.
