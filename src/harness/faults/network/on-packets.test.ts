@@ -22,9 +22,9 @@ test.each([
   expect(packetMechanismsOf(fault).map(({ name }) => name)).toEqual(names);
 });
 
-test('every built-in fault on the network says how it acts on packets', () => {
+test('every built-in fault on the network says how it acts on packets, or that it needs links', () => {
   const onNetwork = faultKinds.all().filter(({ kind, needs }) => isBuiltIn(kind) && needs.includes('network'));
-  expect(onNetwork.filter((kind) => !isNetworkFault(kind))).toEqual([]);
+  expect(onNetwork.filter((kind) => isNetworkFault(kind) === kind.needs.includes('proxies'))).toEqual([]);
 });
 
 test("a scenario's own fault on the network needs all kernel features", () => {

@@ -385,6 +385,14 @@ describe('the links of one dialler behind a SOCKS 5 proxy', () => {
     expect(free.events).toEqual([]);
   });
 
+  test('refuse a member that is down', async () => {
+    server.close();
+    await table.follow('n2', 'exited');
+    const { socket, text } = await dial(proxyPort);
+    socket.write(Buffer.from([...GREETING, ...connectTo(2)]));
+    await until(() => text() === reply(5), 'the refusal');
+  });
+
   test.each([
     ['an address that is not one of the routes', [...GREETING, ...connectTo(9)], reply(4)],
     ['another command', [...GREETING, 5, 2, ...connectTo(2).slice(2)], reply(7)],
