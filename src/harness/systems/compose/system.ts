@@ -145,8 +145,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.closeClients();
     await this.#networkStart?.catch(() => {});
     await this.#switch?.stop();
-    await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.kill()));
-    await this.#links?.stop();
+    await Promise.all([...[...this.servers.values(), ...this.#jobs].map((server) => server.kill()), this.#links?.stop()]);
     await this.#options.remove();
     await super.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.closeLog()));
