@@ -42,6 +42,11 @@ export function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): un
       return table.open(request.links);
     case 'follow':
       return table.follow(request.member, request.change).then(() => null);
+    case 'readCalls':
+      table.readCalls(request);
+      return null;
+    case 'calls':
+      return table.calls();
     case 'apply':
       table.apply(request.name, request.rules);
       return null;
