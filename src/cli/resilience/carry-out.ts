@@ -97,17 +97,20 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const { system, basedOn, module } = target.valid;
   // Containers get copies of the folders that they mount.
   const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : undefined;
-  await using _shared = await systemKind(target.valid.system).shareBuilds?.();
+  await using builds = await systemKind(target.valid.system).shareBuilds?.();
   const matrix = await testResilience({
     ...loaded,
     signal,
     parallel: order.parallel,
     machine: watchMachine({ clock, folder: membersFolder, results: dirname(folder) }),
     async play(variant, path, durationMs) {
+      const builtMs = builds?.spentMs() ?? 0;
       const played = await player.play(variant, path, durationMs);
+      // Later runs need not build again.
+      const overheadMs = Math.max(0, (played.overheadMs ?? 0) - ((builds?.spentMs() ?? 0) - builtMs));
       // The run names the scenario's option, which the user of a compose file sets with a flag.
       const notes = played.notes?.map((note) => (compose === undefined ? note : note.replace('`requestsTo`', '--service')));
-      return { ...played, ...(notes && { notes }) };
+      return { ...played, overheadMs, ...(notes && { notes }) };
     },
     writeRepeat: repeatWriter(target, folder),
     onProgress: say,

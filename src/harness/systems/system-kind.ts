@@ -184,6 +184,11 @@ export interface Launched {
   readonly addresses: SystemAddresses;
 }
 
+export interface SharedBuilds extends AsyncDisposable {
+  /** Returns the time that the runs have spent on builds so far. */
+  spentMs(): number;
+}
+
 export interface SystemKind<Valid extends SystemData = SystemData> extends Descriptor {
   readonly describes: 'system';
   /** Validates the scenario's options, and fills in defaults. */
@@ -206,7 +211,7 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
    */
   sharedBetweenRuns?(system: Valid): string | undefined;
   /** Makes the runs that this process starts build their images only once, until the result is disposed. */
-  shareBuilds?(): Promise<AsyncDisposable>;
+  shareBuilds?(): Promise<SharedBuilds>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }

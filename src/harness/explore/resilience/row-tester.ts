@@ -90,7 +90,6 @@ export class RowTester {
     const slackMs = restartsCaller ? SLACK_MS.restartsCaller : isIdle ? SLACK_MS.isIdle : 0;
     return planRow(row, survey, limits, {
       flowMs: survey.flowMs,
-      hasContainers,
       comebackMs: this.#comebacks.get(comebackKey(row)) ?? usualMs + slackMs + this.#startMs,
       watchesLonger: wanted.has('watchesLonger'),
       watchesLongest: wanted.has('watchesLongest'),

@@ -33,8 +33,6 @@ export interface Extras {
   readonly flowMs: number;
   /** Time that a stopped member is expected to need until it is ready again. */
   readonly comebackMs: number;
-  /** Whether the members are containers. */
-  readonly hasContainers: boolean;
   readonly watchesLonger: boolean;
   /** Whether the load goes on for `LONGEST_WATCH_MS`, which tells a slow recovery from none. */
   readonly watchesLongest: boolean;

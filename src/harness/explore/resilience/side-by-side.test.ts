@@ -134,3 +134,8 @@ test.for([
 ])('two runs of the compose file %j share: %s', ([model, shared]) => {
   expect(findSharedResource(model as object)).toBe(shared);
 });
+
+test('two runs share the fixed ports that they keep', () => {
+  const sharedBy = (port: string) => findSharedResource({ services: { api: { ports: [port] } } }, true);
+  expect([sharedBy('80:80'), sharedBy('80')]).toEqual([expect.stringContaining("{ ports: 'free' }"), undefined]);
+});

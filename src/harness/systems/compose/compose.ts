@@ -6,7 +6,7 @@ import { metricsAt } from '../found/metrics-paths.ts';
 import { LaunchError } from '../running-system.ts';
 import { launchedServices } from '../services/facts.ts';
 import { definition } from '../services/options.ts';
-import type { AskedFor, Launched, SystemKind } from '../system-kind.ts';
+import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../system-kind.ts';
 import { MissingError } from './compose-program.ts';
 import type { LaunchedCompose } from './launch.ts';
 import type { ComposeModel } from './model.ts';
@@ -34,7 +34,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const problems = outlineProblems(outline, system);
     if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
     const found = { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) };
-    const shared = findSharedResource(model);
+    const shared = findSharedResource(model, system.ports !== 'free');
     return { ...system, found: { ...found, ...(shared !== undefined && { shared }) } };
   },
   sharedBetweenRuns: ({ found }) => found?.shared,
@@ -55,6 +55,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
         data: true,
         disconnecting: true,
         network: true,
+        ...offersOfLinks(system.network === 'packets' && "acts on links, so it needs a system without network: 'packets'"),
         roles: members.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
       },
       comesFrom: 'folder',

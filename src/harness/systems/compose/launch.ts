@@ -13,7 +13,7 @@ import { uniqueName } from '../docker/docker-network.ts';
 import { engineFiles } from '../docker/engine-files.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
 import { chooseNetwork, type NetworkChoice } from '../docker/network-choice.ts';
-import { sharedImages } from '../docker/shared-images.ts';
+import { sharedImages, timeBuild } from '../docker/shared-images.ts';
 import { Guard } from '../members/guard.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { LaunchError } from '../running-system.ts';
@@ -35,7 +35,17 @@ import { ComposeSystem, type Created } from './system.ts';
 
 export interface ComposeFileOptions extends Pick<
   LaunchContext,
-  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults' | 'needsLinks' | 'prefersLinks' | 'signal'
+  | 'systemId'
+  | 'folder'
+  | 'logFolder'
+  | 'clock'
+  | 'tracing'
+  | 'onStep'
+  | 'packetFaults'
+  | 'needsLinks'
+  | 'prefersLinks'
+  | 'callReading'
+  | 'signal'
 > {
   /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
@@ -132,7 +142,7 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     if (system.ports === 'free') dropFixedPorts(model);
     await refuseTakenPorts(model, engine);
     const builders = await isolate(model, { project: name, labels, copies, onNote, shared });
-    await images.build(model, buildOrder(model, builders, read.directory, copies.folder), onStep);
+    await timeBuild(clock, () => images.build(model, buildOrder(model, builders, read.directory, copies.folder), onStep));
     signal?.throwIfAborted();
     const outline = await withImagePorts(attempt.outline, model, project, onStep);
     const front = chosenFront(outline, system, onNote);

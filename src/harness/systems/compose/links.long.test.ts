@@ -186,6 +186,7 @@ describe.skipIf(problem !== undefined)('with any version', { tags: 'nightly', ti
       await system.stop();
     }
     const during = shared();
+    expect(sharing.spentMs()).toBeGreaterThan(0);
     await sharing[Symbol.asyncDispose]();
     expect([new Set(stamps).size, during === before, shared()]).toEqual([1, false, before]);
   });

@@ -234,7 +234,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   async #startLinks(): Promise<void> {
-    const { project, linkNetworks, seed = 0, logFolder, clock } = this.#options;
+    const { project, linkNetworks, seed = 0, logFolder, clock, callReading } = this.#options;
     if (linkNetworks === undefined) return;
     this.#links = await ContainerLinks.start({
       engine: project.engine,
@@ -243,6 +243,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       seed,
       logFolder,
       clock,
+      callReading,
       report: this.report,
       signal: this.#stopping.signal,
     });
@@ -253,6 +254,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     if (links === undefined) return;
     await Promise.all(this.members.map(({ id }) => links.follow(id, 'started')));
     this.network = links;
+    this.proxies = true;
+    if (this.#options.callReading !== undefined) this.requests = links;
     this.#leadLoadThrough(links);
   }
 

@@ -121,6 +121,10 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     const carrier = this.#switch ?? this.#linkContainers;
     if (carrier === undefined) return super.openNetwork();
     this.network = carrier;
+    if (carrier instanceof ContainerLinks) {
+      this.proxies = true;
+      if (this.#options.callReading !== undefined) this.requests = carrier;
+    }
     this.sockets = this.#switch?.sockets;
     this.processes = this.#switch?.following(this.processes) ?? this.processes;
     return new Map(
@@ -152,10 +156,12 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
 
   /** Returns undefined if the links must run on this machine instead. */
   async #startLinkContainers(): Promise<ContainerLinks | undefined> {
-    const { links: { seed = 0 } = {}, logFolder, clock } = this.#options;
+    const { links: { seed = 0 } = {}, logFolder, clock, callReading } = this.#options;
     const { engine, name: owner } = this.#means;
     const members = this.#reachable().map((each) => ({ ...each, networks: [{ name: owner, aliases: [linkAlias(each.id)] }] }));
-    return ContainerLinks.start({ engine, owner, members, seed, logFolder, clock, report: this.report }).catch(noteFallback);
+    return ContainerLinks.start({ engine, owner, members, seed, logFolder, clock, callReading, report: this.report }).catch(
+      noteFallback,
+    );
   }
 
   #reachable(): SwitchedMember[] {

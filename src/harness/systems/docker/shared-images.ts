@@ -1,8 +1,14 @@
 // Lets the runs of one command use the same images, so that only its first run builds them. The command owns and removes them.
 
 import { randomBytes } from 'node:crypto';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
+import type { Clock } from '../../../runtime/clock.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { Guard } from '../members/guard.ts';
+import type { SharedBuilds } from '../system-kind.ts';
 import { dockerEngine, labelsOf, madeFor, thisHarness } from './docker-engine.ts';
 
 const VARIABLE = 'WINDTUNNEL_SHARED_IMAGES';
@@ -12,6 +18,8 @@ export interface SharedImages {
   readonly name: string;
   /** Labels with which the owner finds them. */
   readonly labels: Readonly<Record<string, string>>;
+  /** A file with a line for each build, which has its milliseconds. */
+  readonly timesFile: string;
 }
 
 /** Returns undefined unless a command shares images with this run. */
@@ -21,13 +29,17 @@ export function sharedImages(): SharedImages | undefined {
 }
 
 /** Makes the runs that this process starts share their images, until the result is disposed. They must run one system. */
-export async function shareImages(): Promise<AsyncDisposable> {
+export async function shareImages(): Promise<SharedBuilds> {
   const name = `windtunnel-shared-${randomBytes(4).toString('hex')}`;
   const guard = new Guard();
   await guard.watchEngine(thisHarness());
-  process.env[VARIABLE] = JSON.stringify({ name, labels: labelsOf(name) } satisfies SharedImages);
+  const timesFile = join(makeTemporaryFolder('builds'), 'times');
+  writeFileSync(timesFile, '');
+  process.env[VARIABLE] = JSON.stringify({ name, labels: labelsOf(name), timesFile } satisfies SharedImages);
   return {
+    spentMs: () => sum(readFileSync(timesFile, 'utf8').split('\n'), Number),
     async [Symbol.asyncDispose]() {
+      rmSync(dirname(timesFile), { recursive: true, force: true });
       delete process.env[VARIABLE];
       // The runs have reported an engine that does not respond.
       const images = await dockerEngine().then(
@@ -43,6 +55,15 @@ export async function shareImages(): Promise<AsyncDisposable> {
       await guard.close();
     },
   };
+}
+
+/** Tells the owner of the shared images how long `build` takes, so that it does not expect later runs to be as slow. */
+export async function timeBuild<Result>(clock: Clock, build: () => Promise<Result>): Promise<Result> {
+  const startMs = clock.now();
+  const result = await build();
+  const shared = sharedImages();
+  if (shared !== undefined) appendFileSync(shared.timesFile, `${clock.now() - startMs}\n`);
+  return result;
 }
 
 export function hasImage({ container: { dockerode } }: ContainerRuntimeClient, image: string): Promise<boolean> {

@@ -4,21 +4,21 @@ const RESETS_MS = 1_500;
 /** Time before the resets for which short-lived connections are slowed, so that some are open. */
 const SLOWED_MS = 1_500;
 /**
- * Time at the end in which a container refuses new connections. Retries cannot be counted in its row `restart`, because a dead
- * container loses its name and its address.
+ * Time at the end in which new connections are refused. Without links, retries cannot be counted in the row `restart`, because a
+ * dead container loses its name and its address.
  */
 const REFUSED_MS = 2_000;
 
 export const reset: Failure = {
   name: 'reset',
-  summary: 'its connections are reset four times a second, for 1.5 s. A container then refuses new ones for 2 s',
+  summary: 'its connections are reset four times a second, for 1.5 s. On packets, new ones are then refused for 2 s',
   actsOn: 'link',
   isOutage: true,
   isBasic: true,
   failsByChance: true,
-  plan({ from, to, isShortLived }, { hasContainers }) {
+  plan({ from, to, isShortLived }, { survey: { isOnPackets } }) {
     const between = [from, to];
-    const durationMs = RESETS_MS + (hasContainers ? REFUSED_MS : 0);
+    const durationMs = RESETS_MS + (isOnPackets ? REFUSED_MS : 0);
     const delay: PlannedFault = {
       fault: { kind: 'latency', between, delay: '50ms' },
       offsetMs: -SLOWED_MS,
@@ -31,7 +31,7 @@ export const reset: Failure = {
     };
     return {
       faults: [{ fault: { kind: 'reset', between, every: '250ms' }, durationMs }],
-      helpers: [...(isShortLived === true ? [delay] : []), ...(hasContainers ? [refusal] : [])],
+      helpers: [...(isShortLived === true ? [delay] : []), ...(isOnPackets ? [refusal] : [])],
     };
   },
   describe: ({ to }) => `when connections to \`${to}\` are reset`,

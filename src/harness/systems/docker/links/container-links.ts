@@ -10,17 +10,19 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { MemberChange } from '../../links/member-port.ts';
+import type { CallReading, RecordedCalls } from '../../links/requests/calls.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction, type DirectionCounters } from '../../links/rule.ts';
 import { LogFile } from '../../members/log-file.ts';
 import { readLines } from '../../members/output-lines.ts';
-import type { NetworkControl } from '../../parts.ts';
+import type { CallWitness, NetworkControl } from '../../parts.ts';
 import { LaunchError, type SystemEvent } from '../../running-system.ts';
 import { controlGroupOf, labelsOf } from '../docker-engine.ts';
 import { enginePlace } from '../engine-place.ts';
+import { timeBuild } from '../shared-images.ts';
 import { LinkContainer, type LinkNetwork, type LinkSetting } from './link-container.ts';
 import { makeLinkImage } from './link-image.ts';
 import { MemberWatch } from './member-watch.ts';
-import { mergeCounters } from './merge-counters.ts';
+import { mergeCalls, mergeCounters } from './merged-readings.ts';
 
 export interface LinkedMember {
   readonly id: string;
@@ -38,6 +40,8 @@ export interface ContainerLinksOptions {
   readonly owner: string;
   readonly members: readonly LinkedMember[];
   readonly seed: number;
+  /** Present if the links must read HTTP and gRPC calls. */
+  readonly callReading: CallReading | undefined;
   readonly logFolder: string;
   readonly clock: Clock;
   /** Receives an event if a link container exits, which stops the traffic to its member. */
@@ -56,7 +60,7 @@ interface Linked {
   readonly endpoints: ReadonlyMap<number, string>;
 }
 
-export class ContainerLinks implements NetworkControl {
+export class ContainerLinks implements NetworkControl, CallWitness {
   readonly #options: ContainerLinksOptions;
   readonly #linked = new Map<string, Linked>();
   readonly #log: LogFile;
@@ -106,6 +110,12 @@ export class ContainerLinks implements NetworkControl {
     return mergeCounters(await Promise.all(all.map(({ container }) => container.counters())));
   }
 
+  async calls(): Promise<RecordedCalls> {
+    const { clock } = this.#options;
+    const askedMs = clock.now();
+    return mergeCalls(askedMs, await Promise.all([...this.#linked.values()].map(({ container }) => container.send('calls', {}))));
+  }
+
   async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
     const [container] = known(this.#split([direction])[0], 'one end is a member');
     return container.probe(direction, messages, timeoutMs);
@@ -126,12 +136,12 @@ export class ContainerLinks implements NetworkControl {
   }
 
   async #open(): Promise<void> {
-    const { engine, owner, members, signal } = this.#options;
+    const { engine, owner, members, signal, clock } = this.#options;
     const { dockerode } = engine.container;
     if (/podman/i.test(JSON.stringify((await dockerode.version()).Components ?? '')))
       throw new LaunchError('Podman cannot lead a name to another container for only some callers');
     const [image, place, controlGroup] = await Promise.all([
-      makeLinkImage(engine, owner),
+      timeBuild(clock, () => makeLinkImage(engine, owner)),
       enginePlace(engine),
       controlGroupOf(engine),
     ]);
@@ -159,7 +169,7 @@ export class ContainerLinks implements NetworkControl {
   }
 
   async #link(member: LinkedMember, setting: LinkSetting): Promise<void> {
-    const { members, seed, clock } = this.#options;
+    const { members, seed, clock, callReading } = this.#options;
     const entrances = member.ports.map((port, at) => ({ port, listens: FIRST_ENTRANCE + at }));
     const container = await LinkContainer.start(setting, {
       name: `${member.container}.links`,
@@ -172,6 +182,7 @@ export class ContainerLinks implements NetworkControl {
     await container.send('start', { member: member.id, callers, entrances, host, seed }).catch(async (error: unknown) => {
       throw new LaunchError(`the link container of ${member.id} ended with ${await container.ended}`, { cause: error });
     });
+    if (callReading !== undefined) await container.send('readCalls', callReading);
     const watch = new MemberWatch({
       setting,
       clock,

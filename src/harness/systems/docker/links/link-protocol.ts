@@ -1,5 +1,6 @@
 // The commands of a link container, besides those that every network has.
 
+import type { LinkCommands } from '../../links/protocol.ts';
 import type { End } from '../../sockets/socket-tables.ts';
 
 /** A port of the link container at which the load reaches a port of the member. */
@@ -29,7 +30,7 @@ export interface MemberPlace extends Listeners {
   readonly address?: string | undefined;
 }
 
-export interface LinkContainerCommands {
+export interface LinkContainerCommands extends Pick<LinkCommands, 'readCalls' | 'calls'> {
   readonly start: { readonly ask: MemberLinksPlan; readonly answer: null };
   /** Names the member that has each IP address now. */
   readonly callers: { readonly ask: { readonly byAddress: Readonly<Record<string, string>> }; readonly answer: null };

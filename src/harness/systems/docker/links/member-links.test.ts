@@ -8,7 +8,7 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { listen } from '../../../../runtime/listen.ts';
 import { parseListeners } from './listeners.ts';
 import { MemberLinks } from './member-links.ts';
-import { mergeCounters } from './merge-counters.ts';
+import { mergeCalls, mergeCounters } from './merged-readings.ts';
 
 const [LINKS, MEMBER, MOVED, API, WORKER] = ['127.0.9.1', '127.0.9.2', '127.0.9.3', '127.0.9.4', '127.0.9.5'];
 
@@ -81,4 +81,19 @@ test('the counters of a direction are those of the containers at both ends', () 
     { ...direction, atMs: 9, bytesIn: 10, isDialler: true, resetsOfMachine: 30 },
   ];
   expect(mergeCounters([ofApi, ofDb])).toEqual([{ ...direction, atMs: 5, bytesIn: 11, isDialler: true, resetsOfMachine: 32 }]);
+});
+
+test('the calls of all containers get one clock', () => {
+  const [early, late] = [
+    { from: 'api', to: 'db' },
+    { from: 'edge', to: 'api' },
+  ];
+  const readings = [
+    { nowMs: 50, calls: [{ ...late, startMs: 45 }] },
+    { nowMs: 900, calls: [{ ...early, startMs: 880, endMs: 890 }] },
+  ];
+  expect(mergeCalls(100, readings).calls).toEqual([
+    { ...early, startMs: 80, endMs: 90 },
+    { ...late, startMs: 95 },
+  ]);
 });

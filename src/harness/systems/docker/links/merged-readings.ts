@@ -1,6 +1,7 @@
 // The traffic from one member to another passes two link containers: requests that of the receiver, and responses that of the sender.
 
 import { sum } from '../../../../runtime/sum.ts';
+import type { RecordedCalls } from '../../links/requests/calls.ts';
 import { type DirectionCounters, directionKey } from '../../links/rule.ts';
 
 /** @param readings the counters of each link container, always in the same order */
@@ -11,6 +12,21 @@ export function mergeCounters(readings: readonly (readonly DirectionCounters[])[
     ...same.reduce((total, each) => ({ ...(added(total, each) as DirectionCounters), atMs: total.atMs })),
     resetsOfMachine,
   }));
+}
+
+/** Moves the calls of all link containers to one clock, on which their readings were taken at `nowMs`. */
+export function mergeCalls(nowMs: number, readings: readonly RecordedCalls[]): RecordedCalls {
+  const calls = readings.flatMap((reading) => {
+    const shiftMs = nowMs - reading.nowMs;
+    return reading.calls
+      .filter(({ from, to }) => from !== to)
+      .map((call) => ({
+        ...call,
+        startMs: call.startMs + shiftMs,
+        ...(call.endMs !== undefined && { endMs: call.endMs + shiftMs }),
+      }));
+  });
+  return { nowMs, calls: calls.toSorted((a, b) => a.startMs - b.startMs) };
 }
 
 function added(a: unknown, b: unknown): unknown {
