@@ -34,7 +34,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const problems = outlineProblems(outline, system);
     if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
     const found = { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) };
-    const shared = findSharedResource(model);
+    const shared = findSharedResource(model, system.ports !== 'free');
     return { ...system, found: { ...found, ...(shared !== undefined && { shared }) } };
   },
   sharedBetweenRuns: ({ found }) => found?.shared,

@@ -145,8 +145,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.closeClients();
     await this.#networkStart?.catch(() => {});
     await this.#switch?.stop();
-    await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.kill()));
-    await this.#links?.stop();
+    await Promise.all([...[...this.servers.values(), ...this.#jobs].map((server) => server.kill()), this.#links?.stop()]);
     await this.#options.remove();
     await super.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.closeLog()));
@@ -235,16 +234,16 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   async #startLinks(): Promise<void> {
-    const { project, linkNetworks, seed = 0, callReading, logFolder, clock } = this.#options;
+    const { project, linkNetworks, seed = 0, logFolder, clock, callReading } = this.#options;
     if (linkNetworks === undefined) return;
     this.#links = await ContainerLinks.start({
       engine: project.engine,
       owner: project.name,
       members: this.#reachable().map((member) => ({ ...member, networks: linkNetworks.get(member.id) ?? [] })),
       seed,
-      callReading,
       logFolder,
       clock,
+      callReading,
       report: this.report,
       signal: this.#stopping.signal,
     });
@@ -256,7 +255,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await Promise.all(this.members.map(({ id }) => links.follow(id, 'started')));
     this.network = links;
     this.proxies = true;
-    this.requests = this.#options.callReading && links;
+    if (this.#options.callReading !== undefined) this.requests = links;
     this.#leadLoadThrough(links);
   }
 

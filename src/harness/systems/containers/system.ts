@@ -121,8 +121,10 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     const carrier = this.#switch ?? this.#linkContainers;
     if (carrier === undefined) return super.openNetwork();
     this.network = carrier;
-    this.proxies = this.#linkContainers && true;
-    this.requests = this.#options.callReading && this.#linkContainers;
+    if (carrier instanceof ContainerLinks) {
+      this.proxies = true;
+      if (this.#options.callReading !== undefined) this.requests = carrier;
+    }
     this.sockets = this.#switch?.sockets;
     this.processes = this.#switch?.following(this.processes) ?? this.processes;
     return new Map(
@@ -157,7 +159,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     const { links: { seed = 0 } = {}, logFolder, clock, callReading } = this.#options;
     const { engine, name: owner } = this.#means;
     const members = this.#reachable().map((each) => ({ ...each, networks: [{ name: owner, aliases: [linkAlias(each.id)] }] }));
-    return ContainerLinks.start({ engine, owner, members, seed, callReading, logFolder, clock, report: this.report }).catch(
+    return ContainerLinks.start({ engine, owner, members, seed, logFolder, clock, callReading, report: this.report }).catch(
       noteFallback,
     );
   }

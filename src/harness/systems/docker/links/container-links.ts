@@ -18,10 +18,11 @@ import type { CallWitness, NetworkControl } from '../../parts.ts';
 import { LaunchError, type SystemEvent } from '../../running-system.ts';
 import { controlGroupOf, labelsOf } from '../docker-engine.ts';
 import { enginePlace } from '../engine-place.ts';
+import { timeBuild } from '../shared-images.ts';
 import { LinkContainer, type LinkNetwork, type LinkSetting } from './link-container.ts';
 import { makeLinkImage } from './link-image.ts';
 import { MemberWatch } from './member-watch.ts';
-import { mergeCounters } from './merge-counters.ts';
+import { mergeCalls, mergeCounters } from './merged-readings.ts';
 
 export interface LinkedMember {
   readonly id: string;
@@ -39,7 +40,8 @@ export interface ContainerLinksOptions {
   readonly owner: string;
   readonly members: readonly LinkedMember[];
   readonly seed: number;
-  readonly callReading?: CallReading | undefined;
+  /** Present if the links must read HTTP and gRPC calls. */
+  readonly callReading: CallReading | undefined;
   readonly logFolder: string;
   readonly clock: Clock;
   /** Receives an event if a link container exits, which stops the traffic to its member. */
@@ -108,13 +110,10 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     return mergeCounters(await Promise.all(all.map(({ container }) => container.counters())));
   }
 
-  /** Each container has a clock of its own, so all times are counted from the reading. */
   async calls(): Promise<RecordedCalls> {
-    const all = await Promise.all([...this.#linked.values()].map(({ container }) => container.send('calls', {})));
-    const calls = all.flatMap(({ nowMs, calls: own }) =>
-      own.map(({ startMs, endMs, ...call }) => ({ ...call, startMs: startMs - nowMs, ...(endMs && { endMs: endMs - nowMs }) })),
-    );
-    return { nowMs: 0, calls: calls.toSorted((a, b) => a.startMs - b.startMs) };
+    const { clock } = this.#options;
+    const askedMs = clock.now();
+    return mergeCalls(askedMs, await Promise.all([...this.#linked.values()].map(({ container }) => container.send('calls', {}))));
   }
 
   async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
@@ -137,12 +136,12 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   }
 
   async #open(): Promise<void> {
-    const { engine, owner, members, signal } = this.#options;
+    const { engine, owner, members, signal, clock } = this.#options;
     const { dockerode } = engine.container;
     if (/podman/i.test(JSON.stringify((await dockerode.version()).Components ?? '')))
       throw new LaunchError('Podman cannot lead a name to another container for only some callers');
     const [image, place, controlGroup] = await Promise.all([
-      makeLinkImage(engine, owner),
+      timeBuild(clock, () => makeLinkImage(engine, owner)),
       enginePlace(engine),
       controlGroupOf(engine),
     ]);
