@@ -4,16 +4,17 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
-import type { Details } from '../../result/documents/details.ts';
+import type { Details, LinkCall } from '../../result/documents/details.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
+import { callsOn, within } from './link-calls.ts';
 import { countCalls, describeFailures, failuresAmong, groupAssertions, groupCalls, type Operation } from './operations.ts';
 import type { Played } from './player.ts';
 import type { Dependency } from './rows.ts';
 import { exchangedBytes, membersOf, readingAt, totalTraffic, trafficBetween } from './traffic.ts';
-import { type LoadWindow, MAX_FLOW_MS } from './variant.ts';
+import { hasUniqueUsers, type LoadWindow, MAX_FLOW_MS } from './variant.ts';
 
 export interface Survey {
   readonly dependencies: readonly Dependency[];
@@ -30,8 +31,16 @@ export interface Survey {
   readonly isOnPackets: boolean;
   /** Usual duration of the longest operation or flow, with its pauses. It is rounded down, so that quick ones give 0. */
   readonly flowMs: number;
+  /** Whether every load is an open loop in the rows, so that it can pause. */
+  readonly canPause: boolean;
+  /** Time from the start of the load until the operations worked. */
+  readonly startMs: number;
+  /** Returns the time that the slowest member of a service needed to become ready. */
+  startMsOf(service: string): number;
   /** Returns what the traffic of a dependency says about its use by a load. Undefined if it says nothing. */
   useBy(load: string, dependency: Dependency): DependencyUse | undefined;
+  /** Returns the HTTP and gRPC calls of a dependency since the operations worked. Empty for other protocols and for TLS. */
+  callsOf(dependency: Dependency): readonly LinkCall[];
   /** Whether the two services exchanged any bytes while the survey's loads ran. */
   hasTraffic(dependency: Dependency): boolean;
   /** Returns the services that a load's requests may reach, directly or through others. */
@@ -134,7 +143,12 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
     isOnPackets: last?.isOnPackets ?? false,
     hasChecks: assertions.some(({ assertion }) => assertion === 'check'),
     flowMs: Math.min(MAX_FLOW_MS, Math.floor(flowMs / 500) * 500),
+    canPause: !Object.values(scenario.loads).some(hasUniqueUsers),
+    startMs: run.readyMs,
+    startMsOf: (service) =>
+      Math.max(0, ...(details.starts ?? []).filter(({ member }) => ids(service).includes(member)).map(({ tookMs }) => tookMs)),
     useBy,
+    callsOf: (dependency) => within(callsOn(dependency, details.linkCalls ?? [], members), [run.readyMs, Infinity]),
     hasTraffic: ({ from, to }) => exchangedBytes([details.traffic[0], last], ids(from), ids(to)) > 0,
     servicesOf(load) {
       const reached = new Set(frontsOf(load));

@@ -1,17 +1,19 @@
 import { resolve } from 'node:path';
 import { withPackage } from '../../../runtime/optional-package.ts';
 import { ScenarioError } from '../../options/options.ts';
+import { shareBuilds } from '../docker/share-builds.ts';
 import { metricsAt } from '../found/metrics-paths.ts';
 import { LaunchError } from '../running-system.ts';
 import { launchedServices } from '../services/facts.ts';
 import { definition } from '../services/options.ts';
-import type { AskedFor, Launched, SystemKind } from '../system-kind.ts';
+import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../system-kind.ts';
 import { MissingError } from './compose-program.ts';
 import type { LaunchedCompose } from './launch.ts';
 import type { ComposeModel } from './model.ts';
 import { composeFileSchema, type ValidComposeFile } from './options.ts';
 import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort } from './outline.ts';
 import { readProject } from './read-model.ts';
+import { findSharedResource } from './shared-resources.ts';
 
 export const composeFileKind: SystemKind<ValidComposeFile> = {
   describes: 'system',
@@ -31,8 +33,11 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const outline = outlineOf(model, system[definition]);
     const problems = outlineProblems(outline, system);
     if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
-    return { ...system, found: { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) } };
+    const found = { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) };
+    const shared = findSharedResource(model, system.ports !== 'free');
+    return { ...system, found: { ...found, ...(shared !== undefined && { shared }) } };
   },
+  sharedBetweenRuns: ({ found }) => found?.shared,
   facts(system) {
     const named = Object.keys(system.services);
     const { members, services } = system.found ?? {
@@ -50,12 +55,14 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
         data: true,
         disconnecting: true,
         network: true,
+        ...offersOfLinks(system.network === 'packets' && "acts on links, so it needs a system without network: 'packets'"),
         roles: members.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
       },
       comesFrom: 'folder',
       needs: ['Docker Compose'],
     };
   },
+  shareBuilds,
   async launch(system, context) {
     const load = () => import('./launch.ts');
     const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);

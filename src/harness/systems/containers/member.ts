@@ -11,7 +11,8 @@ import { ContainerHandle, portBindings, type PublishedPort, READY_BY_ITS_OUTPUT 
 import { valueFor } from '../services/member-values.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';
 import type { ProcessHandle } from '../members/process-handle.ts';
-import { ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
+import type { ServiceMemberOptions } from '../services/service-member.ts';
+import { SupervisedMember } from '../services/supervised-member.ts';
 
 export interface ContainerMemberOptions extends ServiceMemberOptions<Member, ContainerServiceDefinition> {
   readonly engine: ContainerRuntimeClient;
@@ -20,6 +21,8 @@ export interface ContainerMemberOptions extends ServiceMemberOptions<Member, Con
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
+  /** Entries of the engine's `Links`, which lead the names of other members to their link containers. */
+  readonly redirections: readonly string[];
   readonly ports: readonly PublishedPort[];
   /** Host address to which the published ports are bound. See `EnginePlace`. */
   readonly bindAddress: string;
@@ -34,7 +37,7 @@ interface Inside {
   readonly hostConfig: { Binds?: string[] };
 }
 
-export class ContainerMember extends ServiceMember<Member, ContainerServiceDefinition> {
+export class ContainerMember extends SupervisedMember<Member, ContainerServiceDefinition> {
   readonly #options: ContainerMemberOptions;
   #container: string | undefined;
 
@@ -56,7 +59,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     if (id !== undefined) await this.#options.engine.container.getById(id).remove({ force: true, v: true });
   }
 
-  protected async spawn(): Promise<ProcessHandle> {
+  protected async spawnOnce(): Promise<ProcessHandle> {
     const { engine, name } = this.#options;
     if (this.#container !== undefined) return ContainerHandle.join(engine, this.#container);
     const container = this.#make();
@@ -87,7 +90,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
   }
 
   #make(): GenericContainer {
-    const { member, service, name, labels, network, ports, bindAddress, controlGroup } = this.#options;
+    const { member, service, name, labels, network, redirections, ports, bindAddress, controlGroup } = this.#options;
     const container = this.#definition();
     const given = Object.entries(this.variables()).filter((variable): variable is [string, string] => variable[1] !== undefined);
     container
@@ -100,7 +103,9 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     const { createOpts, hostConfig } = container as unknown as Inside;
     Object.assign(createOpts, {
       // Set the alias directly, because `withNetworkAliases` would also leave the container in the default network.
-      NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [member.name] } } },
+      NetworkingConfig: {
+        EndpointsConfig: { [network]: { Aliases: [member.name], ...(redirections.length > 0 && { Links: redirections }) } },
+      },
       ExposedPorts: Object.fromEntries(ports.map(({ inside }) => [`${inside}/tcp`, {}])),
     });
     Object.assign(hostConfig, {

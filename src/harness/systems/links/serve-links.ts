@@ -36,12 +36,17 @@ async function answer<All extends Commands<All>>(act: CarryOut<All>, line: strin
   output.write(`${JSON.stringify(response)}\n`);
 }
 
-function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): unknown {
+export function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): unknown {
   switch (request.command) {
     case 'open':
       return table.open(request.links);
     case 'follow':
       return table.follow(request.member, request.change).then(() => null);
+    case 'readCalls':
+      table.readCalls(request);
+      return null;
+    case 'calls':
+      return table.calls();
     case 'apply':
       table.apply(request.name, request.rules);
       return null;

@@ -1,0 +1,28 @@
+import type { Failure } from '../failure.ts';
+import { deadConnections } from './dead-connections.ts';
+import { deploy } from './deploy.ts';
+import { downAtStart } from './down-at-start.ts';
+import { errorStatus } from './error-status.ts';
+import { idleRestart } from './idle-restart.ts';
+import { longOutage } from './long-outage.ts';
+import { lostResponse } from './lost-response.ts';
+import { reset } from './reset.ts';
+import { restart } from './restart.ts';
+import { silent } from './silent.ts';
+import { slow } from './slow.ts';
+
+/** In the order of the matrix. `slow` comes first, because it shows who uses a dependency. */
+// prettier-ignore
+export const FAILURES: readonly Failure[] = [
+  slow,
+  silent,
+  restart,
+  reset,
+  errorStatus,
+  lostResponse,
+  deadConnections,
+  longOutage,
+  idleRestart,
+  downAtStart,
+  deploy,
+];
