@@ -101,8 +101,12 @@ export interface CommandDefinition<Specs extends OptionSpecs> {
   readonly options: Specs;
   /** Maps option names of other tools to Windtunnel's, for hints in errors: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
+  /** The options that `--help` shows. `--help all` shows the others too. Default: all of them. */
+  readonly everyday?: readonly OptionName<Specs>[];
   /** Text that the help shows below the options. */
   readonly notes?: string;
+  /** Text that only `--help all` and the reference show, below `notes`. */
+  readonly moreNotes?: string;
   run(invocation: Invocation<Specs>): Promise<number>;
 }
 
@@ -118,7 +122,7 @@ export class UsageError extends ExpectedError {
  * @throws UsageError that names the wrong flag and, if possible, suggests the right flag
  */
 export function parseInvocation<Specs extends OptionSpecs>(
-  command: Pick<CommandDefinition<Specs>, 'options' | 'elsewhere'> & Partial<Synopsis>,
+  command: Pick<CommandDefinition<Specs>, 'options' | 'elsewhere' | 'everyday'> & Partial<Synopsis>,
   argv: readonly string[],
 ): Invocation<Specs> {
   const accepted = withAliases(command.options);
@@ -145,9 +149,8 @@ export function parseInvocation<Specs extends OptionSpecs>(
     const flags = Object.keys(command.options).map((name) => `--${name}`);
     const instead = command.elsewhere?.[unknown];
     const hint = instead === undefined ? didYouMeanFlag(unknown, flags) : `; write ${instead}`;
-    throw new UsageError(
-      `unknown option '${unknown}'${hint || `; windtunnel ${command.name ?? 'COMMAND'} --help lists the options`}`,
-    );
+    const help = `windtunnel ${command.name ?? 'COMMAND'} --help${command.everyday === undefined ? '' : ' all'}`;
+    throw new UsageError(`unknown option '${unknown}'${hint || `; ${help} lists the options`}`);
   }
 }
 

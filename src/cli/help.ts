@@ -6,8 +6,17 @@ import type { Command, OptionSpec } from './command.ts';
 /** Maximum width of the column of flags. A longer flag gets its description on the next line. */
 const MAX_LEFT = 30;
 
-export function helpOf(command: Command, width: number): string {
-  const options = Object.entries(command.options);
+export type HelpScope = 'everyday' | 'all';
+
+export function helpOf(command: Command, width: number, scope: HelpScope = 'all'): string {
+  const isShown = ([name]: [string, OptionSpec]): boolean => scope === 'all' || (command.everyday?.includes(name) ?? true);
+  const options = Object.entries(command.options).filter(isShown);
+  const hidden = Object.keys(command.options).length - options.length;
+  const notes = [
+    command.notes,
+    scope === 'all' ? command.moreNotes : undefined,
+    hidden > 0 ? `windtunnel ${command.name} --help all lists ${hidden} more options.` : undefined,
+  ];
   const groups = Map.groupBy(options, ([, { group = 'Options' }]) => group);
   const left = Math.min(MAX_LEFT, Math.max(0, ...options.map((option) => flagOf(option).length)) + 2);
   return [
@@ -18,7 +27,7 @@ export function helpOf(command: Command, width: number): string {
       width,
     ),
     ...[...groups].flatMap(([title, rows]) => ['', `${title}:`, ...rows.flatMap((option) => row(option, left, width))]),
-    ...(command.notes ? ['', ...notesOf(command.notes, width)] : []),
+    ...notes.flatMap((text) => (text ? ['', ...notesOf(text, width)] : [])),
     '',
   ].join('\n');
 }

@@ -6,8 +6,9 @@ import { didYouMean } from '../runtime/did-you-mean.ts';
 import { beforeDashes, type Command, parseInvocation, UsageError } from './command.ts';
 import { COMMANDS } from './commands/registry.ts';
 import { endProcess } from './end-process.ts';
-import { helpOf } from './help.ts';
+import { type HelpScope, helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
+import { renderOverview } from './overview.ts';
 import { allowRestart } from '../runtime/restart.ts';
 import { guardTerminal } from '../runtime/terminal-guard.ts';
 import { widthOf } from '../runtime/terminal.ts';
@@ -32,8 +33,11 @@ export async function execute(argv: readonly string[]): Promise<number> {
 async function dispatch(argv: readonly string[]): Promise<number> {
   const [name, ...rest] = argv;
   if (name === undefined || name === '--help' || name === '-h' || name === 'help') {
-    const topic = name === 'help' ? rest[0] : undefined;
-    process.stdout.write(topic === undefined ? overview() : helpOf(await load(topic), widthOf(process.stdout)));
+    const scope: HelpScope = rest.includes('all') ? 'all' : 'everyday';
+    const topic = name === 'help' ? rest.find((arg) => arg !== 'all') : undefined;
+    const help =
+      topic === undefined ? renderOverview(scope === 'all') : helpOf(await load(topic), widthOf(process.stdout), scope);
+    process.stdout.write(help);
     return EXIT.passed;
   }
   if (name === '--version' || name === '-v') {
@@ -41,8 +45,9 @@ async function dispatch(argv: readonly string[]): Promise<number> {
     return EXIT.passed;
   }
   const command = await load(name);
-  if (beforeDashes(rest).some((arg) => arg === '--help' || arg === '-h')) {
-    process.stdout.write(helpOf(command, widthOf(process.stdout)));
+  const helpAt = beforeDashes(rest).findIndex((arg) => arg === '--help' || arg === '-h');
+  if (helpAt >= 0) {
+    process.stdout.write(helpOf(command, widthOf(process.stdout), rest[helpAt + 1] === 'all' ? 'all' : 'everyday'));
     return EXIT.passed;
   }
   return command.run(parseInvocation(command, rest));
@@ -62,25 +67,6 @@ export function allCommands(): Promise<Command[]> {
 /** Returns the commands for users, in the order of the help text. */
 export async function publicCommands(): Promise<Command[]> {
   return (await allCommands()).filter((command) => !command.internal);
-}
-
-function overview(): string {
-  const rows = COMMANDS.filter(({ internal }) => !internal).map(
-    (command) => [`${command.name} ${command.arguments}`.trim(), command.summary] as const,
-  );
-  const width = Math.max(...rows.map(([left]) => left.length));
-  return [
-    'Windtunnel puts a distributed system under load and faults, checks every response, and says whether it got slower.',
-    '',
-    'Usage: windtunnel COMMAND [options]',
-    '',
-    'Commands:',
-    ...rows.map(([left, right]) => `  ${left.padEnd(width)}  ${right}`),
-    '',
-    'windtunnel COMMAND --help explains one command. Exit codes: 0 passed, 1 usage or unexpected error, 94 regression,',
-    '95 correctness violated, 96 run invalid, 99 thresholds failed, 104 invalid configuration, 105 interrupted.',
-    '',
-  ].join('\n');
 }
 
 function describe(error: unknown): string {

@@ -51,6 +51,24 @@ type GrpcInvocation = Invocation<typeof OPTIONS>;
 
 export const grpc: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
+  everyday: [
+    'proto',
+    'import-path',
+    'data',
+    'header',
+    'rate',
+    'vus',
+    'duration',
+    'stage',
+    'iterations',
+    'timeout',
+    'threshold',
+    'verbose',
+    'ui',
+    'write',
+    'tls',
+    'insecure',
+  ],
   elsewhere: {
     ...LOAD_OPTIONS_ELSEWHERE,
     '-s': '--stage',

@@ -29,6 +29,24 @@ type HttpInvocation = Invocation<typeof OPTIONS>;
 
 export const http: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
+  everyday: [
+    'request',
+    'header',
+    'data',
+    'json',
+    'expect-status',
+    'rate',
+    'vus',
+    'duration',
+    'stage',
+    'iterations',
+    'timeout',
+    'threshold',
+    'verbose',
+    'ui',
+    'write',
+    'insecure',
+  ],
   elsewhere: {
     ...LOAD_OPTIONS_ELSEWHERE,
     '-m': '--request for the method, --timeout for the time of one request',

@@ -98,19 +98,38 @@ export const run: CommandDefinition<typeof OPTIONS> = {
     '--json': '--reporter json',
     '--out': '--reporter NAME=FILE, or --requests FILE',
   },
-  notes: `A scenario is a name from --list, the path of a module, or the path of a k6 script; windtunnel init writes one to begin with.
+  everyday: [
+    'once',
+    'env-file',
+    'env',
+    'load',
+    'vus',
+    'rate',
+    'duration',
+    'seed',
+    'iterations',
+    'stage',
+    'verbose',
+    'results',
+    'reporter',
+    'ui',
+  ],
+  notes: `SCENARIO is the path of a module or of a k6 script. windtunnel init writes a module to begin with.
 
 Examples:
+  windtunnel run ./shop.scenario.ts
+  windtunnel run ./shop.scenario.ts --once
+  windtunnel run ./shop.scenario.ts --env-file staging.env --load buyers --vus 200 --duration 5m
+  windtunnel run ./load.js -e BASE_URL=http://localhost:3000 --vus 20 --duration 1m`,
+  moreNotes: `SCENARIO may also be a name from --list. Those scenarios load the reference cluster, or etcd.
+
+More examples:
   windtunnel run leader-crash
   windtunnel run steady --nodes 5 --duration 1m
   windtunnel run leader-crash --target etcd
   windtunnel run steady --target compose
   windtunnel run steady --target external --endpoint 127.0.0.1:7401 --endpoint 127.0.0.1:7402
-  windtunnel run ./load.js -e BASE_URL=http://localhost:3000 --vus 20 --duration 1m
-  windtunnel run ./my.scenario.ts --once
-  windtunnel run ./my.scenario.ts --seed 42
-  windtunnel run ./my.scenario.ts --env-file staging.env --load buyers --vus 200 --duration 5m
-  windtunnel run ./my.scenario.ts --on kubernetes --agents 4 --agent-image registry.example/windtunnel:1`,
+  windtunnel run ./shop.scenario.ts --on kubernetes --agents 4 --agent-image registry.example/windtunnel:1`,
   async run(invocation) {
     const folder = packageFolder('scenarios');
     if (flag(invocation, 'list')) {
