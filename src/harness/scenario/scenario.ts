@@ -149,7 +149,7 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly setup?: (context: SetupContext) => unknown;
   /**
    * Checks business rules after the loads and the recovery. It is repeated until its checks and assertions hold, or
-   * `convergeWithin` is over. A rule that does not hold then is a violation. See docs/guides/business-rules.md.
+   * `convergeWithin` is over. A rule that does not hold then is a violation. See docs/guides/correctness.md.
    */
   readonly verify?: (context: VerifyContext) => unknown;
   /** How long `verify` is repeated, while the system finishes its work. Default '10s'. */

@@ -12,7 +12,7 @@ const link = z.discriminatedUnion('to', [
 export type FindingLink = z.infer<typeof link>;
 
 export const finding = z.strictObject({
-  kind: z.string().describe('The cause, such as n-plus-one. docs/guides/finding-the-cause.md lists them'),
+  kind: z.string().describe('The cause, such as n-plus-one. docs/reference/findings.md lists them'),
   sentence: z.string().describe('The conclusion. Names of services, statements and functions are in backticks'),
   evidence: z.array(z.string()).describe('The observations that it rests on, a sentence each'),
   link,
