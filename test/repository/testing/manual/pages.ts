@@ -50,13 +50,20 @@ export class Pages {
     const rows = this.#scenarioRows();
     const below = (option: string): Row[] => rows.filter(({ path }) => path.startsWith(`${option}.`));
     const part = (option: string, type: string): string => blocks(this.#commentOf(type), optionTable(below(option)));
+    // Flows get the same clients as `setup` does. Their interfaces are described once, in workloads.md.
+    const ofWorkloads = this.#tables.usedBy(this.#workloadSections().flatMap((section) => section.rows));
+    const own = [...this.#tables.usedBy(rows)].flatMap(([name, type]) => (ofWorkloads.has(name) ? [] : [type]));
+    const types = [...ofWorkloads.keys()].reduce(
+      (text, name) => text.replaceAll(linkTo(name), linkTo(name).replace('(#', '(workloads.md#')),
+      blocks(...this.#interfaces(own, '###')),
+    );
     return {
       options: optionTable(rows.filter(({ path }) => !/^(nemesis|saturation|checks|thresholds)\./.test(path))),
       nemesis: part('nemesis', 'Nemesis'),
       saturation: part('saturation', 'Saturation'),
       function: blocks(this.#commentOf('CheckFunction'), this.#commentOf('CheckAnswer')),
       model: part('checks', 'SequentialModel'),
-      types: blocks(...this.#interfaces(this.#tables.usedBy(rows).values(), '###')),
+      types,
     };
   }
 
@@ -122,14 +129,10 @@ export class Pages {
   }
 
   workloads(): Parts {
-    const inputs = this.#source.exported(API, 'Workload');
-    const load = kindsOf(innerOf(shapeOf(scenario)?.['loads']))?.('constant-vus');
-    const sections = workloadKinds.all().map((kind): Section => {
-      const types = this.#source.variant(inputs, 'kind', kind.kind);
-      const text = this.#source.commentOf(types[0]?.getSymbol()) || sentence(kind.summary);
-      return { name: kind.kind, text: prose(text), rows: this.#kindRows(kind, types, shapeOf(load)?.['workload']) };
-    });
-    return { overview: overview('workload', 'what it does', workloadKinds.all()), kinds: this.#sections(sections) };
+    return {
+      overview: overview('workload', 'what it does', workloadKinds.all()),
+      kinds: this.#sections(this.#workloadSections()),
+    };
   }
 
   faults(): Parts {
@@ -217,6 +220,16 @@ export class Pages {
 
   glossary(): Parts {
     return { parts: table(['part', 'time spent'], Object.entries(MEANINGS)) };
+  }
+
+  #workloadSections(): Section[] {
+    const inputs = this.#source.exported(API, 'Workload');
+    const load = kindsOf(innerOf(shapeOf(scenario)?.['loads']))?.('constant-vus');
+    return workloadKinds.all().map((kind): Section => {
+      const types = this.#source.variant(inputs, 'kind', kind.kind);
+      const text = this.#source.commentOf(types[0]?.getSymbol()) || sentence(kind.summary);
+      return { name: kind.kind, text: prose(text), rows: this.#kindRows(kind, types, shapeOf(load)?.['workload']) };
+    });
   }
 
   #scenarioRows(): Row[] {
