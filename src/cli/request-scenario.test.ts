@@ -138,7 +138,7 @@ test.each([
   [['--users', '5'], "unknown option '--users'; write --vus"],
   [['--no'], "unknown option '--no'; windtunnel http --help"],
   [['--trace-time'], "unknown option '--trace-time'; windtunnel http --help"],
-  [['--quiet'], "unknown option '--quiet'; windtunnel http --help lists the options"],
+  [['--quiet'], "unknown option '--quiet'; windtunnel http --help all lists the options"],
 ])('%j is answered with what to write', (args, message) => {
   expect(() => parseInvocation({ ...http, name: 'http' }, args)).toThrow(message);
 });
@@ -157,8 +157,8 @@ test("a threshold on the service's metrics is refused, because nothing reads the
 
 test('no hint names an unrelated flag', () => {
   const { json: _, ...options } = http.options;
-  expect(() => parseInvocation({ ...http, options }, ['--json'])).toThrow(/--help lists the options/);
-  expect(() => parseInvocation(grpc, ['--proxy'])).toThrow(/--help lists the options/);
+  expect(() => parseInvocation({ ...http, options }, ['--json'])).toThrow(/--help all lists the options/);
+  expect(() => parseInvocation(grpc, ['--proxy'])).toThrow(/--help all lists the options/);
 });
 
 test("a bare limit on a rate is about failures; k6's metric of failures replaces the default; 2xx is a class", async () => {

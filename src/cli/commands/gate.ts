@@ -31,7 +31,27 @@ const TICK_MS = 1_000;
 
 export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
   options: GATE_OPTIONS,
-  notes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
+  everyday: [
+    'base',
+    'head',
+    'filter',
+    'all',
+    'benchmarks',
+    'instructions',
+    'prepare',
+    'command',
+    'scenarios',
+    'restart',
+    'budget',
+    'format',
+    'strict',
+    'results',
+  ],
+  notes: `Examples:
+  windtunnel gate --base main
+  windtunnel gate --base main --scenarios ./shop.scenario.ts
+  windtunnel gate --base main --command 'go test -bench . -run NONE' --format markdown`,
+  moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
 side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     the signed-rank test says so at 0.5% over all benchmarks and stages, by more than 3%, and a fresh rerun confirms it
   faster     the same rule, in the other direction and without a rerun

@@ -48,11 +48,32 @@ describe('help', () => {
   });
 
   test('the overview lists the commands, and help NAME is NAME --help', async () => {
-    const overview = await windtunnelHere('--help');
+    const overview = await windtunnelHere('--help', 'all');
     expect(overview).toMatchObject({ code: 0, err: '' });
     for (const name of COMMANDS) expect(overview.out).toContain(`\n  ${name} `);
     expect(overview.out).not.toContain('\n  node ');
     expect((await windtunnelHere('help', 'run')).out).toBe((await windtunnelHere('run', '--help')).out);
+  });
+
+  test('the first screen fits 100 columns and 40 lines, and names every command', async () => {
+    const { out } = await windtunnelHere('--help');
+    const lines = out.trimEnd().split('\n');
+    expect(lines.length).toBeLessThanOrEqual(40);
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
+    expect(lines.filter((line) => line.startsWith('  windtunnel '))).toHaveLength(4);
+    for (const name of COMMANDS) expect(out).toMatch(new RegExp(` ${name}\\b`));
+  });
+
+  test.each([
+    ['run', '--vus', '--nodes'],
+    ['http', '--rate', '--agents'],
+    ['gate', '--base', '--validate'],
+  ])('%s --help shows %s, and only --help all shows %s', async (name, everyday, rare) => {
+    const flagsOf = async (...args) => (await windtunnelHere(name, ...args)).out.match(/(?<=^ {2}(-\w, | {4}))--[\w-]+/gm);
+    const shown = await flagsOf('--help');
+    expect(shown).toContain(everyday);
+    expect(shown).not.toContain(rare);
+    expect(await flagsOf('--help', 'all')).toEqual(expect.arrayContaining([...shown, rare]));
   });
 
   test('run --list says what each scenario takes and teaches, and every one of them is valid', async () => {

@@ -51,7 +51,7 @@ function findSharedFlags(commands: readonly Command[]): SharedFlag[] {
 }
 
 function commandSection(command: Command, level: string, allShared: readonly SharedFlag[]): string {
-  const { name, summary, arguments: args, notes = '' } = command;
+  const { name, summary, arguments: args, notes = '', moreNotes = '' } = command;
   const flags = listFlags(command);
   const shared = allShared.filter(({ commands }) => commands.includes(name));
   const own = flags.filter((flag) => !shared.some((each) => each.name === flag.name));
@@ -71,6 +71,7 @@ function commandSection(command: Command, level: string, allShared: readonly Sha
     ...tables,
     links.join('\n'),
     ...notesOf(notes),
+    ...notesOf(moreNotes),
   );
 }
 
