@@ -2,6 +2,7 @@
 
 import { freshSeed } from '../../runtime/random.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
+import { impossibleOn } from '../../harness/scenario/system-consistency.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import {
   choice,
@@ -34,7 +35,7 @@ const PRESETS = {
   full: { timeBudgetMs: 2_000, durationMs: 60_000 },
 } as const;
 
-const STANDARD_SCENARIOS = ['steady', 'leader-crash'] as const;
+const STANDARD_SCENARIOS = ['steady', 'leader-crash', 'bad-network'] as const;
 
 /** Number of rounds for --observer-cost, which measures the cost of tracing. Six rounds give 96.9 % confidence intervals. */
 const OBSERVER_ROUNDS = 6;
@@ -66,7 +67,8 @@ type BenchInvocation = Invocation<typeof OPTIONS>;
 
 export const bench: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `The standard scenarios: ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names; the microbenchmarks in this process. Ctrl-C keeps what has been measured.`,
+  everyday: ['preset', 'target', 'benchmarks', 'seed', 'verbose', 'results', 'ui'],
+  notes: `The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names, and the last is left out if that system has no links to cut. The microbenchmarks run in this process. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
     if (invocation.positionals.length > 0) {
       throw new UsageError(
@@ -79,7 +81,9 @@ export const bench: CommandDefinition<typeof OPTIONS> = {
     const preset = choice(invocation, 'preset', ['quick', 'full'], 'quick');
     const { timeBudgetMs, durationMs } = PRESETS[preset];
     const overrides = { durationMs, generators: generatorsOf(invocation), system: systemOf(invocation) };
-    const scenarios = await loadScenarios(STANDARD_SCENARIOS, packageFolder('scenarios'));
+    const hasLinks = overrides.system === undefined || impossibleOn(overrides.system, 'partition') === undefined;
+    const names = STANDARD_SCENARIOS.filter((name) => hasLinks || name !== 'bad-network');
+    const scenarios = await loadScenarios(names, packageFolder('scenarios'));
     return carryOut({
       profile: preset,
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),

@@ -115,6 +115,7 @@ describe('the screen', () => {
     expect(screen).toMatch(
       /microbenchmarks[^]*steady[^]*✓ correct[^]*leader-crash[^]*during[^]*✓ correct[^]*new\s+leader[^]*✓ passed/,
     );
+    expect(screen).toMatch(/bench --target docker\n.* stack up.*\n.* gate --base 'HEAD~1'\n$/);
     const troubled = { ...run, scenarios: run.scenarios.map((each) => ({ ...each, ...TROUBLE })) };
     expect(linesOf(screenOf(troubled, width)).length).toBeLessThanOrEqual(42);
   });

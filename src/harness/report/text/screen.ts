@@ -6,20 +6,20 @@ import { renderSummary, type SummaryOptions } from './summary.ts';
 import { renderForTerminal } from './layout/terminal-renderer.ts';
 
 /**
- * Maximum number of summary lines, by command. With the lines printed before the summary, including npm's, a default `http` or
- * `grpc` run then fits in 25 lines, and `npm run bench` in 60.
+ * Maximum number of summary lines for each scenario, by command. With the lines printed before the summary, a default `http` or
+ * `grpc` run then fits in 25 lines.
  */
 const MAX_LINES: ReadonlyMap<string | undefined, number> = new Map([
   ['http', 21],
   ['grpc', 21],
-  ['bench', 42],
+  ['bench', 21],
 ]);
-const MAX_LINES_PER_SCENARIO = 40;
+const DEFAULT_MAX_LINES = 40;
 
 /** Returns text that ends in a newline. Text from the run cannot contain terminal escapes. */
 export function renderScreen(run: Run, options: SummaryOptions): string {
   // A run without scenarios has only the table of microbenchmarks, or of the cost of tracing.
   if (run.scenarios.length === 0) return renderSummary(run, options);
-  const maxLines = MAX_LINES.get(run.command[0]) ?? MAX_LINES_PER_SCENARIO * run.scenarios.length;
+  const maxLines = (MAX_LINES.get(run.command[0]) ?? DEFAULT_MAX_LINES) * run.scenarios.length;
   return renderForTerminal(runBlocks(run, options), options, maxLines);
 }

@@ -39,7 +39,7 @@ export function runBlocks(original: Run, files?: RunFiles): Block[] {
     GAP,
     ...verdict(run),
     OPTIONAL_GAP,
-    drawing((style) => [places(run, path, page, style)]),
+    drawing((style) => [places(run, path, page, style), ...(run.command[0] === 'bench' ? [afterBench(style)] : [])]),
     footer(run),
   ];
 }
@@ -125,6 +125,19 @@ function places({ scenarios }: Run, path: string, page: string | undefined, styl
     ['more', commandLine(['report', dirname(path)])],
   ];
   return fixedLines(rows.map(([label = '', text]) => `  ${style.faint(label.padEnd('result'.length))}  ${text}`));
+}
+
+/** `bench` is the first command of a newcomer, so its last lines say how to see what it did not show. */
+function afterBench(style: Style): ScreenPart {
+  const rows = [
+    ['in containers', commandLine(['bench', '--target', 'docker'])],
+    ['Grafana, Jaeger', `${commandLine(['stack', 'up'])}, then run it again`],
+    ['against a commit', commandLine(['gate', '--base', 'HEAD~1'])],
+  ];
+  return fixedLines([
+    '',
+    ...rows.map(([label = '', text]) => `  ${style.faint(label.padEnd('against a commit'.length))}  ${text}`),
+  ]);
 }
 
 /** Tells a reader of Markdown which run this was. */
