@@ -71,7 +71,9 @@ function generatorsPart({ contests }: PeersResult): string {
       ]);
     });
   const heading = ['load', 'generator', 'requests/s', 'ours / this', 'CPU time', 'p50', 'p99', 'p99 from the schedule', 'rounds'];
-  return `${[goalRows(contests), [heading, ...rows], ...starts.map(startRows)].map(markdown).join('\n\n')}\n`;
+  // The page is for users, so it shows the ratios without the goals.
+  const ratios = goalRows(contests).map((cells) => cells.slice(0, 2));
+  return `${[ratios, [heading, ...rows], ...starts.map(startRows)].map(markdown).join('\n\n')}\n`;
 }
 
 function storesPart({ contests: stores, machine, versions }: PeersResult): string {
