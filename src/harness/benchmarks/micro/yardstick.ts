@@ -86,7 +86,7 @@ export class MachineSpeed {
     }
     fillChain();
     // Warm up the kernels, so that they are compiled before they are measured.
-    for (let time = 0; time < 10; time++) this.#measure();
+    for (let time = 0; time < 2; time++) this.#measure();
   }
 
   /** Measures the machine's speed now. Takes about 5 ms. */
