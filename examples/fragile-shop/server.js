@@ -25,7 +25,7 @@ const db = dependency(
     keepsBroken: has('no-recovery'),
     trustsIdle: has('stale-connections'),
     retriesAtOnce: has('amplifies'),
-    noBreaker: has('amplifies'),
+    noBreaker: has('amplifies') || has('stale-connections'),
   },
 );
 

@@ -65,8 +65,9 @@ describe('idle-restart', () => {
     expect(await judge('idle-restart', stale(failures))).toMatchObject({ found, runs });
   });
 
-  test('more failures than connections have another cause', async () => {
-    expect((await judge('idle-restart', stale(15))).found).toEqual([expect.stringContaining('no-recovery')]);
+  test('more failures than connections are a slow recovery, whose remedy names the pool too', async () => {
+    const { rows } = await judge('idle-restart', stale(15));
+    expect(rows[0]?.weaknesses).toMatchObject([{ kind: 'no-recovery', remedy: expect.stringContaining('test a connection') }]);
   });
 
   test('one failure that no other run repeats is no weakness', async () => {

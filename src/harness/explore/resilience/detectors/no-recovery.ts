@@ -13,6 +13,9 @@ const MIN_SUCCESSES = 5;
 const SLOW_REMEDY =
   'Shorten the time for which a circuit breaker stays open, or the longest back-off. If this time is acceptable, raise --recovery.';
 
+/** A breaker that stale connections have opened lets few requests through, so the pool needs long to lose them all. */
+const IDLE_REMEDY = `Let the pool test a connection before it lends it. ${SLOW_REMEDY}`;
+
 export const noRecovery: WeaknessDetector = {
   kind: 'no-recovery',
   remedy:
@@ -68,7 +71,7 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
       `after the ${formatDuration(recoveryMs)} that it had to recover, ${describeFailures(late, operation)}`,
       `without faults, ${calm.failed} of ${calm.tried} failed`,
     ],
-    ...(worksAgain && { remedy: SLOW_REMEDY }),
+    ...(worksAgain && { remedy: row.failure.isIdle ? IDLE_REMEDY : SLOW_REMEDY }),
     // No busy machine fails every request for a minute.
     certainty: isWatchedLongest && countCalls(after).succeeded === 0 ? 'certain' : 'likely',
     // The default verdict of a run has this rule.
