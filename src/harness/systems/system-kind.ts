@@ -4,6 +4,7 @@ import type { z } from 'zod';
 import type { Clock } from '../../runtime/clock.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { Descriptor } from '../options/options.ts';
+import type { CallReading } from './links/requests/calls.ts';
 import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
@@ -22,6 +23,11 @@ export type Offers = Readonly<Partial<Record<Part, true | string>>>;
 /** Returns the parts that a system offers if its members are processes on this machine. */
 export function offersOfLocalProcesses(): Offers {
   return { processes: true, pausing: true };
+}
+
+/** Returns the offers of a system whose traffic can pass through links. @param obstacle why it cannot */
+export function offersOfLinks(obstacle: string | false): Offers {
+  return { proxies: obstacle || true, requests: obstacle || true };
 }
 
 /** Where workloads without a client of their own keep their data. */
@@ -119,6 +125,12 @@ export interface LaunchContext {
   readonly simulatesDisks?: boolean;
   /** Present if a fault acts on the network. Without it, a system may omit the part `network`. */
   readonly packetFaults?: PacketFaults | undefined;
+  /** Whether a fault works only on links, as those on requests do. Containers then get links, and no switch. Default false. */
+  readonly needsLinks?: boolean;
+  /** Present if the system's links, if it has any, must read HTTP and gRPC calls. */
+  readonly callReading?: CallReading | undefined;
+  /** Whether containers get links in place of the switch, unless their system asks for packets. Default false. */
+  readonly prefersLinks?: boolean;
   /** Returns extra environment variables for a Windtunnel node. Used to start deliberately faulty variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: that of this installation. */
@@ -172,6 +184,11 @@ export interface Launched {
   readonly addresses: SystemAddresses;
 }
 
+export interface SharedBuilds extends AsyncDisposable {
+  /** Returns the time that the runs have spent on builds so far. */
+  spentMs(): number;
+}
+
 export interface SystemKind<Valid extends SystemData = SystemData> extends Descriptor {
   readonly describes: 'system';
   /** Validates the scenario's options, and fills in defaults. */
@@ -193,6 +210,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
    * nothing.
    */
   sharedBetweenRuns?(system: Valid): string | undefined;
+  /** Makes the runs that this process starts build their images only once, until the result is disposed. */
+  shareBuilds?(): Promise<SharedBuilds>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }

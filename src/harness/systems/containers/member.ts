@@ -21,6 +21,8 @@ export interface ContainerMemberOptions extends ServiceMemberOptions<Member, Con
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
+  /** Entries of the engine's `Links`, which lead the names of other members to their link containers. */
+  readonly redirections: readonly string[];
   readonly ports: readonly PublishedPort[];
   /** Host address to which the published ports are bound. See `EnginePlace`. */
   readonly bindAddress: string;
@@ -88,7 +90,7 @@ export class ContainerMember extends SupervisedMember<Member, ContainerServiceDe
   }
 
   #make(): GenericContainer {
-    const { member, service, name, labels, network, ports, bindAddress, controlGroup } = this.#options;
+    const { member, service, name, labels, network, redirections, ports, bindAddress, controlGroup } = this.#options;
     const container = this.#definition();
     const given = Object.entries(this.variables()).filter((variable): variable is [string, string] => variable[1] !== undefined);
     container
@@ -101,7 +103,9 @@ export class ContainerMember extends SupervisedMember<Member, ContainerServiceDe
     const { createOpts, hostConfig } = container as unknown as Inside;
     Object.assign(createOpts, {
       // Set the alias directly, because `withNetworkAliases` would also leave the container in the default network.
-      NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [member.name] } } },
+      NetworkingConfig: {
+        EndpointsConfig: { [network]: { Aliases: [member.name], ...(redirections.length > 0 && { Links: redirections }) } },
+      },
       ExposedPorts: Object.fromEntries(ports.map(({ inside }) => [`${inside}/tcp`, {}])),
     });
     Object.assign(hostConfig, {
