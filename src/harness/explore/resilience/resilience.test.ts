@@ -36,6 +36,7 @@ test('a sound service has a row for each failure and replica, and passes with on
       ['api:db:silent', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api:db:restart', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api:db:reset', 'passed', 1, 'fails in 5.00ms', 'ok'],
+      ['api:db:dead-connections', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api:db:long-outage', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api:db:idle-restart', 'passed', 1, 'ok', 'ok'],
       ['api:db:down-at-start', 'passed', 1, 'fails in 5.00ms', 'ok'],
