@@ -29,8 +29,12 @@ function callsOf(client: Client, fault: FaultWindow | undefined, durationMs: num
       const status = isAnswered ? [429, 503, 500][Math.floor((startMs - fault.startMs) / 2_000)] : 200;
       calls.push({
         ...({ from: 'api', to: 'db', protocol: 'http1', route: 'POST /charges', isWrite: true } as const),
-        ...{ startMs, endMs: startMs + 1, status, digest: String(client.isAlike === true ? 0 : request) },
-        ...{ responseDigest: `charge ${request}/${attempt}`, ...(isHit && { fault: isAnswered ? 'answered' : 'lost' }) },
+        startMs,
+        endMs: startMs + 1,
+        status,
+        digest: String(client.isAlike === true ? 0 : request),
+        responseDigest: `charge ${request}/${attempt}`,
+        ...(isHit && { fault: isAnswered ? 'answered' : 'lost' }),
         ...client.call?.(request, attempt),
       });
       if (!isHit) break;

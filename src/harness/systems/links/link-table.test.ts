@@ -390,7 +390,8 @@ describe('the links of one dialler behind a SOCKS 5 proxy', () => {
     await table.follow('n2', 'exited');
     const { socket, text } = await dial(proxyPort);
     socket.write(Buffer.from([...GREETING, ...connectTo(2)]));
-    await until(() => text() === reply(5), 'the refusal');
+    await until(() => text().length === reply(5).length, 'the reply');
+    expect(text()).toBe(reply(5));
   });
 
   test.each([

@@ -1,4 +1,4 @@
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { CALLS, LOSE, observe, openLab, UNAVAILABLE, until } from './testing/lab.ts';
@@ -10,12 +10,13 @@ const statuses = ({ text }: { text: string }) => [...text.matchAll(/HTTP\/1\.1 (
 
 async function openShop(options?: { readsCalls: boolean }) {
   const log: string[] = [];
-  const server = createServer(async (request, response) => {
+  const respond = async (request: IncomingMessage, response: ServerResponse) => {
     const body = (await request.toArray()).join('');
     log.push(`${request.method} ${request.url} ${body}`.trim());
     if (request.url === '/events') response.write('data: 1\n\n');
     else response.end(request.url === '/echo' ? `{"done":"${body}"}` : `{"id":"ch_${log.length}"}`);
-  });
+  };
+  const server = createServer((request, response) => void respond(request, response));
   server.on('upgrade', (_, socket) =>
     socket.on('error', () => {}).write('HTTP/1.1 101 Go\r\nConnection: upgrade\r\nUpgrade: ws\r\n\r\n'),
   );

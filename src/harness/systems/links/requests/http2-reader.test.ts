@@ -1,5 +1,13 @@
 import { once } from 'node:events';
-import { type ClientHttp2Session, connect, createServer, type OutgoingHttpHeaders, type Settings } from 'node:http2';
+import {
+  type ClientHttp2Session,
+  connect,
+  createServer,
+  type Http2ServerRequest,
+  type Http2ServerResponse,
+  type OutgoingHttpHeaders,
+  type Settings,
+} from 'node:http2';
 import { Client, credentials, Metadata, Server, ServerCredentials, type ServiceDefinition, status } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
 import { LOSE, openLab, UNAVAILABLE, until } from './testing/lab.ts';
@@ -16,12 +24,13 @@ async function send(session: ClientHttp2Session, path: string, body = '', header
 
 async function openShop(settings: Settings = {}) {
   const log: string[] = [];
-  const server = createServer({ settings }, async (request, response) => {
+  const respond = async (request: Http2ServerRequest, response: Http2ServerResponse) => {
     const { length } = (await request.toArray().catch(() => [])).join('');
     log.push(request.url);
-    response.setHeader('x-echo', `${String(request.headers['x-mark'] ?? '')}${request.trailers['sum'] ?? ''}`);
+    response.setHeader('x-echo', `${String(request.headers['x-mark'] ?? '')}${String(request.trailers['sum'] ?? '')}`);
     response.end(String(length));
-  });
+  };
+  const server = createServer({ settings }, (request, response) => void respond(request, response));
   const lab = await openLab(server);
   const session = connect(`http://${lab.address}`, { settings }).on('error', () => {});
   onTestFinished(() => session.destroy());

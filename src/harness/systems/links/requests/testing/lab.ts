@@ -39,7 +39,7 @@ export async function openLab(member: Server | number, { readsCalls = true } = {
     apply: (effect: RequestEffect, more: Partial<RequestRule> = {}) =>
       table.apply('fault', [{ ...CALLS, rule: { requests: [{ effects: [effect], turnMs: 1, share: 1, ...more }] } }]),
     lift: () => table.lift('fault'),
-    async dial() {
+    dial: async () => {
       const socket = connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), allowHalfOpen: true, noDelay: true });
       sockets.push(socket);
       const seen = observe(socket);
