@@ -7,7 +7,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { plain } from '../../runtime/plain-text.ts';
 import { durationText } from '../../harness/explore/hunt/loads.ts';
-import { watchMachine } from '../../harness/explore/resilience/machine.ts';
+import { watchMachine } from '../../harness/explore/resilience/scheduling/machine.ts';
 import { exitCodeOf, testResilience } from '../../harness/explore/resilience/resilience.ts';
 import type { Matrix, ResilienceSession } from '../../harness/explore/resilience/session.ts';
 import { rowId } from '../../harness/explore/resilience/rows.ts';

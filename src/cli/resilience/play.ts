@@ -55,7 +55,7 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
           keepsTraces,
           linksTo,
         });
-        hasSpans ||= 'hasSpans' in played && played.hasSpans === true;
+        hasSpans ||= 'hasSpans' in played && played.hasSpans;
         return played;
       } finally {
         running.delete(path);

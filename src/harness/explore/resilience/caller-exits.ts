@@ -1,11 +1,22 @@
 // Judges the exits of a caller that starts while its dependency is down. Such an exit is fine if a restart policy brings the
 // caller back.
 
-import type { MemberFailure } from '../../result/schema.ts';
-import type { RowEvidence } from './evidence.ts';
+import type { MemberExit } from '../../result/documents/details.ts';
+import type { FaultWindow, MemberFailure, ScenarioResult } from '../../result/schema.ts';
+import type { Member } from '../../systems/running-system.ts';
+import type { Row } from './rows.ts';
 import { membersOf } from './traffic.ts';
 
-type Run = Pick<RowEvidence, 'row' | 'result' | 'members' | 'fault' | 'exits' | 'recoveryMs' | 'mayRecoverLater'>;
+/** The part of `RowEvidence` that is known before its casualties are chosen. */
+interface Run {
+  readonly row: Row;
+  readonly result: ScenarioResult;
+  readonly members: readonly Member[];
+  readonly fault: FaultWindow;
+  readonly exits: readonly MemberExit[];
+  readonly recoveryMs: number;
+  readonly mayRecoverLater: boolean;
+}
 
 /** restarted: the member is back for good. undecided: it is being restarted, and only a longer run can tell. */
 type ExitOutcome = 'restarted' | 'undecided' | 'failed';

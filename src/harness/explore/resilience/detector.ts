@@ -4,7 +4,7 @@ import type { Reason } from '../../result/parts/reasons.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { RowEvidence } from './evidence.ts';
 import type { OperationId } from './operations.ts';
-import type { Extras } from './rows.ts';
+import type { Extras } from './row-plan.ts';
 
 /** The part of the system that a detection or a suspicion is about. */
 export interface Scope {

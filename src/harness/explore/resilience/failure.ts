@@ -1,6 +1,6 @@
 // Defines a failure, from which the rows of the matrix are made. Each has a file in failures/, and a line in the registry there.
 
-import type { Dependency, Extras, Limits, Row } from './rows.ts';
+import type { Dependency, Extras, Limits } from './row-plan.ts';
 import type { Survey } from './survey.ts';
 
 /** An ordinary fault as a scenario writes it, without its times. */
@@ -66,9 +66,9 @@ export interface Failure {
   readonly skipsDetectors?: readonly string[];
   /** Whether a dependency gets a row. Default: every dependency does. */
   appliesTo?(dependency: Dependency, survey: Survey): boolean;
-  plan(row: Row, context: FailureContext): FailurePlan;
+  plan(row: Dependency, context: FailureContext): FailurePlan;
   /** Says when something happens, such as 'while `db` is silent'. */
-  describe(row: Row): string;
+  describe(row: Dependency): string;
   /** Names the failure after it has ended, such as 'the silence of `db`'. */
-  describePast(row: Row): string;
+  describePast(row: Dependency): string;
 }

@@ -7,7 +7,8 @@ import type { Member } from '../../systems/running-system.ts';
 import { findJobs } from './jobs.ts';
 import { countCalls, failuresAmong, type OperationId, tookMs } from './operations.ts';
 import { ROUND_TRIP_MS } from './failures/slow.ts';
-import type { Dependency, Row } from './rows.ts';
+import type { Dependency } from './row-plan.ts';
+import type { Row } from './rows.ts';
 import type { Survey } from './survey.ts';
 
 const MIN_CALLS = 15;

@@ -1,12 +1,10 @@
 // Reads the HTTP and gRPC calls that the links saw, and estimates how many of them were retries.
 
 import type { LinkCall } from '../../result/documents/details.ts';
-import type { Member } from '../../systems/running-system.ts';
+import { callsOn, type Period, within } from './call-lists.ts';
 import type { RowEvidence } from './evidence.ts';
-import type { Dependency } from './rows.ts';
+import type { Dependency } from './row-plan.ts';
 import { membersOf } from './traffic.ts';
-
-export type Period = readonly [startMs: number, endMs: number];
 
 export interface CallRate {
   /** Calls for each request, as a multiple of the healthy number. */
@@ -22,22 +20,6 @@ const MIN_COUNT = 5;
 const MIN_CALLS_PER_REQUEST = 0.8;
 /** Requests count as different from one another if at least this share of the healthy ones were. */
 const MIN_DISTINCT_SHARE = 0.9;
-/** Calls that span less time may all belong to the caller's start. */
-const MIN_SPAN_MS = 1_000;
-
-export function callsOn({ from, to }: Dependency, calls: readonly LinkCall[], members: readonly Member[]): LinkCall[] {
-  const [callers, callees] = [membersOf(from, members), membersOf(to, members)];
-  return calls.filter((call) => callers.includes(call.from) && callees.includes(call.to));
-}
-
-export function within<Timed extends { readonly startMs: number }>(all: readonly Timed[], [startMs, endMs]: Period): Timed[] {
-  return all.filter((each) => each.startMs >= startMs && each.startMs < endMs);
-}
-
-/** Whether the calls go on under load, so that a fault of a few seconds meets some. */
-export function areRegular(calls: readonly LinkCall[]): boolean {
-  return (calls.at(-1)?.startMs ?? 0) - (calls[0]?.startMs ?? 0) >= MIN_SPAN_MS;
-}
 
 /** Whether healthy calls differ from one another, so that a call with the digest of an earlier one is a retry. */
 export function areDistinct(calls: readonly LinkCall[], { result }: RowEvidence): boolean {

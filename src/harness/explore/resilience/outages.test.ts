@@ -53,7 +53,7 @@ describe('idle-restart', () => {
       { kind: 'latency', at: '2.5s', duration: '1.4s' },
       { kind: 'crash', at: '4.9s', duration: '1s' },
     ]);
-    const { stages } = variant?.loads?.['orders'] as { stages: { target: number; duration: string }[] };
+    const { stages } = (variant?.loads?.['orders'] ?? {}) as { stages: { target: number; duration: string }[] };
     const levels = stages.filter(({ duration }) => duration !== '0s').map(({ target, duration }) => `${target} for ${duration}`);
     expect(levels).toEqual(['10 for 2.9s', '80 for 250ms', '0 for 8750ms', '10 for 4s']);
   });

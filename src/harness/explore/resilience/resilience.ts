@@ -11,12 +11,12 @@ import { factsOf } from '../../systems/registry.ts';
 import { takeSurvey } from './healthy-runs.ts';
 import { Knowledge } from './knowledge.ts';
 import { listOwnFailures } from './own-failures.ts';
-import { RowRunner } from './row-runner.ts';
+import { RowRunner } from './scheduling/row-runner.ts';
 import { describeJob, RowTester, untestedRow } from './row-tester.ts';
 import { listRows, type Row, rowId } from './rows.ts';
 import { matchesWords, namesOf, type RowSelector } from './selector.ts';
 import type { Matrix, ResilienceSession } from './session.ts';
-import { chooseParallel } from './side-by-side.ts';
+import { chooseParallel } from './scheduling/side-by-side.ts';
 import type { Survey } from './survey.ts';
 
 const NO_REPLICAS = 'a deploy row needs a service with two or more replicas';

@@ -10,7 +10,8 @@ import { type EvidenceContext, gatherEvidence, type RowEvidence } from './eviden
 import { decideRow, type Detected, type JudgedRun, type RowDecision, spoiledRun } from './judge.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
 import { notesOnRow } from './row-notes.ts';
-import { helperKey, planRow, restartsMembers, type Row, rowId, type RowPlan, rowSubject, rowWords } from './rows.ts';
+import type { RowPlan } from './row-plan.ts';
+import { helperKey, planRow, restartsMembers, type Row, rowId, rowSubject, rowWords } from './rows.ts';
 import { matchesOperation, matchesWords, namesOf } from './selector.ts';
 import type { ResilienceSession } from './session.ts';
 import { SideRuns } from './side-runs.ts';

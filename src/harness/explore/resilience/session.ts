@@ -3,7 +3,7 @@
 import type { Resilience, Weakness } from '../../result/documents/resilience.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import type { Detection } from './detector.ts';
-import type { RowMachine } from './machine.ts';
+import type { RowMachine } from './scheduling/machine.ts';
 import type { PlayOutcome } from './player.ts';
 import type { Row } from './rows.ts';
 import type { RowSelector } from './selector.ts';

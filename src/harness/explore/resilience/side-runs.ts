@@ -6,7 +6,8 @@ import { type EvidenceContext, gatherEvidence, type RowEvidence } from './eviden
 import { playHealthy } from './healthy-runs.ts';
 import { findSuspects, showsUse } from './hidden-use.ts';
 import { type JudgedRun, judgeRun } from './judge.ts';
-import { planRow, type Row, rowId, type RowPlan } from './rows.ts';
+import type { RowPlan } from './row-plan.ts';
+import { planRow, type Row, rowId } from './rows.ts';
 import type { ResilienceSession } from './session.ts';
 import { commonWindows } from './survey.ts';
 import { rowVariant } from './variant.ts';

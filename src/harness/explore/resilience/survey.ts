@@ -9,10 +9,10 @@ import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
-import { callsOn, within } from './link-calls.ts';
+import { callsOn, within } from './call-lists.ts';
 import { countCalls, describeFailures, failuresAmong, groupAssertions, groupCalls, type Operation } from './operations.ts';
 import type { Played } from './player.ts';
-import type { Dependency } from './rows.ts';
+import type { Dependency } from './row-plan.ts';
 import { exchangedBytes, membersOf, readingAt, totalTraffic, trafficBetween } from './traffic.ts';
 import { hasUniqueUsers, type LoadWindow, MAX_FLOW_MS } from './variant.ts';
 

@@ -6,7 +6,7 @@ import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts'
 import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
 import { workloadKind } from '../../workloads/registry.ts';
 import { durationText, sizeOf } from '../hunt/loads.ts';
-import { type Limits, type LoadPause, type RowPlan } from './rows.ts';
+import type { Limits, LoadPause, RowPlan } from './row-plan.ts';
 
 export interface ResilienceTarget extends Limits {
   readonly valid: ValidScenario;

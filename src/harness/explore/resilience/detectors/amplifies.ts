@@ -2,8 +2,9 @@ import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts
 import { sum } from '../../../../runtime/sum.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
-import { type CallRate, callsOn, measureCallRate } from '../link-calls.ts';
-import type { Dependency } from '../rows.ts';
+import { callsOn } from '../call-lists.ts';
+import { type CallRate, measureCallRate } from '../link-calls.ts';
+import type { Dependency } from '../row-plan.ts';
 import { membersOf, readingAt, trafficBetween } from '../traffic.ts';
 
 /** Three attempts for each request stay below this factor. */

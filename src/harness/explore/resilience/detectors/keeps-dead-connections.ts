@@ -5,7 +5,7 @@ import type { TrafficReading } from '../../../result/documents/details.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
 import { type RowEvidence, unanswered } from '../evidence.ts';
 import { DEAD_MS, deadConnections } from '../failures/dead-connections.ts';
-import { type Period, within } from '../link-calls.ts';
+import { type Period, within } from '../call-lists.ts';
 import { describeFailures, failuresAmong } from '../operations.ts';
 import { membersOf, readingAt, trafficBetween } from '../traffic.ts';
 

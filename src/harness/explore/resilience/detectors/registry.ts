@@ -22,8 +22,8 @@ import { wrongResults } from './wrong-results.ts';
 // prettier-ignore
 export const WEAKNESS_DETECTORS: readonly WeaknessDetector[] = [
   wrongResults,
-  failsToStart,
   dies,
+  failsToStart,
   spreads,
   staleConnections,
   noRecovery,

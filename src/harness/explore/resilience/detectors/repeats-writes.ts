@@ -3,7 +3,8 @@ import type { LinkCall } from '../../../result/documents/details.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 import { lostResponse } from '../failures/lost-response.ts';
-import { areDistinct, callsOn, excessCalls, measureCallRate } from '../link-calls.ts';
+import { callsOn } from '../call-lists.ts';
+import { areDistinct, excessCalls, measureCallRate } from '../link-calls.ts';
 
 interface RepeatedWrite {
   readonly route: string;

@@ -3,7 +3,8 @@ import { formatCount } from '../../../../runtime/numbers.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 import { errorStatus } from '../failures/error-status.ts';
-import { type ErrorTurn, listErrorTurns, within } from '../link-calls.ts';
+import { within } from '../call-lists.ts';
+import { type ErrorTurn, listErrorTurns } from '../link-calls.ts';
 import { tookMs } from '../operations.ts';
 
 /** A shorter pause is only the time that a client needs to send the call again. */

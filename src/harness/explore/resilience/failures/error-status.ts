@@ -1,5 +1,5 @@
 import type { Failure } from '../failure.ts';
-import { areRegular } from '../link-calls.ts';
+import { areRegular } from '../call-lists.ts';
 
 /**
  * The turn of each status, and the Retry-After of 429. A caller that obeys it repeats no call within that turn, so the calls can be

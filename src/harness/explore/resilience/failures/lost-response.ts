@@ -1,6 +1,6 @@
 import type { Failure } from '../failure.ts';
-import { areRegular } from '../link-calls.ts';
-import type { Dependency } from '../rows.ts';
+import { areRegular } from '../call-lists.ts';
+import type { Dependency } from '../row-plan.ts';
 import type { Survey } from '../survey.ts';
 
 const MAX_ROUTES = 20;

@@ -10,7 +10,7 @@ import type { ValidLoad } from '../../../scenario/valid-scenario.ts';
 import type { ValidStage } from '../../../workloads/executors/stages.ts';
 import { varied } from '../../../scenario/variant.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
-import type { RowMachine } from '../machine.ts';
+import type { RowMachine } from '../scheduling/machine.ts';
 import type { Played, PlayOutcome } from '../player.ts';
 import { testResilience } from '../resilience.ts';
 import type { Matrix } from '../session.ts';
@@ -129,7 +129,7 @@ export async function testModel(
         variant.faults?.length === 0 ? 0 : Number(/run-(\d+)$/.exec(folder)?.[1]),
         model,
       );
-      return { ...played, ...changes } as PlayOutcome;
+      return { ...played, ...changes };
     },
     async writeRepeat(variant, file) {
       validateScenario(varied(written, variant, 'shop'), file, '/shop.ts');

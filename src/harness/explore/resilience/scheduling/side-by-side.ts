@@ -1,9 +1,9 @@
 // Decides how many rows may run side by side, each on a system of its own.
 
-import { sum } from '../../../runtime/sum.ts';
-import { systemKind } from '../../systems/registry.ts';
-import type { Played } from './player.ts';
-import type { ResilienceSession } from './session.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import { systemKind } from '../../../systems/registry.ts';
+import type { Played } from '../player.ts';
+import type { ResilienceSession } from '../session.ts';
 
 const MAX_PARALLEL = 8;
 /** Rows mostly wait, so one core serves several. */

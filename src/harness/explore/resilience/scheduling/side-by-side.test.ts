@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { settle, VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { findSharedResource } from '../../systems/compose/shared-resources.ts';
+import { settle, VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { findSharedResource } from '../../../systems/compose/shared-resources.ts';
 import { watchMachine } from './machine.ts';
-import { during, type Model, testModel } from './testing/model.ts';
+import { during, type Model, testModel } from '../testing/model.ts';
 
 /** Runs the model with runs that overlap. `most` is the largest number of runs at one time. */
 async function sideBySide(only: readonly string[], model: Model = {}) {

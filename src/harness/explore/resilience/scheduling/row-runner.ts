@@ -1,12 +1,12 @@
 // Runs the rows, several side by side if the session allows it, and reports their progress.
 
-import { formatDuration } from '../../../runtime/duration.ts';
-import { plural } from '../../../runtime/numbers.ts';
-import type { MatrixRow } from '../../result/documents/resilience.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { plural } from '../../../../runtime/numbers.ts';
+import type { MatrixRow } from '../../../result/documents/resilience.ts';
 import { estimateTotalMs, groupRows, orderSideBySide, type RowGroup } from './row-groups.ts';
-import type { RowTester, SharedRun } from './row-tester.ts';
-import { type Row, rowId, rowSubject } from './rows.ts';
-import type { ResilienceSession } from './session.ts';
+import type { RowTester, SharedRun } from '../row-tester.ts';
+import { type Row, rowId, rowSubject } from '../rows.ts';
+import type { ResilienceSession } from '../session.ts';
 
 export interface RowRunnerOptions {
   readonly session: ResilienceSession;

@@ -1,7 +1,8 @@
 // Groups the rows that share their runs, and orders the groups.
 
-import { sum } from '../../../runtime/sum.ts';
-import type { Row, RowPlan } from './rows.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { RowPlan } from '../row-plan.ts';
+import type { Row } from '../rows.ts';
 
 /** Rows with the same faults, such as the restart of one dependency for each of its callers. */
 export interface RowGroup {

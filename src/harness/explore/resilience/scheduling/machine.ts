@@ -4,10 +4,10 @@ import { fstatSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { attempt } from '../../../runtime/attempt.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
-import { shortPath } from '../../../runtime/folders.ts';
-import { listedMachineTimes } from '../../observe/resources/listed-usage.ts';
+import { attempt } from '../../../../runtime/attempt.ts';
+import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import { shortPath } from '../../../../runtime/folders.ts';
+import { listedMachineTimes } from '../../../observe/resources/listed-usage.ts';
 
 export interface RowMachine {
   readonly cores: number;

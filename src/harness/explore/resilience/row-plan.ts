@@ -1,0 +1,58 @@
+// The subject, the limits and the times of a row's run.
+
+/** Two services. Members of `from` open connections to members of `to`. */
+export interface Dependency {
+  readonly from: string;
+  readonly to: string;
+  /** Set if no connection stays open between requests. */
+  readonly isShortLived?: boolean;
+}
+
+export interface Limits {
+  /** A request without a response in this time hangs. */
+  readonly timeoutMs: number;
+  /** Time after the end of a failure in which operations may still fail. */
+  readonly recoveryMs: number;
+  /** Time at the start of a row's run whose requests are ignored. */
+  readonly warmupMs: number;
+}
+
+/** The ways in which a run may be longer than the shortest one. */
+export interface Extras {
+  /** Duration of a flow or a slow operation. The baseline and the time after the failure are longer by this much. */
+  readonly flowMs: number;
+  /** Time that a stopped member is expected to need until it is ready again. */
+  readonly comebackMs: number;
+  readonly watchesLonger: boolean;
+  /** Whether the load goes on for `LONGEST_WATCH_MS`, which tells a slow recovery from none. */
+  readonly watchesLongest: boolean;
+  /** Whether the link of a crashed dependency accepts and resets connections, so that it can count them. */
+  readonly countsAttempts?: boolean;
+  /** Faults that would prepare or follow the failure, but had no effect in an earlier run. See `helperKey`. */
+  readonly idleHelpers?: ReadonlySet<string>;
+  /** Whether the failure happens twice, which tells a leak from a pool that has grown. */
+  readonly failsTwice: boolean;
+}
+
+/** The load sends a burst at `burstMs`, and then nothing until `resumeMs`. */
+export interface LoadPause {
+  readonly burstMs: number;
+  readonly resumeMs: number;
+}
+
+export interface RowPlan {
+  readonly faults: readonly Readonly<Record<string, unknown>>[];
+  readonly durationMs: number;
+  /** Kinds of the faults that are the row's failure. Faults of other kinds are helpers. */
+  readonly kinds: readonly string[];
+  /** Planned start of the second failure's first fault. Infinity if there is one failure. */
+  readonly secondMs: number;
+  /** Planned duration of the failure. */
+  readonly failureMs: number;
+  /** Present if the load pauses. */
+  readonly pause: LoadPause | undefined;
+  /** Time for recovery in the run's verdict. See `RowEvidence.mayRecoverLater` for when it is longer than that of `limits`. */
+  readonly allowedRecoveryMs: number;
+  readonly limits: Limits;
+  readonly extras: Extras;
+}
