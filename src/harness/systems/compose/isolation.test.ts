@@ -74,8 +74,16 @@ networks: { proxy: { name: traefik }, edge: { external: true } }`,
   });
 });
 
+test('an external volume that a service may write to is replaced by a new one', async () => {
+  const notes: string[] = [];
+  const { volumes } = await isolated(
+    "services: { db: { volumes: ['v:/v'] } }\nvolumes: { v: { name: pg, external: true } }",
+    notes,
+  );
+  expect([volumes, notes]).toEqual([{ v: { labels } }, [expect.stringContaining("external volume 'pg'")]]);
+});
+
 test.each([
-  ["volumes: ['v:/v']", '{ external: true }', 'volumes.v is external'],
   ["volumes: ['v:/v']", "{ driver_opts: { type: nfs, device: ':/shop' } }", 'volumes.v is on :/shop'],
   ["volumes: ['v:/v:ro']", '{ driver: rexray }', "volumes.v has the driver 'rexray'"],
   ["volumes_from: ['container:db:rw']", '{}', 'services.api.volumes_from'],

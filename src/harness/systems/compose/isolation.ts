@@ -55,7 +55,7 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
     ...volumes.flatMap(({ volume, isReadOnly }) => boundFolderOf(volume).map((source) => ({ source, isReadOnly }))),
   ]);
   for (const each of files) each.file = escaped(copies.placeOf(unescaped(each.file)));
-  model.volumes = Object.fromEntries(volumes.map(({ key, volume }) => [key, ownVolume(volume, isolation)]));
+  model.volumes = Object.fromEntries(volumes.map((each) => [each.key, ownVolume(each, isolation)]));
   const networks = Object.entries({ default: null, ...model.networks });
   model.networks = Object.fromEntries(networks.map(([key, network]) => [key, ownNetwork(key, network ?? {}, isolation)]));
   const builders = renameBuiltImages(services, isolation);
@@ -86,10 +86,7 @@ function serviceProblems(name: string, service: ModelService): string[] {
 
 function volumeProblems(key: string, volume: ComposeResource, isReadOnly: boolean): string[] {
   const { external, driver = 'local', driver_opts: options } = volume;
-  if (external)
-    return isReadOnly
-      ? []
-      : [`volumes.${key} is external, and a service may write to it: mount it with ':ro', or remove \`external\``];
+  if (external) return [];
   if (driver !== 'local') return [`volumes.${key} has the driver '${driver}', whose data may exist already: remove \`driver\``];
   const isElsewhere = options?.['device'] !== undefined && options['type'] !== 'tmpfs' && boundFolderOf(volume).length === 0;
   return isElsewhere && !isReadOnly
@@ -102,11 +99,18 @@ function boundFolderOf({ driver_opts: { o = '', device } = {} }: ComposeResource
   return device !== undefined && /(^|,)r?bind(,|$)/.test(o) ? [unescaped(device)] : [];
 }
 
-/**
- * Drops a volume's fixed name, so that Compose derives a name from the project name. External volumes stay: they are only read.
- */
-function ownVolume(volume: ComposeResource, { copies, labels }: Isolation): ComposeResource {
-  if (volume.external) return volume;
+/** Drops a volume's fixed name, so that Compose derives a name from the project name. An external volume that is only read stays. */
+function ownVolume(
+  { key, volume, isReadOnly }: { readonly key: string; readonly volume: ComposeResource; readonly isReadOnly: boolean },
+  { copies, labels, onNote }: Isolation,
+): ComposeResource {
+  if (volume.external) {
+    if (isReadOnly) return volume;
+    onNote(
+      `the run has a new, empty volume in place of the external volume '${volume.name ?? key}', to which a service may write`,
+    );
+    return { labels: { ...labels } };
+  }
   const { name: _fixed, ...rest } = volume;
   const [folder] = boundFolderOf(volume);
   return {
