@@ -13,6 +13,8 @@ export interface HealthWatchOptions {
    * server without TCP. It passes the usual checks, and only their interval keeps that from mattering.
    */
   readonly checkPort: () => Promise<void>;
+  /** False leaves all checks to the engine. */
+  readonly runsChecks: boolean;
   readonly clock: Clock;
 }
 
@@ -39,7 +41,7 @@ export class HealthWatch {
     const { Running: isRunning, Restarting: isRestarting, StartedAt: startedAt } = facts.State;
     if (health.status === 'healthy' || !isRunning || isRestarting) return health;
     if (this.#passedIn === startedAt) return { ...health, status: 'healthy' };
-    const isDue = this.#options.clock.now() >= this.#nextCheckMs;
+    const isDue = this.#options.runsChecks && this.#options.clock.now() >= this.#nextCheckMs;
     if (isDue && healthTimes(facts).intervalMs > SHORT_INTERVAL_MS) void this.#check(facts);
     return health;
   }

@@ -25,7 +25,8 @@ import { ServiceContainer, START_FAILURE } from './container.ts';
 import { frontOf } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
-import { leadToLinks } from './linking.ts';
+import { leadToLinks, mayConnectByAddress } from './linking.ts';
+import { mountsEngineSocket } from './model.ts';
 import type { ValidComposeFile } from './options.ts';
 import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
 import { dropFixedPorts, refuseTakenPorts, takenPortError } from './publishing.ts';
@@ -90,7 +91,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
       launched = attempt;
       return attempt.running;
     });
-  const choice = chooseNetwork(system.network, options);
+  const choice = chooseNetwork(system.network, { ...options, ...(mayConnectByAddress(read.model) && { prefersLinks: false }) });
   const running = await launchWith(choice).catch((error: unknown) => {
     if (!(error instanceof SwitchError) || choice !== 'packets or links') throw error;
     onNote(error.message);
@@ -153,7 +154,11 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     await project.create(model);
     for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
     signal?.throwIfAborted();
-    const running = new ComposeSystem({ ...attempt, project, front, remove, linkNetworks, packetFaults }, created);
+    const isEngineWatched = Object.values(model.services ?? {}).some(mountsEngineSocket);
+    const running = new ComposeSystem(
+      { ...attempt, project, front, remove, linkNetworks, packetFaults, isEngineWatched },
+      created,
+    );
     const start = () =>
       abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, freePorts));
     return { running: await startedOrStopped(running, start), outline, front };

@@ -3,7 +3,7 @@
 import { isIPv4 } from 'node:net';
 import type { LinkNetwork } from '../docker/links/link-container.ts';
 import { linkAlias, redirections } from '../docker/links/link-names.ts';
-import type { ComposeModel, ModelService } from './model.ts';
+import { type ComposeModel, type ModelService, mountsEngineSocket } from './model.ts';
 
 /**
  * Changes `model`, in which each member has a service of its own. Jobs keep their direct connections.
@@ -38,6 +38,14 @@ export function leadToLinks(model: ComposeModel, members: readonly string[], pro
         address: spareAddresses(model, key, linked.length)[at],
       })),
     ]),
+  );
+}
+
+/** Whether services may connect to one another's IP addresses. Such connections pass no link. */
+export function mayConnectByAddress({ services = {} }: ComposeModel): boolean {
+  return Object.values(services).some(
+    (service) =>
+      mountsEngineSocket(service) || Object.values(service.networks ?? {}).some((own) => own?.ipv4_address !== undefined),
   );
 }
 

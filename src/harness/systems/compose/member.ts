@@ -35,6 +35,8 @@ export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFil
   readonly outline: ServiceOutline;
   /** Whether requests that name only a path go to this member. */
   readonly isFront: boolean;
+  /** Whether a service may watch the engine. Traefik then routes only to containers that the engine itself calls healthy. */
+  readonly isEngineWatched: boolean;
   readonly project: ComposeProject;
   readonly container: ServiceContainer;
   /** Aborted when the system stops. */
@@ -77,6 +79,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       inspect: () => this.#container.inspect(),
       exec: (command) => this.#container.exec(command),
       checkPort: async () => (hasPort ? this.#askPort() : undefined),
+      runsChecks: !options.isEngineWatched,
       clock: options.clock,
     });
   }

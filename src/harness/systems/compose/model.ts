@@ -96,3 +96,8 @@ export function parseComposeModel(printed: string): ComposeModel {
   // Copies through JSON, because a YAML alias would let two services share one object.
   return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: -1 }) ?? {})) as ComposeModel;
 }
+
+/** Whether a service can ask the engine about containers, as Traefik does. */
+export function mountsEngineSocket({ volumes = [] }: ModelService): boolean {
+  return /(docker|podman)\.sock/.test(JSON.stringify(volumes));
+}

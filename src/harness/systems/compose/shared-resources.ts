@@ -1,6 +1,6 @@
 // Finds what two runs of one compose file would share, although each has its own project.
 
-import type { ComposeModel } from './model.ts';
+import { type ComposeModel, mountsEngineSocket } from './model.ts';
 import { isFixed, publicationOf } from './ports.ts';
 
 /** Returns the first such thing, as a clause for a sentence. @param keepsPorts whether published ports keep their numbers */
@@ -11,7 +11,7 @@ export function findSharedResource({ services = {}, networks = {} }: ComposeMode
       ? [`${name} publishes a fixed port, and compose() lacks the option { ports: 'free' }`]
       : []),
     // A proxy that asks the engine for containers would find those of the other run too.
-    ...(/(docker|podman)\.sock/.test(JSON.stringify(volumes)) ? [`${name} mounts the engine's socket`] : []),
+    ...(mountsEngineSocket({ volumes }) ? [`${name} mounts the engine's socket`] : []),
   ]);
   const ofNetworks = Object.entries(networks).flatMap(([name, network]) =>
     (network?.ipam?.config ?? []).length > 0 ? [`the network ${name} has a fixed subnet`] : [],

@@ -37,12 +37,13 @@ test('Compose starts a service with hooks or inline secrets', () => {
   expect(needsComposeToStart({ secrets: ['key'] }, false)).toBe(false);
 });
 
-function watched(Interval, isListening = true) {
+function watched(Interval, isListening = true, runsChecks = true) {
   const State = { Running: true, StartedAt: '2020-01-01T00:00:00Z', Health: { Status: 'starting' } };
   const exec = vi.fn(async () => 0);
   const watch = new HealthWatch({
     inspect: async () => ({ State: { ...State }, Config: { Healthcheck: { Test: ['CMD-SHELL', 'pg_isready'], Interval } } }),
     exec,
+    runsChecks,
     checkPort: () => (isListening ? Promise.resolve() : Promise.reject(new Error('closed'))),
     clock: new VirtualClock(),
   });
@@ -60,7 +61,8 @@ test('the harness runs a rare health check itself, and its result holds for one 
 test.for([
   ['that the engine runs often', 0.5e9, true],
   ['before the port is open', 60e9, false],
-])('the harness runs no check %s', async ([, interval, isListening]) => {
-  const { exec, status } = watched(interval, isListening);
+  ["if a proxy goes by the engine's checks", 60e9, true, false],
+])('the harness runs no check %s', async ([, interval, isListening, runsChecks]) => {
+  const { exec, status } = watched(interval, isListening, runsChecks);
   expect([await status(), await status(), await status(), exec.mock.calls]).toEqual(['starting', 'starting', 'starting', []]);
 });

@@ -42,6 +42,8 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   readonly packetFaults?: PacketFaults | undefined;
   /** Present if the members get links. Has the networks of each member's link container. */
   readonly linkNetworks?: ReadonlyMap<string, readonly LinkNetwork[]> | undefined;
+  /** See `ComposeMemberOptions`. */
+  readonly isEngineWatched: boolean;
   /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
   readonly onNote: (note: string) => void;
@@ -168,12 +170,13 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   protected makeServer({ name, definition, outline, container }: ComposePlace, member: Member): ComposeServiceMember {
-    const { project, front, onNote } = this.#options;
+    const { project, front, onNote, isEngineWatched } = this.#options;
     return new ComposeServiceMember({
       member,
       service: definition,
       outline,
       isFront: outline.name === front,
+      isEngineWatched,
       project,
       container,
       stopping: this.#stopping.signal,
