@@ -53,7 +53,7 @@ describe('idle-restart', () => {
       { kind: 'latency', at: '2.5s', duration: '1.4s' },
       { kind: 'crash', at: '4.9s', duration: '1s' },
     ]);
-    const { stages } = variant?.loads?.['orders'] as { stages: { target: number; duration: string }[] };
+    const { stages } = (variant?.loads?.['orders'] ?? {}) as { stages: { target: number; duration: string }[] };
     const levels = stages.filter(({ duration }) => duration !== '0s').map(({ target, duration }) => `${target} for ${duration}`);
     expect(levels).toEqual(['10 for 2.9s', '80 for 250ms', '0 for 8750ms', '10 for 4s']);
   });
@@ -65,8 +65,9 @@ describe('idle-restart', () => {
     expect(await judge('idle-restart', stale(failures))).toMatchObject({ found, runs });
   });
 
-  test('more failures than connections have another cause', async () => {
-    expect((await judge('idle-restart', stale(15))).found).toEqual([expect.stringContaining('no-recovery')]);
+  test('more failures than connections are a slow recovery, whose remedy names the pool too', async () => {
+    const { rows } = await judge('idle-restart', stale(15));
+    expect(rows[0]?.weaknesses).toMatchObject([{ kind: 'no-recovery', remedy: expect.stringContaining('test a connection') }]);
   });
 
   test('one failure that no other run repeats is no weakness', async () => {
