@@ -1,5 +1,5 @@
-// Runs two examples, and puts their output into README.md and their page into docs/report.png. It needs PostgreSQL, Redis,
-// Chromium and `npm ci --prefix examples`, and takes two minutes on an idle machine.
+// Runs three examples, and puts their output into README.md and their pictures into docs/. Arguments choose some of them:
+// report, matrix or jaeger. The runs need PostgreSQL, Redis, Jaeger, Chromium, pngquant and `npm ci --prefix examples`.
 
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,23 +8,26 @@ import { pathToFileURL } from 'node:url';
 import { startChromium } from '../src/harness/report/page/testing/chromium.ts';
 import { known } from '../src/runtime/assert.ts';
 import { EXIT } from '../src/runtime/exit-code.ts';
+import { isLoopback } from '../src/runtime/loopback.ts';
 import { ProgramError, runProgram } from '../src/runtime/program.ts';
+import { startJaeger } from '../test/e2e/observe/testing/jaeger.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const README = join(ROOT, 'README.md');
-const PICTURE = { width: 1_200, height: 900 };
+const WIDTH = 1_200;
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-pictures-'));
 
-/** Runs a command that must fail with `code`, and returns what it printed. */
+/** Runs a command that must end with `code`, and returns what it printed. */
 async function outputOf(args: readonly string[], code: number, env: NodeJS.ProcessEnv = {}): Promise<string> {
   const command = [process.execPath, 'bin/windtunnel.js', ...args, '--results', results];
   try {
-    await runProgram(command, { cwd: ROOT, env: { ...process.env, NO_COLOR: '1', ...env } });
+    const stdout = await runProgram(command, { cwd: ROOT, env: { ...process.env, NO_COLOR: '1', ...env } });
+    if (code === EXIT.passed) return stdout;
   } catch (error) {
     if (error instanceof ProgramError && error.end.code === code) return error.stdout;
     throw error;
   }
-  throw new Error(`windtunnel ${args.join(' ')} passed, but the README needs exit code ${code}: try again`);
+  throw new Error(`windtunnel ${args.join(' ')} passed, but the picture needs exit code ${code}: try again`);
 }
 
 /** Replaces the README's code block after the comment `name` with the command and the chosen parts of its output. */
@@ -38,22 +41,59 @@ function quote(name: string, args: readonly string[], output: string, parts: rea
   );
 }
 
-async function photograph(page: string): Promise<void> {
+/** Saves the top of a page as docs/NAME.png, once the page shows `text`. */
+async function photograph(name: string, url: string, text: string, height: number): Promise<void> {
+  const path = join(ROOT, 'docs', `${name}.png`);
   await using browser = await startChromium();
-  const tab = await browser.newPage({ viewport: PICTURE });
-  await tab.goto(pathToFileURL(page).href);
-  await tab.screenshot({ path: join(ROOT, 'docs', 'report.png') });
+  const tab = await browser.newPage({ viewport: { width: WIDTH, height } });
+  // Jaeger's page would load a font of icons from the internet. Without that font, the icons are boxes, so they are hidden.
+  await tab.route(
+    ({ hostname }) => hostname !== '' && !isLoopback(hostname),
+    (route) => route.abort(),
+  );
+  await tab.goto(url);
+  await tab.getByText(text).first().waitFor();
+  await tab.screenshot({ path, style: '.anticon { visibility: hidden }' });
+  // A palette of 256 colours takes a third of the bytes.
+  await runProgram(['pngquant', '--force', '--strip', '--output', path, path]);
 }
 
+/** Returns the URL of the page in the results that the pattern matches. */
+function findPage(pattern: string): string {
+  const [page] = globSync(pattern, { cwd: results });
+  return pathToFileURL(join(results, known(page, `the results have ${pattern}`))).href;
+}
+
+const PICTURES: Readonly<Record<string, () => Promise<void>>> = {
+  async report() {
+    const args = ['run', 'examples/postgres/durability.scenario.ts'];
+    quote('crash', args, await outputOf(args, EXIT.violated), [
+      /^ +violated: .*\n(?: .*\n)*? +event .*$/m,
+      /^ +✗ correctness violated.*$/m,
+    ]);
+    await photograph('report', findPage('*/report.html'), 'correctness violated', 900);
+  },
+
+  async matrix() {
+    const args = ['resilience', 'examples/fragile-shop/shop.scenario.ts', '--only', 'db:basic'];
+    quote('matrix', args, await outputOf(args, EXIT.thresholds, { WEAKNESS: 'hangs' }), [/^ +GET .*\n(?: .*\n)+/m]);
+    await photograph('matrix', findPage('resilience/*/report.html'), 'GET /orders', 334);
+  },
+
+  async jaeger() {
+    await using jaeger = await startJaeger(results);
+    // Without a warm-up, the slowest request would be the first, which mostly waits for the shop's cold start.
+    const args = ['run', 'examples/slow-shop/express.scenario.ts', '--warmup', '3s'];
+    const tracing = ['--traces', `jaeger=http://${jaeger.thrift}`, '--trace-page', `${jaeger.origin}/trace/{traceId}`];
+    const output = await outputOf([...args, ...tracing], EXIT.passed, { CAUSE: 'n-plus-one' });
+    const [url] = new RegExp(`${jaeger.origin}/trace/\\w{32}`).exec(output) ?? [];
+    await photograph('jaeger', known(url, `the output links to a trace:\n${output}`), 'pg.query', 700);
+  },
+};
+
 try {
-  const crash = ['run', 'examples/postgres/durability.scenario.ts'];
-  quote('crash', crash, await outputOf(crash, EXIT.violated), [
-    /^ +violated: .*\n(?: .*\n)*? +event .*$/m,
-    /^ +✗ correctness violated.*$/m,
-  ]);
-  await photograph(join(results, known(globSync('*/report.html', { cwd: results })[0], 'the run has a page')));
-  const matrix = ['resilience', 'examples/fragile-shop/shop.scenario.ts', '--only', 'db:basic'];
-  quote('matrix', matrix, await outputOf(matrix, EXIT.thresholds, { WEAKNESS: 'hangs' }), [/^ +GET .*\n(?: .*\n)+/m]);
+  const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PICTURES);
+  for (const name of names) await known(PICTURES[name], `${name} is one of ${Object.keys(PICTURES).join(', ')}`)();
 } finally {
   rmSync(results, { recursive: true, force: true });
 }

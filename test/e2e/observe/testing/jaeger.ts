@@ -1,14 +1,17 @@
 // A real Jaeger on loopback that keeps traces in memory. CONTRIBUTING.md says how to get one.
+// tools/pictures.ts uses it too, so it must work outside vitest.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, vi } from 'vitest';
 import type { JaegerSpan } from '../../../../src/harness/observe/traces/testing/jaeger-path.ts';
 import { freePorts } from '../../../../src/harness/systems/members/free-ports.ts';
+import { assert } from '../../../../src/runtime/assert.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
 import { freshSeed, Random } from '../../../../src/runtime/random.ts';
+import { poll } from '../../../../src/runtime/wait.ts';
 
-const PATIENCE = { timeout: 60_000, interval: 50 };
+const PATIENCE = { timeoutMs: 60_000, intervalMs: 50 };
 
 /** The program of conda-forge's build, which is older than OTLP in Jaeger. */
 const VERSION_1 = 'jaeger-all-in-one';
@@ -123,7 +126,7 @@ export async function startJaeger(folder: string): Promise<Jaeger> {
   const origin = `http://${query}`;
   const ask = async (path: string): Promise<unknown> => {
     const response = await fetch(`${origin}/api/${path}`);
-    expect(response.status).toBe(200);
+    assert(response.status === 200, `Jaeger responds to ${path} with 200, not ${response.status}`);
     return ((await response.json()) as { readonly data: unknown }).data;
   };
   const jaeger: Jaeger = {
@@ -140,14 +143,15 @@ export async function startJaeger(folder: string): Promise<Jaeger> {
       await ended;
     },
   };
-  try {
-    await vi.waitFor(async () => {
-      if (child.exitCode === null) await ask('services');
-    }, PATIENCE);
-    expect(child.exitCode, said).toBeNull();
-  } catch (error) {
+  const responds = (): Promise<boolean> =>
+    ask('services').then(
+      () => true,
+      () => false,
+    );
+  const isDecided = await poll(systemClock, PATIENCE, () => child.exitCode !== null || responds());
+  if (isDecided !== true || child.exitCode !== null) {
     await jaeger[Symbol.asyncDispose]();
-    throw error;
+    throw new Error(`Jaeger did not start: ${said}`);
   }
   return jaeger;
 }
