@@ -50,8 +50,9 @@ export const keepsDeadConnections: WeaknessDetector = {
 
 /** A caller that only listens may rely on TCP keepalive, which the link's kernel answers. */
 export function notesOnDeadConnections(evidence: RowEvidence): string[] {
-  const { row, failureMs } = evidence;
-  if (row.failure !== deadConnections) return [];
+  const { row, failureMs, operations } = evidence;
+  // A caller whose requests fail has noticed, and may only be waiting for its circuit breaker.
+  if (row.failure !== deadConnections || operations.some(({ during }) => failuresAmong(during).length > 0)) return [];
   const tail = tailOf(evidence);
   const [callers, callees] = sidesOf(evidence);
   const { opened } = trafficBetween(readingsAt([evidence.fault.startMs, tail[1]], evidence), callers, callees);
