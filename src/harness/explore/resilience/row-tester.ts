@@ -20,8 +20,11 @@ import { rowVariant } from './variant.ts';
 
 /** Time that a member gets to start again, until a run has shown that it needs longer. */
 const COMEBACK_MS = { process: 500, container: 4_000 };
-/** Further time for a caller to notice that its dependency is back, and for a pause of the load to outlast a restart. */
-const SLACK_MS = { restartsCaller: 3_000, isIdle: 500 };
+/**
+ * Further time for a restart, where a run that is too short would be costly or likely: in a row that allows a back-off, and in one
+ * whose pause must outlast the restart.
+ */
+const SLACK_MS = { backoff: 4_000, isIdle: 500 };
 /** The warm-up grows by this much if the system was not working properly when the fault began. */
 const MORE_WARMUP_MS = 15_000;
 
@@ -83,12 +86,12 @@ export class RowTester {
       recoveryMs: target.recoveryMs + (restartsMembers(row) ? this.#startMs : 0),
       warmupMs: Math.max(warmupMs, ...[...knowledge.jobs.values()].map(withMargin)),
     };
-    const { restartsCaller, isIdle } = row.failure;
+    const { maxBackoffMs, isIdle } = row.failure;
     const usualMs = Math.max(
       COMEBACK_MS[hasContainers ? 'container' : 'process'],
       Math.ceil(survey.startMsOf(row.to) / 100) * 100,
     );
-    const slackMs = restartsCaller ? SLACK_MS.restartsCaller : isIdle ? SLACK_MS.isIdle : 0;
+    const slackMs = maxBackoffMs !== undefined ? SLACK_MS.backoff : isIdle ? SLACK_MS.isIdle : 0;
     return planRow(row, survey, limits, {
       flowMs: survey.flowMs,
       comebackMs: this.#comebacks.get(comebackKey(row)) ?? usualMs + slackMs + this.#startMs,
