@@ -39,7 +39,7 @@ test('Compose starts a service with hooks or inline secrets', () => {
 
 function watched(Interval, isListening = true, runsChecks = true) {
   const State = { Running: true, StartedAt: '2020-01-01T00:00:00Z', Health: { Status: 'starting' } };
-  const exec = vi.fn(async () => 0);
+  const exec = vi.fn<(command: readonly string[]) => Promise<number>>(async () => 0);
   const watch = new HealthWatch({
     inspect: async () => ({ State: { ...State }, Config: { Healthcheck: { Test: ['CMD-SHELL', 'pg_isready'], Interval } } }),
     exec,

@@ -78,7 +78,7 @@ export class MemberWatch {
     if (running?.State.StartedAt === this.#source?.startedAt) return;
     const old = this.#source;
     this.#source = undefined;
-    if (old !== undefined) await this.#tell(NO_LISTENERS).finally(() => old.close());
+    if (old !== undefined) await Promise.all([this.#tell(NO_LISTENERS), old.close()]);
     if (running === undefined) return;
     await this.#tell({ address: addresses[0], ...NO_LISTENERS });
     const startedAt = running.State.StartedAt;
