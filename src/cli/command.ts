@@ -102,7 +102,7 @@ export interface CommandDefinition<Specs extends OptionSpecs> {
   /** Maps option names of other tools to Windtunnel's, for hints in errors: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
   /** The options that `--help` shows. `--help all` shows the others too. Default: all of them. */
-  readonly everyday?: readonly OptionName<Specs>[];
+  readonly everyday?: readonly string[];
   /** Text that the help shows below the options. */
   readonly notes?: string;
   /** Text that only `--help all` and the reference show, below `notes`. */

@@ -68,3 +68,8 @@ test.each([
   expect(headings.slice(0, 3)).toEqual(first);
   expect(headings.slice(-2)).toEqual(['Load from other machines', 'Load from Kubernetes']);
 });
+
+test('the everyday flags of a command are among its options', async () => {
+  for (const { name, everyday = [], options } of await publicCommands())
+    expect(Object.keys(options), name).toEqual(expect.arrayContaining([...everyday]));
+});

@@ -31,7 +31,7 @@ const MAX_PARALLEL = 8;
 const LONGEST_MS = 5 * 60_000;
 
 /** The flags of `windtunnel http` that make sense without a host. */
-const REQUEST_OPTIONS = grouped('Requests to a compose file, as in windtunnel http', {
+const REQUEST_OPTIONS = grouped('Request', {
   request: CURL_OPTIONS.request,
   header: CURL_OPTIONS.header,
   data: CURL_OPTIONS.data,
