@@ -26,3 +26,11 @@ test('the last lines are few and short, and have no stack frames', () => {
   for (const line of ['x'.repeat(60_000), '    at main (/app/server.js:1:2)', '']) last.add(line);
   expect(last.text).toBe(`11\n12\n13\n14\n15\n16\n17\n18\n19\n${'x'.repeat(2_000)}...`);
 });
+
+test("the properties of an uncaught error do not push Node's message out of the last lines", () => {
+  const last = new LastLines();
+  const client = ['  client: Client {', ...Array(200).fill('    _connectionError: false,'), '  }'];
+  const error = ['Error: Connection terminated', '    at Socket.emit (node:events:514:20) {', "  code: '57P01',", ...client, '}'];
+  for (const line of [...error, '', 'Node.js v26.10.0', '  and more']) last.add(line);
+  expect(last.text).toBe("Error: Connection terminated\n  code: '57P01',\nNode.js v26.10.0\n  and more");
+});

@@ -56,12 +56,23 @@ function saysNothing(line: string): boolean {
   return line.trim() === '' || (/^\s+at /.test(line) && /(:\d+:\d+|<anonymous>)\)?( \{)?$/.test(line.slice(-40)));
 }
 
+/** Matches the properties of an error that explain it: its code, and the errors that caused it. */
+const TELLING_PROPERTY = /^ {2}(code|\[cause\]): |^\s+([A-Z]\w*)?Error\b/;
+
 /** The end of a program's output, short enough for a message. */
 export class LastLines {
   readonly #lines: string[] = [];
+  /** Whether Node is printing an error's properties, which follow its last stack frame and may take hundreds of lines. */
+  #isInProperties = false;
 
   add(line: string): void {
-    if (saysNothing(line)) return;
+    if (saysNothing(line)) {
+      this.#isInProperties ||= line.endsWith(' {');
+      return;
+    }
+    const isProperty = this.#isInProperties && /^[ }]/.test(line);
+    this.#isInProperties = isProperty && line !== '}';
+    if (isProperty && !TELLING_PROPERTY.test(line)) return;
     this.#lines.push(line.length > LONGEST_LAST_LINE ? `${line.slice(0, LONGEST_LAST_LINE)}...` : line);
     if (this.#lines.length > LAST_LINES) this.#lines.shift();
   }
