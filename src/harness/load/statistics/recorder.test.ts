@@ -212,3 +212,12 @@ describe('the recorder', () => {
     expect(recorder.writes.firstSentAfter(1_001)).toBe(1_410);
   });
 });
+
+test("the live count of failures has a script's failed requests, but not those that a flow has caught", () => {
+  const recorder = new Recorder(phaseAt, 0, [], undefined, undefined, undefined, ['script']);
+  const request = { operation: 'GET /', scheduledMs: 1, sentMs: 1, atMs: 2, code: 'HTTP_500', exchange: { waitMs: 0 } };
+  recorder.stepEnded({ ...request, load: 'script', outcome: 'info' });
+  recorder.stepEnded({ ...request, load: 'script', outcome: 'ok', code: undefined });
+  recorder.stepEnded({ ...request, load: 'flow', outcome: 'info' });
+  expect(recorder.snapshot().failed).toBe(1);
+});

@@ -32,6 +32,7 @@ export interface RecorderSnapshot {
   readonly started: number;
   readonly inFlight: number;
   readonly ok: number;
+  /** Failed operations, and failed requests of k6 scripts, whose iterations succeed anyway. */
   readonly failed: number;
   readonly dropped: number;
   readonly second: Second | undefined;
@@ -91,6 +92,7 @@ export class Recorder {
   /** The times of faults. The caller must tell this object when faults begin and end. */
   readonly faults: FaultSpans;
   #hasWrites = false;
+  #failedScriptRequests = 0;
   readonly #listeners: readonly Listener[];
   readonly #scriptLoads: readonly string[];
 
@@ -163,6 +165,7 @@ export class Recorder {
     if (step.exchange === undefined) return;
     for (const listener of this.#listeners) listener.requestEnded?.(named);
     if (!this.#scriptLoads.includes(step.load)) return;
+    if (step.outcome !== 'ok') this.#failedScriptRequests++;
     this.availability.due(step.scheduledMs);
     this.#recordImpact(step);
   }
@@ -344,7 +347,7 @@ export class Recorder {
       started: this.#started,
       inFlight: this.#started - ok - fail - info,
       ok,
-      failed: fail + info,
+      failed: fail + info + this.#failedScriptRequests,
       dropped: this.#droppedCount,
       second: this.#timeline.last,
     };
