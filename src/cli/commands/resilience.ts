@@ -17,9 +17,17 @@ import {
   wholeNumber,
 } from '../command.ts';
 import { CURL_OPTIONS } from '../options/curl-options.ts';
-import { adviseScenario, type ComposeLoad, hasComposeFile, isFolder, type Traffic } from '../resilience/compose-scenario.ts';
+import {
+  adviseScenario,
+  type ComposeLoad,
+  describeMissingFile,
+  hasComposeFile,
+  isFolder,
+  type Traffic,
+} from '../resilience/compose-scenario.ts';
 import { http, httpRequest } from './http.ts';
 import { FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
+import { ScenarioError } from '../../harness/options/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
@@ -182,7 +190,10 @@ async function composeOf(scenario: string, invocation: ResilienceInvocation): Pr
   }
   const [service, port] = [text(invocation, 'service'), wholeNumber(invocation, 'port', 1, 65_535)];
   if (port !== undefined && service === undefined) throw new UsageError('--port requires --service');
-  return { files, service, port, traffic: await trafficOf(invocation) };
+  const traffic = await trafficOf(invocation);
+  const missing = describeMissingFile(files);
+  if (missing !== undefined) throw new ScenarioError([missing]);
+  return { files, service, port, traffic };
 }
 
 /** @throws UsageError */

@@ -42,6 +42,14 @@ export function hasComposeFile(folder: string): boolean {
   return USUAL_FILES.some((name) => existsSync(join(folder, name)));
 }
 
+/** Names the first of these files that does not exist, and the compose file that its folder has instead. */
+export function describeMissingFile(files: readonly string[]): string | undefined {
+  const missing = files.find((file) => !existsSync(file));
+  if (missing === undefined) return undefined;
+  const usual = USUAL_FILES.map((name) => join(dirname(missing), name)).find((file) => existsSync(file) && !files.includes(file));
+  return `there is no file ${missing}${usual === undefined ? '' : `; did you mean '${usual}'?`}`;
+}
+
 interface LoadSource {
   readonly imports: readonly string[];
   readonly declarations: string;

@@ -164,6 +164,13 @@ describe('usage errors: exit 1, one line that says what to do', () => {
   });
 });
 
+test('a compose file under another of its usual names is suggested', async () => {
+  writeFileSync(join(folder, 'docker-compose.yml'), 'services: {}');
+  const { code, err } = await windtunnelHere('resilience', join(folder, 'compose.yaml'), '--url', '/');
+  expect(err).toMatch(/there is no file .*compose\.yaml; did you mean '.*docker-compose\.yml'\?/);
+  expect(code).toBe(104);
+});
+
 test('a history that cannot be written is no unexpected error', async () => {
   mkdirSync(join(folder, 'history-lin-kv.jsonl'));
   const { code, err } = await windtunnelHere('maelstrom', '--results', folder);
