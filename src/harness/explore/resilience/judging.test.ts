@@ -143,7 +143,11 @@ describe('the link is a witness', () => {
         ROW,
         worker(() => 200),
       ),
-    ).toMatchObject({ outcome: 'passed', runs: 1 });
+    ).toMatchObject({
+      outcome: 'passed',
+      runs: 1,
+      notes: expect.arrayContaining([expect.stringMatching(/^No request reaches `idle`.*loses no work/)]),
+    });
   });
 
   test.for<[string, (sinceMs: number) => number]>([

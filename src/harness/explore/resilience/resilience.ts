@@ -50,6 +50,7 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
   }
 
   const tester = new RowTester(session, { target, members, survey, knowledge, optional: session.optional });
+  const isCompose = target.valid.system.kind === 'compose';
   const results = new Map<Row, MatrixRow>();
   const withoutJobs = (): Row[] => chosen.filter(({ from }) => !knowledge.isJob(from));
   const matrix = (): Matrix => {
@@ -65,7 +66,10 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
       ...services
         .filter((service) => knowledge.isJob(service))
         .map((job) => `${describeJob(job)}. It has no rows, and failures begin after it.`),
-      ...survey.unconnected.filter((service) => !knowledge.isJob(service)).map(describeUnconnected),
+      ...survey.unconnected
+        .filter((service) => !knowledge.isJob(service))
+        .map((service) => describeUnconnected(service, isCompose)),
+      ...listWorkers(withoutJobs(), survey).map(describeWorker),
     ];
     return { ...empty, operations: columnsOf(rows, survey), rows, notes: [...runNotes, ...notes, ...tester.notes] };
   };
@@ -96,8 +100,20 @@ function describeStart(startMs: number): string {
   return `The operations worked only ${formatDuration(startMs)} after all members counted as ready. Each row waits for that, and a restart gets that much more time to recover.`;
 }
 
-function describeUnconnected(service: string): string {
-  return `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. If it is a dependency, the load must reach it, and its callers must use address('${service}').`;
+function describeUnconnected(service: string, isCompose: boolean): string {
+  const address = isCompose ? 'its name in the compose file' : `address('${service}')`;
+  return `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. The load must reach it, and its callers must use ${address}.`;
+}
+
+/** Returns the callers of these rows to which neither the load nor another service connects. */
+function listWorkers(rows: readonly Row[], { fronts, dependencies }: Survey): string[] {
+  const called = new Set([...fronts, ...dependencies.map(({ to }) => to)]);
+  const callers = new Set(dependencies.map(({ from }) => from));
+  return [...callers].filter((caller) => !called.has(caller) && rows.some(({ from }) => from === caller));
+}
+
+function describeWorker(service: string): string {
+  return `No request reaches \`${service}\`, so its cells show the responses of other services. Its tick means that it uses its dependency again. Only a scenario's \`verify\` can show that it loses no work.`;
 }
 
 export function exitCodeOf({ rows, problem }: Matrix, isInterrupted: boolean): number {

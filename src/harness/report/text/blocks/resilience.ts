@@ -162,7 +162,7 @@ function weaknessItem({ first, rows }: WeaknessGroup): Item {
   const { sentence, evidence, remedy, isAccepted } = first;
   const where = phrase` (${quote(rows.map(({ id }) => id).join(', '))})`;
   if (isAccepted) return { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', withNames(sentence), where] };
-  const detail = [quote(evidence.join('; ').replaceAll('`', '')), '. ', remedy];
+  const detail = [quote(evidence.join('; ').replaceAll('`', '').replace(/\.$/, '')), '. ', remedy];
   return { markerTone: 'bad', text: [withNames(sentence), where], detail };
 }
 
