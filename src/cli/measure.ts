@@ -15,7 +15,12 @@ export interface CommandPlan extends Omit<Plan, 'countInstructions' | 'measureOb
 }
 
 /** Resolves with the exit code. Throws the errors of `runPlan`. */
-export async function measure({ isVerbose, instructions = false, observerRounds: rounds, ...plan }: CommandPlan): Promise<number> {
+export async function measure({
+  isVerbose,
+  instructions = false,
+  observerRounds: rounds,
+  ...plan
+}: CommandPlan): Promise<number> {
   const { micro, seed } = plan;
   const counting = instructions ? await import('./count-microbenchmarks.ts') : undefined;
   const observing = rounds === undefined ? undefined : await import('../harness/gate/observer-cost/observer-cost.ts');
@@ -23,9 +28,13 @@ export async function measure({ isVerbose, instructions = false, observerRounds:
     {
       ...plan,
       countInstructions:
-        counting && micro ? (timed, { signal, onStep }) => counting.countMicrobenchmarks(timed, micro, signal, onStep) : undefined,
+        counting && micro
+          ? (timed, { signal, onStep }) => counting.countMicrobenchmarks(timed, micro, signal, onStep)
+          : undefined,
       measureObserverCost:
-        observing && rounds !== undefined ? (context) => observing.measureObserverCost({ ...context, rounds, seed, clock: systemClock }) : undefined,
+        observing && rounds !== undefined
+          ? (context) => observing.measureObserverCost({ ...context, rounds, seed, clock: systemClock })
+          : undefined,
     },
     createTerminalDisplay({ isVerbose }),
   );

@@ -1,7 +1,15 @@
 // Adds spans that users make with @opentelemetry/api to our traces. OpenTelemetry's SDK carries
 // their context through asynchronous code and hands over finished spans.
 
-import { type Context, context as apiContext, isSpanContextValid, ROOT_CONTEXT, SpanStatusCode, trace, TraceFlags } from '@opentelemetry/api';
+import {
+  type Context,
+  context as apiContext,
+  isSpanContextValid,
+  ROOT_CONTEXT,
+  SpanStatusCode,
+  trace,
+  TraceFlags,
+} from '@opentelemetry/api';
 import { errorMessage } from '../runtime/error-message.ts';
 import { fromBinary } from './binary-traceparent.ts';
 import { DistributedContext } from './context.ts';
@@ -85,7 +93,12 @@ class LazyParent implements Context {
     if (this.#built !== undefined) return this.#built;
     const parent = this.#parent instanceof DistributedContext ? this.#parent : fromBinary(this.#parent);
     const { traceId, spanId } = parent;
-    return (this.#built = trace.setSpanContext(ROOT_CONTEXT, { traceId, spanId, traceFlags: traceFlagsOf(parent), isRemote: true }));
+    return (this.#built = trace.setSpanContext(ROOT_CONTEXT, {
+      traceId,
+      spanId,
+      traceFlags: traceFlagsOf(parent),
+      isRemote: true,
+    }));
   }
 }
 

@@ -29,7 +29,9 @@ export const SWITCH_PROGRAM = placeOf(PROGRAM);
 export function programFiles(programs: readonly string[] = [PROGRAM, RELAY, fileURLToPath(SAMPLE_WORKER)]): CopiedFile[] {
   const files = new Set(programs);
   for (const file of files)
-    for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(/^(?:import|export) (?!type )(?:[^;'"]*from )?['"](\.[^'"]+)['"];/gm))
+    for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(
+      /^(?:import|export) (?!type )(?:[^;'"]*from )?['"](\.[^'"]+)['"];/gm,
+    ))
       files.add(join(dirname(file), path));
   return [...files].map((source) => ({ source, target: placeOf(source), mode: 0o644 }));
 }

@@ -1,6 +1,13 @@
 // Traces one request that is a part of an operation.
 
-import { type BinaryTraceparent, childOf, fromBinary, isSampled, toBinary, traceIdOf } from '../../../telemetry/binary-traceparent.ts';
+import {
+  type BinaryTraceparent,
+  childOf,
+  fromBinary,
+  isSampled,
+  toBinary,
+  traceIdOf,
+} from '../../../telemetry/binary-traceparent.ts';
 import { DistributedContext } from '../../../telemetry/context.ts';
 import { currentAnyContext } from '../../../telemetry/current-context.ts';
 import { orAbsent, type Row } from '../../../telemetry/rows.ts';

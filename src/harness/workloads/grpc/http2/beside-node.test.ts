@@ -26,8 +26,7 @@ interface Seen {
 }
 
 const digest = (pieces: Buffer[]) => createHash('sha1').update(Buffer.concat(pieces)).digest('hex');
-const own = (headers: object): Fields =>
-  Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-'))) as Fields;
+const own = (headers: object): Fields => Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-')));
 
 function drawExchange(random: Random): Exchange {
   // Mostly letters, so that nghttp2 chooses the Huffman code, and among them any byte that a value may have.
