@@ -20,7 +20,7 @@ import { CURL_OPTIONS } from '../options/curl-options.ts';
 import {
   adviseScenario,
   type ComposeLoad,
-  describeMissingFile,
+  describeMisnamedFile,
   hasComposeFile,
   isFolder,
   type Traffic,
@@ -191,8 +191,8 @@ async function composeOf(scenario: string, invocation: ResilienceInvocation): Pr
   const [service, port] = [text(invocation, 'service'), wholeNumber(invocation, 'port', 1, 65_535)];
   if (port !== undefined && service === undefined) throw new UsageError('--port requires --service');
   const traffic = await trafficOf(invocation);
-  const missing = describeMissingFile(files);
-  if (missing !== undefined) throw new ScenarioError([missing]);
+  const misnamed = describeMisnamedFile(scenario);
+  if (misnamed !== undefined) throw new ScenarioError([misnamed]);
   return { files, service, port, traffic };
 }
 

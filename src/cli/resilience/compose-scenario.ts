@@ -42,12 +42,11 @@ export function hasComposeFile(folder: string): boolean {
   return USUAL_FILES.some((name) => existsSync(join(folder, name)));
 }
 
-/** Names the first of these files that does not exist, and the compose file that its folder has instead. */
-export function describeMissingFile(files: readonly string[]): string | undefined {
-  const missing = files.find((file) => !existsSync(file));
-  if (missing === undefined) return undefined;
-  const usual = USUAL_FILES.map((name) => join(dirname(missing), name)).find((file) => existsSync(file) && !files.includes(file));
-  return `there is no file ${missing}${usual === undefined ? '' : `; did you mean '${usual}'?`}`;
+/** Returns a message if a file with one of the usual names is missing, and its folder has one with another. */
+export function describeMisnamedFile(file: string): string | undefined {
+  if (!USUAL_FILES.includes(basename(file)) || existsSync(file)) return undefined;
+  const usual = USUAL_FILES.map((name) => join(dirname(file), name)).find(existsSync);
+  return usual && `there is no file ${file}; did you mean '${usual}'?`;
 }
 
 interface LoadSource {
