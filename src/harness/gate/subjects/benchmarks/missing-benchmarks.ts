@@ -44,7 +44,7 @@ export async function noBenchmarkText(
 ): Promise<string> {
   const text =
     unselected.length === 0
-      ? await whereBenchmarksAre(project, options)
+      ? `${await whereBenchmarksAre(project, options)}. To compare a service, give --scenarios FILE`
       : `no benchmark whose name contains '${options.filter}'; the names look like ${unselected.slice(0, 3).join(', ')}`;
   return text + skipped.map(({ file, reason }) => `\nnot run: ${file}: ${reason}`).join('');
 }

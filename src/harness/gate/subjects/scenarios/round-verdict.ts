@@ -1,5 +1,6 @@
 // Decides what the result of one side is good for. No failing reason of a run is dropped.
 
+import { mostFrequentFailure } from '../../../report/text/figures/failures.ts';
 import { noSuccessWords } from '../../../report/text/figures/loads-table.ts';
 import { describeReason } from '../../../report/text/verdict/reason-sentences.ts';
 import { observedText } from '../../../report/text/verdict/threshold-table.ts';
@@ -24,7 +25,10 @@ export function checkSide(side: Side, result: ScenarioResult): string | undefine
   const [memberFailure] = unexcusedMemberFailures(result);
   if (memberFailure !== undefined) throw new ExperimentError(`${name}: ${memberFailure.reason}`);
   const [silent] = loadsWithoutSuccess(result);
-  if (silent !== undefined && side === 'base') throw new ExperimentError(`${name}: ${noSuccessWords(silent)}`);
+  if (silent !== undefined && side === 'base') {
+    const cause = mostFrequentFailure(result, silent.load);
+    throw new ExperimentError(`${name}: ${noSuccessWords(silent)}${cause === undefined ? '' : `, most with ${cause}`}`);
+  }
   const failures = silent === undefined ? describeFailures(result) : noSuccessWords(silent);
   if (failures !== undefined) return `${name}: ${failures}`;
   // The gate judges times, so a late generator spoils a round even if it gave the run only a warning.

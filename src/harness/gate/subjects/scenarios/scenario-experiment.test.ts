@@ -174,8 +174,19 @@ test.for<[Partial<ScenarioResult>, string]>([
 });
 
 test('a BASE without any success is out', async () => {
-  const experiment = experimentOf(scenarioOf({ closed }), () => resultOf('closed', 5, NO_SUCCESS));
-  await expect(experiment.play('first', surroundings())).rejects.toThrow('BASE: all 9 operations of the load closed failed');
+  const failure = {
+    load: 'closed',
+    operation: 'GET',
+    code: 'HTTP_404',
+    outcome: 'fail',
+    phase: 'baseline',
+    message: 'GET /serach',
+    count: 9,
+  };
+  const experiment = experimentOf(scenarioOf({ closed }), () => resultOf('closed', 5, { ...NO_SUCCESS, failures: [failure] }));
+  await expect(experiment.play('first', surroundings())).rejects.toThrow(
+    'BASE: all 9 operations of the load closed failed, most with HTTP_404: GET /serach',
+  );
 });
 
 test('systems that cannot run at once get whole rounds', async () => {
