@@ -9,6 +9,7 @@ import { REASON_KINDS, withReason } from '../../verdict/testing/every-reason.ts'
 import { groupAssertions } from './operations.ts';
 import { exitCodeOf } from './resilience.ts';
 import { during, type Model, type ModelRequest, testModel } from './testing/model.ts';
+import { describeDeath } from './detectors/dies.ts';
 
 async function judge(row: string, model: Model) {
   const matrix = await testModel([row], model);
@@ -322,4 +323,12 @@ test('--skip leaves rows out, and the plan comes before the first row', async ()
   expect(rows.map(({ id }) => id)).toEqual(['api:db:slow', 'api:db:restart', 'api:db:reset']);
   expect(progress.join('\n')).toMatch(/plan: 3 rows in about 30\.\ds.*\n {2}api -> db: slow, restart, reset\n\[1\/3\]/);
   await expect(testModel(['db'], { skip: ['api'] })).rejects.toThrow('--skip leaves no row');
+});
+
+test("a death is quoted with its error, and not with Node's line about the event", () => {
+  const lastLines = ['Error: Connection terminated', "Emitted 'error' event on BoundPool instance at:", 'Node.js v26.10.0'];
+  expect(describeDeath({ ...death('api', 1).casualties[0], lastLines })).toEqual([
+    'api ended',
+    'it printed: Error: Connection terminated',
+  ]);
 });

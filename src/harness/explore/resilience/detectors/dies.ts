@@ -48,7 +48,9 @@ export const dies: WeaknessDetector = {
 };
 
 export function describeDeath({ reason, lastLines }: MemberFailure): string[] {
-  const lastError = lastLines.findLast((line) => /error|exception|panic|fatal/i.test(line) && !/^\s+at /.test(line));
+  const lastError = lastLines.findLast(
+    (line) => /error|exception|panic|fatal/i.test(line) && !/^\s+at |^Emitted 'error' event/.test(line),
+  );
   return [reason, ...(lastError === undefined ? [] : [`it printed: ${lastError.trim()}`])];
 }
 
