@@ -101,3 +101,28 @@ test('a service that does not start is reported with the path of a log that exis
   const { problem } = resilienceSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
   expect(readFileSync(/\/\S+\.log/.exec(problem ?? '')?.[0] ?? `no path in ${problem}`, 'utf8')).toContain('no luck');
 });
+
+test('a script without its address is named after one run', async () => {
+  writeFileSync(join(folder.path, 'server.cjs'), SERVER);
+  writeFileSync(
+    join(folder.path, 'load.js'),
+    "import http from 'k6/http'; export default () => { http.get(__ENV.NO_SUCH_URL + '/items'); };",
+  );
+  const file = join(folder.path, 'script.scenario.ts');
+  writeFileSync(
+    file,
+    `import { k6Script, processes } from '@windtunnel/harness/scenario';
+    export default {
+      name: '${folder.scenario}',
+      description: 'A script whose variable is not set.',
+      system: processes({ api: { command: [process.execPath, 'server.cjs'] } }),
+      loads: k6Script('./load.js'),
+    };`,
+  );
+  const results = join(folder.path, 'without-address');
+  const command = folder.start(['resilience', file, '--results', results]);
+  const { code } = await command.ended;
+  expect(command.out()).toMatch(/the script sent no request: 'undefined\/items'/);
+  expect(globSync(join(results, '**', 'run.json'))).toHaveLength(1);
+  expect(code).toBe(96);
+});

@@ -1,6 +1,7 @@
 // Plays the runs without faults: the survey, and longer ones if the system is slow to start.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { INVALID_URL } from '../../scenario/k6/modules/http/invalid-url.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { findJobs } from './jobs.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
@@ -50,6 +51,10 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     const jobs = findJobs(played.details.exits, survey, members);
     const isJob = (member: string): boolean => jobs.has(member);
     const problem = surveyProblem(run, valid, isJob);
+    const invalid = played.result.stepFailures?.find(({ code }) => code === INVALID_URL);
+    // Waiting cannot help a script that has not even connected.
+    if (invalid !== undefined && survey.fronts.length === 0)
+      return { ...common, problem: `the script sent no request: ${invalid.message}. Set the variable that holds its address` };
     const hasDied = played.result.casualties?.some(({ member }) => !isJob(member)) === true;
     const mayWorkLater = startMs === undefined && !hasDied && mayBeStarting(played.details);
     return problem === undefined ? { ...common, survey, run } : { ...common, problem, mayWorkLater };

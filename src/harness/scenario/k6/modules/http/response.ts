@@ -12,10 +12,9 @@ import { toArrayBuffer } from '../bytes.ts';
 import { findLink, findSubmission, type FormChoice, type LinkChoice } from '../html/navigation.ts';
 import { Selection } from '../html/selection.ts';
 import { MISSING_OF_RESPONSE } from '../missing.ts';
+import { INVALID_URL } from './invalid-url.ts';
 import { selectJson, UnsupportedSelector } from './json-selector.ts';
 import type { ScriptRequest } from './request.ts';
-
-export const INVALID_URL = 'invalid-url';
 
 /** k6's codes and texts for requests without a response, by our codes. */
 const ERRORS: ReadonlyMap<string, readonly [code: number, text?: string]> = new Map([

@@ -13,7 +13,8 @@ import type { Answer } from '../../../../workloads/operation.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
 import { STORE } from './cookie-jar.ts';
 import { ExpectedStatuses, type ScriptRequest } from './request.ts';
-import { INVALID_URL, ScriptResponse } from './response.ts';
+import { INVALID_URL } from './invalid-url.ts';
+import { ScriptResponse } from './response.ts';
 
 const DEFAULT_TIMEOUT_MS = 60_000;
 const TIMEOUT_OPTION = 'the parameter timeout of the request';
