@@ -50,7 +50,6 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
   }
 
   const tester = new RowTester(session, { target, members, survey, knowledge, optional: session.optional });
-  const isCompose = target.valid.system.kind === 'compose';
   const results = new Map<Row, MatrixRow>();
   const withoutJobs = (): Row[] => chosen.filter(({ from }) => !knowledge.isJob(from));
   const matrix = (): Matrix => {
@@ -66,9 +65,7 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
       ...services
         .filter((service) => knowledge.isJob(service))
         .map((job) => `${describeJob(job)}. It has no rows, and failures begin after it.`),
-      ...survey.unconnected
-        .filter((service) => !knowledge.isJob(service))
-        .map((service) => describeUnconnected(service, isCompose)),
+      ...survey.unconnected.filter((service) => !knowledge.isJob(service)).map(describeUnconnected),
       ...listWorkers(withoutJobs(), survey).map(describeWorker),
     ];
     return { ...empty, operations: columnsOf(rows, survey), rows, notes: [...runNotes, ...notes, ...tester.notes] };
@@ -100,9 +97,8 @@ function describeStart(startMs: number): string {
   return `The operations worked only ${formatDuration(startMs)} after all members counted as ready. Each row waits for that, and a restart gets that much more time to recover.`;
 }
 
-function describeUnconnected(service: string, isCompose: boolean): string {
-  const address = isCompose ? 'its name in the compose file' : `address('${service}')`;
-  return `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. The load must reach it, and its callers must use ${address}.`;
+function describeUnconnected(service: string): string {
+  return `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. Give it a load of its own, or one that reaches it. Outside a compose file, its callers must use address('${service}').`;
 }
 
 /** Returns the callers of these rows to which neither the load nor another service connects. */

@@ -10,7 +10,8 @@ export const JOB_MARGIN_MS = 5_000;
 
 export const dies: WeaknessDetector = {
   kind: 'dies',
-  remedy: "Handle the errors of idle connections and background tasks too, such as a client's 'error' event, and reconnect.",
+  remedy:
+    "Handle the errors of idle connections and background tasks too, and reconnect without a limit. In Node, listen to a client's 'error' event.",
   explains: [
     'spreads',
     'stale-connections',
