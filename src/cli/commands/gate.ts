@@ -41,6 +41,7 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
     'prepare',
     'command',
     'scenarios',
+    'window',
     'restart',
     'budget',
     'format',
