@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type Clock, systemClock } from '../../../runtime/clock.ts';
+import { Random } from '../../../runtime/random.ts';
+import { freePorts, releasePorts } from '../members/free-ports.ts';
 import { ContainerSwitch } from '../docker/container-switch.ts';
 import { SystemWatch } from '../watch.ts';
 import { baseImage } from '../testing/base-image.ts';
@@ -206,12 +208,14 @@ networks: { front: { name: ${name} } }
   test(
     'every form of a port leads to its member',
     async () => {
-      const [fixed, other, last] = [await takenPort(), await takenPort(), await takenPort()];
-      await Promise.all([fixed, other, last].map(({ free }) => free()));
+      // These ports lie below the ephemeral ones, so that no outgoing connection can take one of the range.
+      const ports = await freePorts(3, new Random(1));
+      onTestFinished(() => releasePorts(ports));
+      const [fixed, other, last] = ports;
       writeServices({
-        long: { run: serving(81), ports: [{ target: 9229 }, { target: 81, published: fixed.port }, '53/udp'] },
-        six: { run: serving(82), ports: [`[::1]:${other.port}:82`] },
-        range: { run: serving(83), ports: [`0.0.0.0:${last.port}-${last.port + 9}:83`], scale: 2 },
+        long: { run: serving(81), ports: [{ target: 9229 }, { target: 81, published: fixed }, '53/udp'] },
+        six: { run: serving(82), ports: [`[::1]:${other}:82`] },
+        range: { run: serving(83), ports: [`0.0.0.0:${last}-${last + 9}:83`], scale: 2 },
         beside: { run: serving(84), network_mode: 'service:range' },
       });
       writeFileSync(
@@ -221,7 +225,7 @@ networks: { front: { name: ${name} } }
       const { system, ask, front } = await launch(compose(['compose.yaml', 'more.yaml'], { beside: 84 }));
       const answers = await Promise.all(['long', 'six', 'range-1', 'range-2', 'beside', 'exposed'].map((member) => ask(member)));
       expect(answers).toEqual(['at 81', 'at 82', 'at 83', 'at 83', 'at 84', 'at 85']);
-      expect([front, system.members.find(({ id }) => id === 'long')?.endpoint]).toEqual(['beside', `127.0.0.1:${fixed.port}`]);
+      expect([front, system.members.find(({ id }) => id === 'long')?.endpoint]).toEqual(['beside', `127.0.0.1:${fixed}`]);
     },
     TIMEOUT_MS,
   );
