@@ -74,6 +74,9 @@ describe('a system of programs', () => {
     return system;
   };
 
+  if (process.platform !== 'linux')
+    process.stderr.write('\n!!! SKIPPED: the search for files and servers outside a run was NOT tested: it needs /proc\n\n');
+
   test.runIf(process.platform === 'linux')('files and servers outside the run are found, and no others', async () => {
     const elsewhere = mkdtempSync(join(tmpdir(), 'windtunnel-elsewhere-'));
     onTestFinished(() => rmSync(elsewhere, { recursive: true }));

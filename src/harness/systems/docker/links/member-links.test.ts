@@ -28,6 +28,9 @@ async function linked() {
   return { links, server, port, ask };
 }
 
+if (process.platform !== 'linux')
+  process.stderr.write('\n!!! SKIPPED: the links to a member were NOT tested: they need Linux\n\n');
+
 describe.skipIf(process.platform !== 'linux')('the links to a member', () => {
   test('a rule acts on one caller, also on one that connects before its address is known', async () => {
     const { links, ask } = await linked();

@@ -12,6 +12,8 @@ import { freePorts } from '../../members/free-ports.ts';
 import { CALLS, LOSE, openLab, UNAVAILABLE, until } from './testing/lab.ts';
 
 const program = ['nginx', '/usr/sbin/nginx'].find((each) => spawnSync(each, ['-v']).status === 0);
+if (program === undefined)
+  process.stderr.write('\n!!! SKIPPED: the counts of links were NOT compared with nginx: it is not installed\n\n');
 
 async function startNginx(isHttp2: boolean) {
   const folder = mkdtempSync(join(tmpdir(), 'windtunnel-nginx-'));

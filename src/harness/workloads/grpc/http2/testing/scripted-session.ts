@@ -7,7 +7,7 @@ import type { Http2Stream } from '../stream.ts';
 
 export interface ScriptedSession {
   readonly session: Http2Session;
-  /** What the host and the listeners were told, in order. */
+  /** The events that the host and the listeners received, in order. */
   readonly events: string[];
   /** Gives the session bytes of the server. Closes it after a violation, as a connection does, and returns that violation. */
   readonly receive: (...pieces: readonly Buffer[]) => ConnectionError | undefined;
