@@ -21,7 +21,7 @@ import { definition } from '../services/options.ts';
 import type { LaunchContext } from '../system-kind.ts';
 import { arrange } from './arrangement.ts';
 import { buildOrder } from './build-order.ts';
-import { ServiceContainer, START_FAILURE } from './container.ts';
+import { ServiceContainer } from './container.ts';
 import { frontOf } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
@@ -29,7 +29,7 @@ import { leadToLinks, mayConnectByAddress } from './linking.ts';
 import { mountsEngineSocket } from './model.ts';
 import type { ValidComposeFile } from './options.ts';
 import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
-import { dropFixedPorts, refuseTakenPorts, takenPortError } from './publishing.ts';
+import { dropFixedPorts, explainTakenPort, listFixedPorts, refuseTakenPorts } from './publishing.ts';
 import { ComposeProject } from './project.ts';
 import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
 import { ComposeSystem, type Created } from './system.ts';
@@ -142,6 +142,7 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     await guard.watchEngine(thisHarness());
     if (system.ports === 'free') dropFixedPorts(model);
     await refuseTakenPorts(model, engine);
+    const fixedPorts = listFixedPorts(model);
     const builders = await isolate(model, { project: name, labels, copies, onNote, shared });
     await timeBuild(clock, () => images.build(model, buildOrder(model, builders, read.directory, copies.folder), onStep));
     signal?.throwIfAborted();
@@ -160,7 +161,7 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
       created,
     );
     const start = () =>
-      abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, freePorts));
+      abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, fixedPorts));
     return { running: await startedOrStopped(running, start), outline, front };
   } catch (error) {
     await remove();
@@ -189,18 +190,4 @@ function chosenFront(
   if (service !== undefined && isGuessed === true)
     onNote(`requests by path go to ${service.name}, port ${service.ports[0]}. \`requestsTo\` chooses another service`);
   return service?.name;
-}
-
-/**
- * Rethrows the error, with advice if a port that the compose file publishes is in use. If the run chose the port, the launch is
- * retried on another port. A port from the compose file cannot be replaced, because clients that use that port would reach the
- * other program.
- */
-function explainTakenPort(error: Error, ours: readonly number[]): never {
-  const [, port] =
-    /:(\d+)(?::[\d.]+:\d+\/\w+)?(?: failed|: bind)?: (?:port is already allocated|address already in use)/.exec(error.message) ??
-    [];
-  const isOfStart = ['Docker Compose', START_FAILURE].some((subject) => error.message.startsWith(subject));
-  if (port === undefined || !isOfStart || ours.includes(Number(port))) throw error;
-  throw takenPortError(port, { cause: error });
 }

@@ -6,6 +6,7 @@ import { known } from '../../../runtime/assert.ts';
 import { type EnginePlace, enginePlace, hostOfPublished } from '../docker/engine-place.ts';
 import { isFree } from '../members/free-ports.ts';
 import { LaunchError } from '../running-system.ts';
+import { START_FAILURE } from './container.ts';
 import type { ComposeModel, ModelService } from './model.ts';
 import { isFixed, publicationOf, publishedTcp, shortForm } from './ports.ts';
 
@@ -88,7 +89,29 @@ export async function refuseTakenPorts(
       throw takenPortError(port.published);
 }
 
-export function takenPortError(port: string, options?: ErrorOptions): LaunchError {
+/** Returns the ports of the engine's machine that the file names. Call it before `publish` adds the run's own. */
+export function listFixedPorts({ services = {} }: ComposeModel): string[] {
+  return Object.values(services).flatMap(({ ports = [] }) =>
+    ports
+      .map(publicationOf)
+      .filter(isFixed)
+      .map(({ published }) => published),
+  );
+}
+
+/**
+ * Rethrows the error of a start, with advice if one of the file's fixed ports is in use. Such a port cannot be replaced, because
+ * its clients would reach the other program. If the run or the engine chose the port, the unchanged error leads to another launch.
+ */
+export function explainTakenPort(error: Error, fixedPorts: readonly string[]): never {
+  const [, port] =
+    /:(\d+)(?::[\d.]+:\d+\/\w+)?(?: failed|: bind)?: (?:port is already allocated|address already in use)/.exec(error.message) ??
+    [];
+  const isOfStart = ['Docker Compose', START_FAILURE].some((subject) => error.message.startsWith(subject));
+  throw port !== undefined && isOfStart && fixedPorts.includes(port) ? takenPortError(port, { cause: error }) : error;
+}
+
+function takenPortError(port: string, options?: ErrorOptions): LaunchError {
   return new LaunchError(
     `the port ${port}, which the compose file publishes, is in use, perhaps by a running project of the same file. If the scenario does not connect to that port by its number, give compose() the option { ports: 'free' }. Otherwise stop that project, or load it with external({...})`,
     options,
