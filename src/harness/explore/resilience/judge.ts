@@ -4,7 +4,7 @@ import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
 import { blamesSystem } from '../../verdict/blame.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
-import type { Detection, Scope, Suspicion, WeaknessDetector } from './detector.ts';
+import type { Detection, LongerRun, Scope, Suspicion, WeaknessDetector } from './detector.ts';
 import { dies } from './detectors/dies.ts';
 import { failsToStart } from './detectors/fails-to-start.ts';
 import { asWeakness, failsVerdict } from './detectors/fails-verdict.ts';
@@ -35,6 +35,13 @@ export type RowDecision =
 export const MAX_RUNS = 5;
 /** A row is given up after this many runs with a problem. */
 const MAX_SPOILED_RUNS = 2;
+
+/** The observation for which a row needs each kind of longer run. */
+const SIGNS: Readonly<Record<LongerRun, string>> = {
+  watchesLonger: 'requests still failed or got no reply when the run ended, so a longer run must show whether that lasts',
+  watchesLongest: 'the caller had not recovered when the run ended, so a longer run must show whether it ever does',
+  failsTwice: 'the caller held more resources after the failure, so a second failure must show whether it leaks them',
+};
 
 export function spoiledRun(problem: string): JudgedRun {
   return { evidence: undefined, detected: [], needs: [], problem };
@@ -106,9 +113,9 @@ function unnamedReasons(evidence: RowEvidence, detected: readonly Detected[]): R
 
 /**
  * @param runs the row's runs so far, at least one
- * @param hasOpenNeed whether a detector has asked for a longer run that the row has not had yet
+ * @param openNeed a longer run that a detector has asked for, and that the row has not had yet
  */
-export function decideRow(runs: readonly JudgedRun[], hasOpenNeed: boolean): RowDecision {
+export function decideRow(runs: readonly JudgedRun[], openNeed: LongerRun | undefined): RowDecision {
   const tested = runs.filter(({ problem }) => problem === undefined);
   const sightings = Map.groupBy(
     runs.flatMap((run) => run.detected.map((detected) => ({ run, detected }))),
@@ -126,9 +133,8 @@ export function decideRow(runs: readonly JudgedRun[], hasOpenNeed: boolean): Row
   const lastProblem = runs.findLast(({ problem }) => problem !== undefined)?.problem;
   const canRepeat = runs.length < MAX_RUNS && runs.length - tested.length < MAX_SPOILED_RUNS;
   const doubt = open && `one run showed '${open.detector.kind}', and no other confirmed it`;
-  const unfinished = hasOpenNeed
-    ? `a sign of a weakness needs a longer run${lastProblem === undefined ? '' : `, but ${lastProblem}`}`
-    : doubt;
+  const unfinished =
+    openNeed === undefined ? doubt : `${SIGNS[openNeed]}${lastProblem === undefined ? '' : `, but ${lastProblem}`}`;
   const problem = tested.length === 0 ? lastProblem : unfinished;
   if (problem !== undefined && canRepeat) return { again: problem };
   // Prefer a run that agrees with the decision, so that the cells show no effects of a weakness that was not confirmed.

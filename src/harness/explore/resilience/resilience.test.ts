@@ -406,3 +406,8 @@ test('an operation whose cache hid its use of the dependency is not accused of a
   expect(rows).toMatchObject([{ outcome: 'passed' }]);
   expect(variants).toHaveLength(3);
 });
+
+test('the progress names the sign for which a row runs again', async () => {
+  const { progress } = await testModel(['reset'], { open: (failures) => 1 + 15 * failures });
+  expect(progress).toContainEqual(expect.stringContaining('once more: the caller held more resources after the failure'));
+});

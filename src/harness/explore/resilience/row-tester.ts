@@ -136,7 +136,7 @@ export class RowTester {
       this.#learn(run, plan, lessons);
       const decision = decideRow(
         runs,
-        [...lessons.wanted].some((need) => !plan.extras[need] || run.problem !== undefined),
+        [...lessons.wanted].find((need) => !plan.extras[need] || run.problem !== undefined),
       );
       if (!('again' in decision)) {
         const result = await this.#conclude(row, decision, sources, plan);
