@@ -3,7 +3,8 @@
 import { onAbort } from '../../../runtime/abort-listeners.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { Exchange } from '../operation.ts';
+import type { BusyLoop } from '../../../telemetry/busy-loop.ts';
+import type { Exchange, RequestLine } from '../operation.ts';
 import type { GrpcChannel, Waiting } from './channel.ts';
 import type { GrpcConnection } from './connection.ts';
 import { FrameError, FrameReader } from './frames.ts';
@@ -31,6 +32,8 @@ export interface GrpcCallOptions {
   readonly path: string;
   /** Request headers, with names in lower case. */
   readonly headers: RequestHeaders;
+  /** Replaces the header of this name. */
+  readonly traceparent?: string | undefined;
   /** The messages to send, each with its prefix. */
   readonly frames: readonly Buffer[];
   /**
@@ -43,6 +46,9 @@ export interface GrpcCallOptions {
   /** Limit for the whole call, including the wait for a connection. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  /** `line` and `loop` add what a trace needs to the result's `exchange`. */
+  readonly line?: RequestLine | undefined;
+  readonly loop?: BusyLoop | undefined;
 }
 
 export interface GrpcResult extends Status {
@@ -96,7 +102,7 @@ class GrpcCall implements Waiting, StreamListener {
   }
 
   send(connection: GrpcConnection): void {
-    const { clock, path, headers, frames, timeoutMs } = this.#options;
+    const { clock, path, headers, traceparent, frames, timeoutMs } = this.#options;
     this.#attempts++;
     this.#connection = connection;
     this.#sentMs = clock.now();
@@ -105,7 +111,7 @@ class GrpcCall implements Waiting, StreamListener {
     if (connection.beganMs >= this.#beganMs) this.#connectionTimes = connection.takeTimes();
     const leftMs = Math.max(1, Math.ceil(timeoutMs - (this.#sentMs - this.#beganMs)));
     for (const frame of frames) this.#bytesSent += frame.length;
-    this.#stream = connection.request({ path, timeoutMs: leftMs, headers }, frames, this);
+    this.#stream = connection.request({ path, timeoutMs: leftMs, headers, traceparent }, frames, this);
   }
 
   refuse(reason: string): void {
@@ -194,9 +200,11 @@ class GrpcCall implements Waiting, StreamListener {
   }
 
   #exchange(): Exchange {
-    const nowMs = this.#options.clock.now();
+    const { clock, line, loop } = this.#options;
+    const nowMs = clock.now();
+    const loopMs = loop?.look(clock.wallTime());
     const { connectMs, tlsMs } = this.#connectionTimes;
-    if (this.#stream === undefined) return { waitMs: nowMs - this.#beganMs };
+    if (this.#stream === undefined) return { waitMs: nowMs - this.#beganMs, line, loopMs };
     const firstByteMs = this.#firstByteMs ?? nowMs;
     return {
       waitMs: Math.max(0, this.#sentMs - this.#beganMs - (connectMs ?? 0) - (tlsMs ?? 0)),
@@ -207,6 +215,8 @@ class GrpcCall implements Waiting, StreamListener {
       bytesSent: this.#bytesSent,
       bytesReceived: this.#bytesReceived,
       resent: this.#attempts > 1 ? this.#attempts - 1 : undefined,
+      line,
+      loopMs,
     };
   }
 }

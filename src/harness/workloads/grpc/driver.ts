@@ -32,6 +32,7 @@ interface Prepared {
   readonly tracer: Tracer | undefined;
   readonly workload: ValidGrpc;
   readonly method: Method;
+  readonly path: string;
   readonly headers: RequestHeaders;
   readonly nextChannel: () => GrpcChannel;
   /** All calls on a channel share one RequestLine, so that the RequestLine is sent to the main thread only once. */
@@ -61,20 +62,20 @@ export async function connectGrpc(
     hints.addMissingValue(workload.method, findMissingValue('', workload.metadata));
     const notes = (): string[] => hints.notes();
     const invoke: Invoke<NumberedAction> = (operation, signal, timeoutMs = usualMs) =>
-      call(prepared, operation, traced(headers), signal, timeoutMs);
+      call(prepared, operation, traced(headers), { signal, traceparent: undefined }, timeoutMs);
     // Offer the faster `send` only if the scenario has no `request` or `check` function. Those functions need the async context
     // that `invoke` sets up, and that context slows down every stream event.
     if (typeof own?.request === 'function' || own?.check !== undefined) return { invoke, notes, close };
     const send = (operation: NumberedAction, caller: Caller): void => {
-      const { signal, traceparent } = caller;
-      const sent = traceparent === undefined ? headers : { ...headers, traceparent };
-      void call(prepared, operation, sent, signal, usualMs)
-        .catch((error: unknown): Answer => ({
-          outcome: 'info',
-          code: (error as NodeJS.ErrnoException).code ?? 'rejected',
-          message: errorMessage(error),
-        }))
-        .then((answer) => caller.answered(answer));
+      call(prepared, operation, headers, caller, usualMs).then(
+        (answer) => caller.answered(answer),
+        (error: unknown) =>
+          caller.answered({
+            outcome: 'info',
+            code: (error as NodeJS.ErrnoException).code ?? 'rejected',
+            message: errorMessage(error),
+          }),
+      );
     };
     return { invoke, send, notes, close };
   } catch (error) {
@@ -98,6 +99,7 @@ async function prepare(
     tracer,
     workload,
     method,
+    path: `/${workload.method}`,
     headers: encodeMetadata(workload.metadata),
     clock,
     nextChannel: inTurn(channels),
@@ -157,10 +159,10 @@ function traced(headers: RequestHeaders): RequestHeaders {
 }
 
 async function call(
-  { clock, tracer, workload, method, nextChannel, lines, framesOf, check }: Prepared,
+  { clock, tracer, workload, method, path, nextChannel, lines, framesOf, check }: Prepared,
   operation: NumberedAction,
   headers: RequestHeaders,
-  signal: AbortSignal,
+  { signal, traceparent }: Pick<Caller, 'signal' | 'traceparent'>,
   timeoutMs: number,
 ): Promise<Answer> {
   let beganMs = clock.now();
@@ -182,15 +184,17 @@ async function call(
     channel,
     clock,
     beganMs,
-    path: `/${workload.method}`,
+    path,
     headers,
+    traceparent,
     frames,
     maxMessageBytes: workload.maxAnswerBytes,
     onMessage: (message) => replies.add(message),
     timeoutMs,
     signal,
+    line: tracer && lines.get(channel),
+    loop: tracer?.loop,
   });
-  if (tracer !== undefined) Object.assign(result.exchange, { line: lines.get(channel), loopMs: tracer.loop.look(tracer.now()) });
   const judged = replies.judge(result);
   const answer = pausedMs === 0 ? judged : { ...judged, pausedMs };
   if (check === undefined || answer.outcome !== 'ok') return answer;

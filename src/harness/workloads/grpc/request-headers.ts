@@ -12,6 +12,8 @@ export interface CallHead {
   /** Whole milliseconds that remain until the deadline. */
   readonly timeoutMs: number;
   readonly headers: RequestHeaders;
+  /** Replaces the header of this name. */
+  readonly traceparent?: string | undefined;
 }
 
 /**
@@ -39,7 +41,7 @@ export function encodeMetadata(metadata: Readonly<Record<string, unknown>>): Rec
 export function addRequestHeaders(
   encoder: Pick<HpackEncoder, 'add'>,
   server: { readonly endpoint: string; readonly tls: unknown },
-  { path, timeoutMs, headers }: CallHead,
+  { path, timeoutMs, headers, traceparent }: CallHead,
 ): void {
   const authority = headers[':authority'] ?? (headers['host'] === undefined ? server.endpoint : undefined);
   encoder.add(':method', 'POST');
@@ -53,9 +55,10 @@ export function addRequestHeaders(
   if (headers['grpc-timeout'] === undefined)
     encoder.add('grpc-timeout', timeoutMs < 1e8 ? `${timeoutMs}m` : `${Math.ceil(timeoutMs / 1_000)}S`);
   if (headers['user-agent'] === undefined) encoder.add('user-agent', 'windtunnel');
+  if (traceparent !== undefined) encoder.add('traceparent', traceparent);
   for (const name in headers) {
     const values = headers[name];
-    if (values === undefined || name === ':authority') continue;
+    if (values === undefined || name === ':authority' || (name === 'traceparent' && traceparent !== undefined)) continue;
     if (typeof values === 'string') encoder.add(name, values);
     else for (const value of values) encoder.add(name, value);
   }
