@@ -83,3 +83,38 @@ export class Deadlines {
     });
   }
 }
+
+/** Limit on the number of different timeouts that are remembered, because users may compute one for each request. */
+const MAX_TIMEOUTS = 100;
+
+/** The lists of deadlines for operations whose timeouts differ. */
+export class DeadlineLists {
+  readonly #clock: Clock;
+  readonly #byTimeoutMs = new Map<number, Deadlines>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns the list for one timeout. */
+  get(timeoutMs: number): Deadlines {
+    let deadlines = this.#byTimeoutMs.get(timeoutMs);
+    if (deadlines === undefined) {
+      // A list that is evicted here keeps its timer, so its members still time out.
+      if (this.#byTimeoutMs.size === MAX_TIMEOUTS) this.#byTimeoutMs.clear();
+      deadlines = new Deadlines(this.#clock, timeoutMs);
+      this.#byTimeoutMs.set(timeoutMs, deadlines);
+    }
+    return deadlines;
+  }
+
+  /** Members that have not expired. */
+  members(): Timed[] {
+    return [...this.#byTimeoutMs.values()].flatMap((deadlines) => deadlines.members());
+  }
+
+  /** Stops the timers. */
+  close(): void {
+    for (const deadlines of this.#byTimeoutMs.values()) deadlines.close();
+  }
+}

@@ -2,6 +2,7 @@
 
 import { onAbort } from '../../../runtime/abort-listeners.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { type Deadlines, Timed } from '../../../runtime/deadlines.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { BusyLoop } from '../../../telemetry/busy-loop.ts';
 import type { Exchange, RequestLine } from '../operation.ts';
@@ -65,11 +66,11 @@ export function callGrpc(options: GrpcCallOptions): Promise<GrpcResult> {
 }
 
 /** One call. States: waiting (for a connection) -> sent -> ended. */
-class GrpcCall implements Waiting, StreamListener {
+class GrpcCall extends Timed implements Waiting, StreamListener {
   readonly #options: GrpcCallOptions;
   readonly #resolve: (result: GrpcResult) => void;
   readonly #beganMs: number;
-  readonly #cancelDeadline: Cancel;
+  readonly #deadlines: Deadlines;
   #stopListening: Cancel | undefined;
   #hasEnded = false;
   #attempts = 0;
@@ -86,16 +87,18 @@ class GrpcCall implements Waiting, StreamListener {
   #bytesReceived = 0;
 
   constructor(options: GrpcCallOptions, resolve: (result: GrpcResult) => void) {
+    super();
     this.#options = options;
     this.#resolve = resolve;
     this.#frames = new FrameReader(options.maxMessageBytes);
-    const { clock, timeoutMs, beganMs = clock.now() } = options;
+    const { channel, clock, timeoutMs, beganMs = clock.now() } = options;
     this.#beganMs = beganMs;
-    this.#cancelDeadline = clock.schedule(timeoutMs, () => this.#expire());
+    this.#deadlines = channel.deadlines.get(timeoutMs);
   }
 
   begin(): void {
     const { signal, channel } = this.#options;
+    this.#deadlines.add(this);
     this.#stopListening = onAbort(signal, () => this.abort());
     if (signal.aborted) this.abort();
     else channel.enqueue(this);
@@ -160,7 +163,7 @@ class GrpcCall implements Waiting, StreamListener {
    */
   #finish(status: Status): void {
     const { clock, timeoutMs } = this.#options;
-    if (status.code !== GRPC_STATUS.OK && clock.now() - this.#beganMs >= timeoutMs) this.#expire();
+    if (status.code !== GRPC_STATUS.OK && clock.now() - this.#beganMs >= timeoutMs) this.timeIsUp();
     else this.#end(status);
   }
 
@@ -172,7 +175,7 @@ class GrpcCall implements Waiting, StreamListener {
     else this.#end({ code: GRPC_STATUS.UNAVAILABLE, message: `the server refused the call ${MAX_ATTEMPTS} times` });
   }
 
-  #expire(): void {
+  timeIsUp(): void {
     const seconds = this.#options.timeoutMs / 1_000;
     if (this.#stream === undefined)
       return this.#cancel(GRPC_STATUS.DEADLINE_EXCEEDED, `not sent within ${seconds} s: no connection was ready for the call`);
@@ -193,7 +196,7 @@ class GrpcCall implements Waiting, StreamListener {
   #end(status: Status): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.#cancelDeadline();
+    this.#deadlines.remove(this);
     this.#stopListening?.();
     const { code, message, isStated = false } = status;
     this.#resolve({ code, message, isStated, wasSent: this.#stream !== undefined, exchange: this.#exchange() });

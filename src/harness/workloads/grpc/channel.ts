@@ -1,6 +1,7 @@
 // The connections to one gRPC server, and the calls that wait for a free stream.
 
 import type { Clock } from '../../../runtime/clock.ts';
+import { DeadlineLists } from '../../../runtime/deadlines.ts';
 import { GrpcConnection } from './connection.ts';
 import type { TlsClientOptions } from '../tls.ts';
 
@@ -27,6 +28,8 @@ const MAX_CONNECTIONS = 1_000;
 
 /** A pool of connections to one server. It connects on demand, and the next call replaces a lost connection. */
 export class GrpcChannel {
+  /** The deadlines of the channel's calls. Their timers do not keep the process alive, so they need no closing. */
+  readonly deadlines: DeadlineLists;
   readonly #options: GrpcChannelOptions;
   readonly #connections = new Set<GrpcConnection>();
   readonly #waiting = new Set<Waiting>();
@@ -38,6 +41,7 @@ export class GrpcChannel {
 
   constructor(options: GrpcChannelOptions) {
     this.#options = options;
+    this.deadlines = new DeadlineLists(options.clock);
   }
 
   get endpoint(): string {

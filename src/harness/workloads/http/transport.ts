@@ -2,15 +2,12 @@
 // transport, and the clients of a generator's flows and checked workloads share another.
 
 import type { Clock } from '../../../runtime/clock.ts';
-import { Deadlines, type Timed } from '../../../runtime/deadlines.ts';
+import { DeadlineLists, type Deadlines, type Timed } from '../../../runtime/deadlines.ts';
 import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
 import { HttpConnections } from './connections.ts';
 import { type Connector, connectorOf } from './connector.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
 import { loadUndici } from './undici-parts.ts';
-
-/** Limit on the number of different timeouts that are remembered, because users may compute one for each request. */
-const MAX_TIMEOUTS = 100;
 
 /** Holds the connection pools by origin. Connections are made on demand. */
 export class HttpTransport {
@@ -18,7 +15,7 @@ export class HttpTransport {
   readonly #clock: Clock;
   readonly #tls: TlsClientOptions | undefined;
   readonly #connectionsByOrigin = new Map<string, HttpConnections>();
-  readonly #deadlinesByTimeoutMs = new Map<number, Deadlines>();
+  readonly #deadlines: DeadlineLists;
 
   /**
    * @param path names the options in messages, such as 'clients.http'
@@ -27,6 +24,7 @@ export class HttpTransport {
   constructor(path: string, options: ValidHttpTransport, clock: Clock) {
     this.options = options;
     this.#clock = clock;
+    this.#deadlines = new DeadlineLists(clock);
     // Loading at the first connection would delay the load.
     if (options.http2 === true) loadUndici();
     this.#tls = options.tls && tlsOptionsAt(`${path}.tls`, options.tls);
@@ -68,23 +66,16 @@ export class HttpTransport {
 
   /** Returns the deadline list for this timeout. The list uses a single timer for all requests that have this timeout. */
   deadlinesFor(timeoutMs: number): Deadlines {
-    let deadlines = this.#deadlinesByTimeoutMs.get(timeoutMs);
-    if (deadlines === undefined) {
-      // A list that is evicted here keeps its timer, so its requests still time out.
-      if (this.#deadlinesByTimeoutMs.size === MAX_TIMEOUTS) this.#deadlinesByTimeoutMs.clear();
-      deadlines = new Deadlines(this.#clock, timeoutMs);
-      this.#deadlinesByTimeoutMs.set(timeoutMs, deadlines);
-    }
-    return deadlines;
+    return this.#deadlines.get(timeoutMs);
   }
 
   /** Returns the requests that have neither ended nor timed out. */
   listPending(): Timed[] {
-    return [...this.#deadlinesByTimeoutMs.values()].flatMap((deadlines) => deadlines.members());
+    return this.#deadlines.members();
   }
 
   close(): void {
     for (const connections of this.#connectionsByOrigin.values()) connections.close();
-    for (const deadlines of this.#deadlinesByTimeoutMs.values()) deadlines.close();
+    this.#deadlines.close();
   }
 }
