@@ -1,4 +1,4 @@
-// Collects the HTTP/2 frames of one turn of the event loop, and writes them with one system call.
+// Collects the HTTP/2 frames of one turn of the event loop, and writes them with few system calls.
 
 import { setImmediate } from 'node:timers';
 import { FRAME_HEADER_BYTES } from './protocol.ts';
@@ -7,6 +7,8 @@ import { FRAME_HEADER_BYTES } from './protocol.ts';
 const BUFFER_BYTES = 32 * 2 ** 10;
 /** Payloads below this size are copied byte by byte, which is faster than a call of `copy`. */
 const SMALL_PAYLOAD_BYTES = 64;
+/** Most requests in one write. The server can then work on them while the client prepares the next ones. */
+const MAX_REQUESTS_PER_WRITE = 16;
 
 export class FrameWriter {
   readonly #write: (bytes: Buffer) => void;
@@ -14,6 +16,7 @@ export class FrameWriter {
   /** The bytes from `#written` to `#end` wait to be written. */
   #written = 0;
   #end = 0;
+  #waitingRequests = 0;
   #isScheduled = false;
 
   constructor(write: (bytes: Buffer) => void) {
@@ -47,7 +50,13 @@ export class FrameWriter {
     this.add(type, 0, streamId, payload);
   }
 
+  /** Call it after the first frames of a request. */
+  countRequest(): void {
+    if (++this.#waitingRequests === MAX_REQUESTS_PER_WRITE) this.flush();
+  }
+
   flush(): void {
+    this.#waitingRequests = 0;
     if (this.#written === this.#end) return;
     const bytes = this.#buffer.subarray(this.#written, this.#end);
     this.#written = this.#end;

@@ -24,6 +24,15 @@ test('the calls of one turn leave in one write, and a repeated header takes one 
   expect(socket.writes - before).toBe(1);
 });
 
+test('the first 16 calls of a turn leave before it ends', async () => {
+  const { open, takeFrames, socket } = await greeted();
+  const before = socket.writes;
+  for (let call = 0; call < 20; call++) open();
+  expect(socket.writes - before).toBe(1);
+  expect(await takeFrames()).toHaveLength(20);
+  expect(socket.writes - before).toBe(2);
+});
+
 describe('flow control', () => {
   test('a body waits for the window of its stream, which SETTINGS can make negative', async () => {
     const { open, receive, takeFrames } = await greeted();

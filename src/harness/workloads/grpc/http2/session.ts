@@ -106,6 +106,7 @@ export class Http2Session {
       this.#writer.add(start === 0 ? FRAME.headers : FRAME.continuation, flags, stream.id, block, start, end);
     }
     this.#bodies.send(stream);
+    this.#writer.countRequest();
     if (this.#nextStreamId > MAX_31_BITS) this.#host.onDraining();
     return stream;
   }
