@@ -34,3 +34,21 @@ describe('ramping arrivals', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 });
+
+describe('a generator that is 200 arrivals late', () => {
+  const scenario = scenarioOf({
+    a: ramp([{ target: 1_000, duration: '1s' }], { startRate: 1_000, preAllocatedVUs: 1, maxVUs: 1_000 }),
+  });
+
+  test('lets responses free its users before it adds many', async () => {
+    const clock = new VirtualClock();
+    const { report } = await run(clock, scenario, () => Promise.resolve({ outcome: 'ok' }), { originMs: -200 });
+    expect(report.loads).toMatchObject([{ started: 1_000, dropped: 0 }]);
+    expect(report.loads[0]?.virtualUsers).toBeLessThan(100);
+  });
+
+  test('still gives each arrival a user if the system does not respond', async () => {
+    const { report } = await run(new VirtualClock(), scenario, deafServer, { originMs: -200 });
+    expect(report.loads).toMatchObject([{ started: 1_000, dropped: 0, virtualUsers: 1_000 }]);
+  });
+});

@@ -62,6 +62,11 @@ export function perSecond(rate: number, { timeUnitMs }: ArrivalData): number {
  * which many arrivals become due. With a lower limit, that generator would never catch up.
  */
 const MAX_DUE_PER_TURN = 1_024;
+/**
+ * Maximum users to add in one turn of the event loop. A late generator must first read the responses that have arrived, which
+ * frees users. A new user may open a connection, which takes longer than an iteration and so makes the generator later still.
+ */
+const MAX_NEW_USERS_PER_TURN = 4;
 
 /** Starts operations on schedule. Each arrival takes a free user, or a new one up to `maxVUs`. */
 export class ArrivalRate implements Executor {
@@ -100,11 +105,14 @@ export class ArrivalRate implements Executor {
 
   #issueDue(): void {
     const dueMs = this.#context.elapsedMs() + DUE_TOLERANCE_MS;
+    const { users } = this.#context;
+    const userLimit = users.count + MAX_NEW_USERS_PER_TURN;
     for (let begun = 0; begun < MAX_DUE_PER_TURN && this.#running && this.#next.atMs <= dueMs; begun++) {
       if (this.#next.kind === 'end') {
         this.stop();
         return;
       }
+      if (users.count === userLimit) break;
       this.#issue(this.#next.atMs);
       this.#next = this.#takeNext();
     }
