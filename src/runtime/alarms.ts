@@ -33,7 +33,8 @@ export class Alarms {
   readonly #worker: Worker;
   readonly #memory: AlarmMemory;
   readonly #offsetMs = sharedTimeOffsetMs();
-  readonly #alarms = new Set<Alarm>();
+  /** There is one alarm for each load. A Set would leave garbage in the old generation, for the reason that InFlight gives. */
+  #alarms: Alarm[] = [];
   #isWaiting = false;
 
   private constructor(worker: Worker, memory: AlarmMemory) {
@@ -61,13 +62,13 @@ export class Alarms {
   /** Sets an alarm. `dueMs` is a time on `systemClock`. */
   readonly set: SetAlarm = (dueMs, callback) => {
     const alarm = { dueMs, callback };
-    this.#alarms.add(alarm);
+    this.#alarms.push(alarm);
     this.#ask();
-    return () => this.#alarms.delete(alarm);
+    return () => void (this.#alarms = this.#alarms.filter((each) => each !== alarm));
   };
 
   async close(): Promise<void> {
-    this.#alarms.clear();
+    this.#alarms = [];
     await this.#worker.terminate();
   }
 
@@ -89,9 +90,9 @@ export class Alarms {
   readonly #wake = (): void => {
     this.#isWaiting = false;
     const nowMs = systemClock.now();
-    const due = [...this.#alarms].filter(({ dueMs }) => dueMs <= nowMs);
-    for (const alarm of due) this.#alarms.delete(alarm);
+    const due = this.#alarms.filter(({ dueMs }) => dueMs <= nowMs);
+    this.#alarms = this.#alarms.filter(({ dueMs }) => dueMs > nowMs);
     for (const { callback } of due) callback();
-    if (this.#alarms.size > 0 && !this.#isWaiting) this.#ask();
+    if (this.#alarms.length > 0 && !this.#isWaiting) this.#ask();
   };
 }

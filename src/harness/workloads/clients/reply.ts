@@ -22,11 +22,14 @@ export class ClientReply implements FlowReply {
     this.headers = { ...headers };
     this.url = outgoing.line.url;
     this.body = body;
-    this.text = () => decodeBodyText(body, headers);
-    this.json = (options) => {
+    // Do not assign function literals to properties here. V8 allocates those in the old generation (docs/internals.md).
+    const text: FlowReply['text'] = () => decodeBodyText(body, headers);
+    const json: FlowReply['json'] = (options) => {
       const parse: (text: string) => unknown = options?.bigint === true ? parseJsonWithBigInts : JSON.parse;
       return body.length === 0 ? undefined : parse(decodeBodyText(body, headers));
     };
+    this.text = text;
+    this.json = json;
     this.#measured = measured;
   }
 

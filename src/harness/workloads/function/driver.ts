@@ -1,6 +1,5 @@
 // Calls the user's functions as operations.
 
-import { InFlight } from '../../../runtime/in-flight.ts';
 import { asParentOfUserSpans, belowUserSpan } from '../../../telemetry/user-spans.ts';
 import type { NumberedAction } from '../action.ts';
 import { addressBook, servicesOf } from '../addresses.ts';
@@ -58,8 +57,8 @@ export class FunctionDriver implements Driver<NumberedAction> {
   readonly #address: FlowContext['address'];
   readonly #hints: Hints;
   readonly #metrics: OwnMetrics;
-  /** The running iteration of each user. */
-  readonly #flows = new InFlight<number, Iteration>();
+  /** The running iteration of each user, by the user's number. */
+  readonly #flows: (Iteration | undefined)[] = [];
   readonly #late: LateFailures<NumberedAction>;
   readonly #stopCatching: () => void;
   readonly #streams = new OpenStreams();
@@ -132,7 +131,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     const iteration: Iteration = { operation, flow, use, call, signal, onStream, hasReturned: false };
     use.mistake = undefined;
     this.#late.began(operation);
-    this.#flows.set(operation.user, iteration);
+    this.#flows[operation.user] = iteration;
     return new Promise((resolve) => {
       const onError = (error: unknown): void => {
         if (takeReturn(iteration)) resolve(this.#fail(iteration, error));
@@ -140,7 +139,9 @@ export class FunctionDriver implements Driver<NumberedAction> {
       try {
         const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context))));
         result.then((value) => takeReturn(iteration) && resolve(this.#finish(iteration, value)), onError);
-        call.onException = () => this.#limitAfterException(iteration, result, onError);
+        // V8 would allocate a function literal that is assigned to a property in the old generation (docs/internals.md).
+        const onException = (): void => this.#limitAfterException(iteration, result, onError);
+        call.onException = onException;
       } catch (error) {
         queueMicrotask(() => onError(error));
       }
@@ -218,13 +219,13 @@ export class FunctionDriver implements Driver<NumberedAction> {
 
   #release({ operation, use }: Iteration): void {
     // An iteration that was cut off may end after its user has begun another.
-    if (this.#iterationOf(operation) !== undefined) this.#flows.take(operation.user);
+    if (this.#iterationOf(operation) !== undefined) this.#flows[operation.user] = undefined;
     use.closeIterationSockets();
     if (this.#closesAfterIteration) use.connections?.close();
   }
 
   #iterationOf(operation: NumberedAction): Iteration | undefined {
-    const iteration = this.#flows.get(operation.user);
+    const iteration = this.#flows[operation.user];
     return iteration?.operation === operation ? iteration : undefined;
   }
 
