@@ -8,7 +8,7 @@ import { subjectOf } from '../faults/scheduling/begin-fault.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../faults/scheduling/schedule.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from '../load/generators/generator-verdict.ts';
-import type { GenerateReport, Generators } from '../load/generators/generators.ts';
+import type { GenerateOptions, GenerateReport, Generators } from '../load/generators/generators.ts';
 import { saturationOf } from '../load/generators/saturation.ts';
 import { ScheduledWarmUp } from '../load/generators/scheduled-warm-up.ts';
 import { ResponseMedians } from '../load/generators/steadiness.ts';
@@ -68,6 +68,7 @@ export interface MeasurementOptions {
   readonly signal: AbortSignal;
   /** Called every 100 ms while the load runs. */
   readonly onProgress: (progress: ScenarioProgress) => void;
+  readonly onUtilization?: GenerateOptions['onUtilization'];
   /** Receives the source of the metrics to expose. The source keeps its last values after the load has ended. */
   readonly onMetrics?: (source: MetricsSource) => void;
   /** Receives every scrape of the harness and of the members. */
@@ -308,6 +309,7 @@ class Measurement {
       }),
       onUsers: (generator, atMs, users) => this.#users.add(generator, atMs, users),
       onSecond: (second) => this.#finishSecond(second),
+      onUtilization: this.#options.onUtilization,
       signal: this.#stop,
     });
     this.#requestTimeline?.finish();

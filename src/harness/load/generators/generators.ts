@@ -72,6 +72,8 @@ export interface OperationTrace {
 }
 
 export interface GenerateOptions {
+  /** Receives, once a second from each generator, the share of that second in which its event loop was busy. */
+  readonly onUtilization?: ((untilMs: number, share: number) => void) | undefined;
   /** Reading of the clock at the start of the scenario, not in the future. */
   readonly originMs: number;
   readonly recorder: Recorder;
@@ -380,6 +382,7 @@ class GenerateRun {
     running.reader.read(events);
     if (users !== undefined) this.#options.onUsers?.(this.#running.indexOf(running), untilMs, users);
     if (sample !== undefined) running.watch.sample(sample, untilMs);
+    if (sample?.recent.utilization !== undefined) this.#options.onUtilization?.(untilMs, sample.recent.utilization);
     running.untilMs = untilMs;
     this.#lastMs = Math.max(this.#lastMs, untilMs);
     this.#finishSeconds();

@@ -70,9 +70,9 @@ export async function measureScenario(
         else progress.step(`${scenario.name}: ${step}`);
         ui?.step(`${scenario.name}: ${step}`);
       },
+      onUtilization: (untilMs, share) => compiler.observe(untilMs, share),
       onProgress: (known) => {
         const { elapsedMs } = known;
-        compiler.observe(elapsedMs);
         // Flush, so that readers of the log see new requests soon and a killed run loses only the last ones.
         requests?.flush();
         record.underWay = known.soFar;

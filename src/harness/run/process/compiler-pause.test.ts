@@ -9,8 +9,8 @@ const USERS = { executor: 'constant-vus', vus: 1, duration: '5s', workload };
 const FLOW = { ...atRate(1), workload: { kind: 'function', run: async () => {} } };
 
 function begin(loads: object, canPause = true) {
-  const engine = { canPause, flags: [] as string[], usedMs: 0 };
-  const pause = new CompilerPause({ canPause, setFlags: (flags) => engine.flags.push(flags), cpuMs: () => engine.usedMs });
+  const engine = { canPause, flags: [] as string[] };
+  const pause = new CompilerPause({ canPause, setFlags: (flags) => engine.flags.push(flags) });
   pause.begin(validateScenario({ name: 'a', description: 'A load.', system: { kind: 'external' }, loads }, 'a', '/a.ts'));
   return { pause, engine, isPaused: () => engine.flags.at(-1)?.includes('--no-turbofan') ?? false };
 }
@@ -26,10 +26,9 @@ test.each([
 });
 
 test('a busy second ends the pause, unless it is the first', () => {
-  const { pause, engine, isPaused } = begin({ a: atRate(5_000) });
-  const states = [1_500, 500, 950, 100].map((usedMs, second) => {
-    engine.usedMs += usedMs;
-    pause.observe(1_000 * (second + 1));
+  const { pause, isPaused } = begin({ a: atRate(5_000) });
+  const states = [1, 0.7, 0.95, 0.1].map((utilization, second) => {
+    pause.observe(1_000 * (second + 1) + 15, utilization);
     return isPaused();
   });
   expect(states).toEqual([true, true, false, false]);

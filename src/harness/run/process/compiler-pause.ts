@@ -11,16 +11,15 @@ import { sum } from '../../../runtime/sum.ts';
 
 /** Highest rate, in operations a second, that counts as a light load. */
 const LIGHT_RATE = 10_000;
-/** The pause ends early if the process uses this share of a core. */
+/** The pause ends early if a generator's event loop is busy for this share of a second. */
 const BUSY_SHARE = 0.9;
-const WINDOW_MS = 1_000;
+/** A generator is busy in its first second anyway, because it opens connections and runs cold code. */
+const FIRST_JUDGED_MS = 2_000;
 
 export interface Engine {
   /** Whether the pause is known to work on this version of Node. */
   readonly canPause: boolean;
   setFlags(flags: string): void;
-  /** CPU time of the whole process. */
-  cpuMs(): number;
 }
 
 /**
@@ -34,16 +33,11 @@ const V8: Engine = {
     TESTED_VERSIONS.includes(Number.parseInt(process.versions.node)) &&
     Boolean(Reflect.get(process.config.variables, 'v8_enable_maglev')),
   setFlags: setFlagsFromString,
-  cpuMs() {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1_000;
-  },
 };
 
 export class CompilerPause implements Disposable {
   readonly #engine: Engine;
   #isPaused = false;
-  #window: { readonly startMs: number; readonly cpuMs: number } | undefined;
 
   constructor(engine: Engine = V8) {
     this.#engine = engine;
@@ -58,13 +52,12 @@ export class CompilerPause implements Disposable {
     this.#engine.setFlags('--force-emit-interrupt-budget-checks --no-turbofan');
   }
 
-  /** Ends the pause if the process is busy. The first second does not count, because it opens connections and runs cold code. */
-  observe(elapsedMs: number): void {
-    const window = this.#window;
-    if (!this.#isPaused || elapsedMs - (window?.startMs ?? 0) < WINDOW_MS) return;
-    const cpuMs = this.#engine.cpuMs();
-    this.#window = { startMs: elapsedMs, cpuMs };
-    if (window !== undefined && cpuMs - window.cpuMs >= BUSY_SHARE * (elapsedMs - window.startMs)) this.end();
+  /**
+   * Ends the pause if a generator was nearly saturated in the second before `untilMs`. The CPU time of the whole process would end
+   * it too soon, because counting and pacing have threads of their own.
+   */
+  observe(untilMs: number, utilization: number): void {
+    if (untilMs >= FIRST_JUDGED_MS && utilization >= BUSY_SHARE) this.end();
   }
 
   end(): void {
