@@ -2,7 +2,7 @@
 
 import { attempt } from '../../../runtime/attempt.ts';
 import type { HeaderField } from './http2/header-table.ts';
-import { HTTP2_ERROR } from './http2/protocol.ts';
+import { HTTP2_ERROR } from '../../../runtime/http2-numbers.ts';
 import { GRPC_STATUS, GRPC_STATUSES } from './status-names.ts';
 
 export interface Status {

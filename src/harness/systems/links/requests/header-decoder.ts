@@ -3,7 +3,8 @@
 
 import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import { Duplex } from 'node:stream';
-import { encodeFrame, encodeHeaderBlock, encodeHeadersFrame, ERROR_CODE, FLAG, FRAME, PREFACE } from './http2-frames.ts';
+import { FLAG, FRAME, HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
+import { encodeFrame, encodeHeaderBlock, encodeHeadersFrame, PREFACE } from './http2-frames.ts';
 import { MAX_HEADER_BYTES } from './reader.ts';
 import { type Header, pairHeaders } from './request-traits.ts';
 
@@ -62,7 +63,7 @@ export class HeaderDecoder {
     const standIn = part === 'trailers' ? [encodeHeadersFrame(streamId, STAND_IN_REQUEST, false)] : [];
     this.#input.push(Buffer.concat([...standIn, encodeHeadersFrame(streamId, block, part === 'trailers'), PING]));
     await promise;
-    this.#stream?.close(ERROR_CODE.cancel);
+    this.#stream?.close(HTTP2_ERROR.cancel);
     this.#stream = undefined;
     return this.#decoded[part];
   }

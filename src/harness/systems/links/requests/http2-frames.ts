@@ -1,16 +1,11 @@
 // Divides a stream of HTTP/2 into frames (RFC 9113, section 4), and encodes the few frames that a link sends itself.
 
+import { DEFAULT_FRAME_BYTES, FLAG, FRAME, FRAME_HEADER_BYTES, MAX_31_BITS } from '../../../../runtime/http2-numbers.ts';
 import type { Header } from './request-traits.ts';
 import { MAX_HEADER_BYTES } from './reader.ts';
 
 export const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
-export const FRAME = { data: 0, headers: 1, reset: 3, settings: 4, pushPromise: 5, ping: 6, windowUpdate: 8, continuation: 9 };
-export const FLAG = { endStream: 1, ack: 1, endHeaders: 4, padded: 8, priority: 0x20 };
-export const ERROR_CODE = { none: 0, internal: 2, cancel: 8 };
 
-const HEAD_BYTES = 9;
-/** Every endpoint accepts a payload of this size. */
-const MAX_PAYLOAD_BYTES = 16_384;
 const PRIORITY_BYTES = 5;
 
 /** A frame. A frame with headers includes its CONTINUATION frames, because no other frame may come between them. */
@@ -27,7 +22,7 @@ export class FrameSplitter {
   #chunks: Buffer[] = [];
   #length = 0;
   /** The next frame is known to need this many bytes. */
-  #neededBytes = HEAD_BYTES;
+  #neededBytes = FRAME_HEADER_BYTES;
   /** Set if the headers of a frame exceed `MAX_HEADER_BYTES`. No further frames are returned. */
   isOverLimit = false;
 
@@ -44,19 +39,19 @@ export class FrameSplitter {
     let end = 0;
     for (let isLast = false; !isLast;) {
       const start = end;
-      end += HEAD_BYTES + (all.length < start + HEAD_BYTES ? 0 : all.readUIntBE(start, 3));
+      end += FRAME_HEADER_BYTES + (all.length < start + FRAME_HEADER_BYTES ? 0 : all.readUIntBE(start, 3));
       this.isOverLimit = start > MAX_HEADER_BYTES;
       if (all.length < end || this.isOverLimit) {
         this.push(all);
         this.#neededBytes = end;
         return undefined;
       }
-      payloads.push(all.subarray(start + HEAD_BYTES, end));
+      payloads.push(all.subarray(start + FRAME_HEADER_BYTES, end));
       const hasHeaders = all[3] === FRAME.headers || all[3] === FRAME.pushPromise;
       isLast = !hasHeaders || (all.readUInt8(start + 4) & FLAG.endHeaders) !== 0;
     }
     if (end < all.length) this.push(all.subarray(end));
-    const [type, flags, streamId] = [all.readUInt8(3), all.readUInt8(4), all.readUInt32BE(5) & 0x7fff_ffff];
+    const [type, flags, streamId] = [all.readUInt8(3), all.readUInt8(4), all.readUInt32BE(5) & MAX_31_BITS];
     payloads[0] = withoutPadding(payloads[0] as Buffer, type, flags);
     return { type, flags, streamId, bytes: all.subarray(0, end), payload: join(payloads) };
   }
@@ -64,7 +59,7 @@ export class FrameSplitter {
   /** Removes and returns all bytes that wait. */
   takeRest(): Buffer {
     const rest = join(this.#chunks);
-    [this.#chunks, this.#length, this.#neededBytes] = [[], 0, HEAD_BYTES];
+    [this.#chunks, this.#length, this.#neededBytes] = [[], 0, FRAME_HEADER_BYTES];
     return rest;
   }
 }
@@ -94,7 +89,7 @@ export function endsStream({ type, flags }: Frame): boolean {
 
 /** Returns the bytes of a DATA frame that count for flow control. Padding counts too. */
 export function flowControlledBytes({ type, bytes }: Frame): number {
-  return type === FRAME.data ? bytes.length - HEAD_BYTES : 0;
+  return type === FRAME.data ? bytes.length - FRAME_HEADER_BYTES : 0;
 }
 
 /** Returns the value of SETTINGS_HEADER_TABLE_SIZE, if the frame sets it. */
@@ -120,10 +115,10 @@ export function encodeNumberFrame(type: number, streamId: number, value: number)
 
 /** Encodes a HEADERS frame, and the CONTINUATION frames that a large block needs. */
 export function encodeHeadersFrame(streamId: number, block: Buffer, isLast: boolean): Buffer {
-  const count = Math.max(1, Math.ceil(block.length / MAX_PAYLOAD_BYTES));
+  const count = Math.max(1, Math.ceil(block.length / DEFAULT_FRAME_BYTES));
   const frames = Array.from({ length: count }, (_, at) => {
     const flags = (at === 0 && isLast ? FLAG.endStream : 0) | (at === count - 1 ? FLAG.endHeaders : 0);
-    const payload = block.subarray(at * MAX_PAYLOAD_BYTES, (at + 1) * MAX_PAYLOAD_BYTES);
+    const payload = block.subarray(at * DEFAULT_FRAME_BYTES, (at + 1) * DEFAULT_FRAME_BYTES);
     return encodeFrame(at === 0 ? FRAME.headers : FRAME.continuation, flags, streamId, payload);
   });
   return Buffer.concat(frames);

@@ -1,14 +1,13 @@
 import type { Cancel } from '../../../../runtime/clock.ts';
 import type { OpenCall } from './call-recorder.ts';
 import { HeaderDecoder } from './header-decoder.ts';
+import { FRAME, HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
 import {
   encodeHeaderBlock,
   encodeHeadersFrame,
   encodeNumberFrame,
   endsStream,
-  ERROR_CODE,
   flowControlledBytes,
-  FRAME,
   type Frame,
   FrameSplitter,
   headerTableSize,
@@ -184,7 +183,7 @@ export class Http2Reader implements Reader {
 
   #answer(stream: Stream, response: ErrorResponse): void {
     this.#sendResponse(stream, response);
-    if (!stream.call.isRequestComplete) this.#send(encodeNumberFrame(FRAME.reset, stream.id, ERROR_CODE.none));
+    if (!stream.call.isRequestComplete) this.#send(encodeNumberFrame(FRAME.reset, stream.id, HTTP2_ERROR.none));
     stream.call.setStatus(response.status);
     stream.call.setFault('answered');
     this.#endStream(stream);
@@ -195,12 +194,12 @@ export class Http2Reader implements Reader {
     stream.effect = undefined;
     const hasStatus = isGrpc || mode === 'timeout';
     if (hasStatus) this.#sendResponse(stream, LOSS_RESPONSES[mode]);
-    this.#send(encodeNumberFrame(FRAME.reset, id, hasStatus ? ERROR_CODE.none : ERROR_CODE.internal));
+    this.#send(encodeNumberFrame(FRAME.reset, id, hasStatus ? HTTP2_ERROR.none : HTTP2_ERROR.internal));
     call.setFault('lost');
     call.end();
     if (call.isRequestComplete) return;
     // The member would wait for the rest of the request for ever.
-    this.#toMember.add(encodeNumberFrame(FRAME.reset, id, ERROR_CODE.cancel));
+    this.#toMember.add(encodeNumberFrame(FRAME.reset, id, HTTP2_ERROR.cancel));
     this.#endStream(stream);
   }
 

@@ -1,7 +1,15 @@
 // Sends request bodies as far as the server's flow-control windows allow. Source: RFC 9113, sections 5.2 and 6.9.
 
 import type { FrameWriter } from './frame-writer.ts';
-import { ConnectionError, DEFAULT_FRAME_BYTES, DEFAULT_WINDOW_BYTES, FLAG, FRAME, HTTP2_ERROR, MAX_31_BITS } from './protocol.ts';
+import {
+  DEFAULT_FRAME_BYTES,
+  DEFAULT_WINDOW_BYTES,
+  FLAG,
+  FRAME,
+  HTTP2_ERROR,
+  MAX_31_BITS,
+} from '../../../../runtime/http2-numbers.ts';
+import { ConnectionError } from './connection-error.ts';
 import type { Http2Stream } from './stream.ts';
 
 export class BodySender {

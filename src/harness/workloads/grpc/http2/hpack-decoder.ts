@@ -2,7 +2,8 @@
 
 import { DEFAULT_TABLE_BYTES, DynamicTable, type HeaderField, sizeOfField } from './header-table.ts';
 import { decodeHuffman } from './huffman.ts';
-import { ConnectionError, HTTP2_ERROR } from './protocol.ts';
+import { HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
+import { ConnectionError } from './connection-error.ts';
 
 /** Limit for the headers or trailers of a response, both as sent and decoded. */
 export const MAX_HEADER_BYTES = 64 * 2 ** 10;

@@ -9,7 +9,6 @@ import { HeaderBlocks } from './header-blocks.ts';
 import type { HeaderField } from './header-table.ts';
 import { HpackEncoder } from './hpack-encoder.ts';
 import {
-  ConnectionError,
   DEFAULT_FRAME_BYTES,
   DEFAULT_WINDOW_BYTES,
   FLAG,
@@ -17,7 +16,8 @@ import {
   HTTP2_ERROR,
   MAX_31_BITS,
   SETTING,
-} from './protocol.ts';
+} from '../../../../runtime/http2-numbers.ts';
+import { ConnectionError } from './connection-error.ts';
 import { Http2Stream, type StreamListener } from './stream.ts';
 
 export interface SessionHost {

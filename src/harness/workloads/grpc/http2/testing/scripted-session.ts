@@ -1,7 +1,8 @@
 // A session whose server is the test, without a socket.
 
 import { FrameParser } from '../frame-parser.ts';
-import { ConnectionError, FRAME } from '../protocol.ts';
+import { FRAME } from '../../../../../runtime/http2-numbers.ts';
+import { ConnectionError } from '../connection-error.ts';
 import { Http2Session } from '../session.ts';
 import type { Http2Stream } from '../stream.ts';
 

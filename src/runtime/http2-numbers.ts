@@ -1,7 +1,7 @@
 // The numbers of HTTP/2. Source: RFC 9113, sections 4, 6 and 7.
 
 export const FRAME_HEADER_BYTES = 9;
-/** Largest payload of a frame, unless its receiver has announced more. This client announces no more. */
+/** Largest payload of a frame, unless its receiver has announced more. */
 export const DEFAULT_FRAME_BYTES = 16_384;
 /** Size of every flow-control window until SETTINGS or WINDOW_UPDATE changes it. */
 export const DEFAULT_WINDOW_BYTES = 65_535;
@@ -34,6 +34,7 @@ export const SETTING = {
 export const HTTP2_ERROR = {
   none: 0,
   protocol: 1,
+  internal: 2,
   flowControl: 3,
   frameSize: 6,
   refusedStream: 7,
@@ -43,16 +44,3 @@ export const HTTP2_ERROR = {
   inadequateSecurity: 12,
   http11Required: 13,
 } as const;
-
-/** A violation of the protocol that ends the whole connection. The message begins with 'the server'. */
-export class ConnectionError extends Error {
-  override readonly name = 'ConnectionError';
-  /** The error code for the GOAWAY frame. */
-  readonly http2Code: number;
-
-  /** @param what what the server sent */
-  constructor(http2Code: number, what: string) {
-    super(`the server sent ${what}`);
-    this.http2Code = http2Code;
-  }
-}
