@@ -2,6 +2,7 @@
 
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { adviseOnTrust } from '../../../runtime/certificate-trust.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { plainMessage, type TlsClientOptions } from '../tls.ts';
 import { ConnectionError } from './http2/connection-error.ts';
@@ -190,8 +191,7 @@ export class GrpcConnection {
 
   /** Keeps the first error as the reason. Later errors are its consequences. */
   #fail(error: NodeJS.ErrnoException): void {
-    // Fall back to the code, because Node's error for a host name with several addresses has no message.
-    this.#reason ??= plainMessage(error) || error.code || error.name;
+    this.#reason ??= describeSocketError(error);
     this.destroy();
   }
 
@@ -211,4 +211,14 @@ export class GrpcConnection {
     this.#cancelTimeout();
     this.#options.onGone(this, reason);
   }
+}
+
+/** Adds advice to errors of TLS. The reports cannot do that, because a failed call has only a gRPC status as its code. */
+function describeSocketError(error: NodeJS.ErrnoException): string {
+  if (error.message.includes('wrong version number')) return 'the server does not speak TLS there: leave out tls (--tls)';
+  // Fall back to the code, because Node's error for a host name with several addresses has no message.
+  const message = plainMessage(error) || error.code || error.name;
+  const advice = adviseOnTrust(error.code ?? '');
+  // Node's own advice follows a semicolon, and names a flag of Node.
+  return advice === undefined ? message : `${message.split(';')[0]}: ${advice}`;
 }

@@ -167,6 +167,14 @@ describe('a server that misbehaves', () => {
     }
   });
 
+  test('does not speak TLS, and the message names the option', async () => {
+    const address = await serverOf((_, reply) => reply(null, Buffer.alloc(0)));
+    expect(await (await caller({ tls: true }, address))()).toMatchObject({
+      outcome: 'fail',
+      message: 'no connection: the server does not speak TLS there: leave out tls (--tls)',
+    });
+  });
+
   test('replies with what is no such message', async () => {
     const address = await serverOf((_, reply) => reply(null, Buffer.from([0x0a, 0xff, 0xff])));
     expect(await (await caller({}, address))()).toMatchObject({ outcome: 'info', code: 'INTERNAL' });

@@ -1,6 +1,7 @@
 // Failures for the summary and the page: a row per load, code and outcome.
 
 import { STATUS_CODES } from 'node:http';
+import { adviseOnTrust } from '../../../../runtime/certificate-trust.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { type Failure, PHASES, type Phase, type ScenarioResult } from '../../../result/schema.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -64,10 +65,6 @@ const ADVICE: Readonly<Record<string, string>> = {
   'invalid-response': 'the server may speak another protocol there, such as HTTP/2 alone (http2) or TLS (https://)',
 };
 
-/** Codes of untrusted certificates. */
-const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
-const TRUST = 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate';
-
 /** Returns advice for an error code: what it usually means, and which option changes it. Undefined if there is none. */
 function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined {
   const { code, load, sample } = row;
@@ -89,10 +86,9 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
   if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
-  if (UNTRUSTED.test(code)) return TRUST;
   const status = Number(/^HTTP_(\d{3})$/.exec(code)?.[1]);
   const name = STATUS_CODES[status];
-  if (name === undefined) return undefined;
+  if (name === undefined) return adviseOnTrust(code);
   const isRedirect = status >= 300 && status < 400 && name !== 'Not Modified';
   const isInFlow = stepFailures.some((each) => each.load === load && each.code === code);
   const parts = [

@@ -49,7 +49,7 @@ function factsOf(load: NetworkResult, all: readonly NetworkResult[]): string[] {
     ...(redirects === undefined ? [] : [`${plural(redirects.followed, 'redirect')} followed`]),
     ...(resent === 0
       ? []
-      : [`${formatCount(resent)} sent again, because the server had closed the idle connection before they arrived`]),
+      : [`${formatCount(resent)} sent again, because the server had closed the idle connection or refused the stream`]),
   ];
 }
 

@@ -21,5 +21,7 @@ export function repeatedRequests({ network = [] }: Pick<ScenarioResult, 'network
   const count = sum(network, ({ resent }) => resent);
   return count === 0
     ? []
-    : [`${plural(count, 'request')} sent again: the server closed a connection without a response, as at its keep-alive timeout`];
+    : [
+        `${plural(count, 'request')} sent again: the server closed a connection without a response, as at its keep-alive timeout, or refused a gRPC stream`,
+      ];
 }

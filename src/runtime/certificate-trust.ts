@@ -1,0 +1,11 @@
+// Advice for a server's certificate that the client does not trust.
+
+/** Error codes of OpenSSL for untrusted certificates. */
+const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
+
+/** Returns the options that help, or undefined if the error has another cause. */
+export function adviseOnTrust(errorCode: string): string | undefined {
+  return UNTRUSTED.test(errorCode)
+    ? 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate'
+    : undefined;
+}
