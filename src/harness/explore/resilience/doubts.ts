@@ -7,6 +7,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import type { ScenarioData } from '../../scenario/valid-scenario.ts';
 import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';
 import { judgeCallerExit } from './caller-exits.ts';
+import { isFailedRestart } from './detectors/dies.ts';
 import { ARRIVAL_MS } from './detectors/drops-requests.ts';
 import { type RowEvidence, unanswered } from './evidence.ts';
 import { observeLink } from './link-use.ts';
@@ -28,7 +29,10 @@ const OVERLOADED = { stallMs: 1_500, cpuWait: 0.8, seconds: 3 };
 export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string | undefined {
   const { row, result, fault, casualties } = evidence;
   const casualty = casualties.find(
-    (each) => (each.what === 'not-started' || each.atMs < fault.startMs) && judgeCallerExit(each, evidence) === undefined,
+    (each) =>
+      (each.what === 'not-started' || each.atMs < fault.startMs) &&
+      judgeCallerExit(each, evidence) === undefined &&
+      !isFailedRestart(each, evidence),
   );
   const unhealthy = casualty?.reason ?? whyCold(evidence);
   if (unhealthy !== undefined) return unhealthy;

@@ -133,6 +133,22 @@ describe('down-at-start', () => {
     expect((await judge('restart', ending('ended', [100], false))).found).toEqual(['dies: dies: api']);
   });
 
+  test('a member that dies, and that its policy restarts in vain, is named after one run', async () => {
+    const model = ending('ended', [100, 1_500], true);
+    const result: Model['result'] = (run, fault) => {
+      const ended = model.result?.(run, fault);
+      return {
+        ...ended,
+        casualties: ended?.casualties?.map((each, at) => (at === 0 ? each : casualty('not-started', each.atMs))),
+      };
+    };
+    expect(await judge('long-outage', { ...model, result })).toMatchObject({
+      found: ['dies: dies: api'],
+      problem: undefined,
+      runs: 1,
+    });
+  });
+
   test('a caller that starts, but never connects, does not recover', async () => {
     expect((await judge('down-at-start', failingUntil(Infinity))).found).toEqual(['no-recovery: does not recover']);
   });

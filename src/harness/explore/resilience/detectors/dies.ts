@@ -24,8 +24,10 @@ export const dies: WeaknessDetector = {
     'drops-requests',
   ],
   causes: (effect, evidence) => deathsIn(evidence).some((death) => reaches(death, effect, evidence)),
-  names: (reason, _, evidence) =>
-    reason.kind === 'casualty' && deathsIn(evidence).some((death) => death === evidence.result.casualties?.[reason.casualty]),
+  names(reason, _, evidence) {
+    const casualty = reason.kind === 'casualty' ? evidence.result.casualties?.[reason.casualty] : undefined;
+    return casualty !== undefined && (deathsIn(evidence).includes(casualty) || isFailedRestart(casualty, evidence));
+  },
   detect(evidence): (Detection | Suspicion)[] {
     const { row, survey, members, control } = evidence;
     const ended = deathsIn(evidence);
@@ -59,6 +61,11 @@ function deathsIn(evidence: RowEvidence): MemberFailure[] {
   return evidence.casualties.filter(
     (each) => each.what === 'ended' && each.atMs >= evidence.fault.startMs && judgeCallerExit(each, evidence) === undefined,
   );
+}
+
+/** Whether the member has died of the failure, and its restart policy could not bring it back. That is a part of its death. */
+export function isFailedRestart({ member, what, atMs }: MemberFailure, evidence: RowEvidence): boolean {
+  return what === 'not-started' && deathsIn(evidence).some((death) => death.member === member && death.atMs <= atMs);
 }
 
 /** A death explains only what depends on the member, and only until the member is back. */
