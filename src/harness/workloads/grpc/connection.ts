@@ -220,5 +220,5 @@ function describeSocketError(error: NodeJS.ErrnoException): string {
   const message = plainMessage(error) || error.code || error.name;
   const advice = adviseOnTrust(error.code ?? '');
   // Node's own advice follows a semicolon, and names a flag of Node.
-  return advice === undefined ? message : `${message.split(';')[0]}: ${advice}`;
+  return advice === undefined ? message : `${message.replace(/;.*|: *$/, '')}; ${advice}`;
 }

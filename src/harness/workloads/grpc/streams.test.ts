@@ -256,7 +256,8 @@ describe('TLS', () => {
 
   test.each<[string, NonNullable<GrpcWorkload['tls']>, string]>([
     ['an unknown authority', true, 'unable to verify'],
-    ['an unknown authority, with the remedy', true, 'certificate: tls.ca (--cacert) names'],
+    ['an unknown authority, with the remedy', true, 'certificate; tls.ca (--cacert) names'],
+    ['another name, with the remedy', { ca, serverName: 'other.test' }, 'set tls.serverName'],
     ['another name', { ca, serverName: 'other.test' }, "Host: other.test. is not in the cert's altnames"],
     ['no encryption', false, 'no connection'],
   ])('refused: %s', async (_, tls, message) => {

@@ -61,7 +61,6 @@ const ADVICE: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such socket: does the service run?',
   ENOTFOUND: 'no host has this name',
   ERR_SSL_WRONG_VERSION_NUMBER: 'the server does not speak TLS there: try http://',
-  ERR_TLS_CERT_ALTNAME_INVALID: 'the certificate is for another host: set tls.serverName to the name in it',
   'invalid-response': 'the server may speak another protocol there, such as HTTP/2 alone (http2) or TLS (https://)',
 };
 
