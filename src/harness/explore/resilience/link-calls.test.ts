@@ -166,3 +166,18 @@ describe('dead connections', () => {
     [undefined, { found: [], runs: 1, isNoted: true }],
   ])('that the caller keeps for %s ms', async (keptMs, expected) => expect(await judgeDead(keptMs)).toEqual(expected));
 });
+
+test.each<[string, Client, RegExp]>([
+  ['counted if they equal their first call', { pausesMs: [2, 2] }, /^40 of 60 calls were retries/],
+  [
+    'an estimate if each attempt differs',
+    { pausesMs: [2, 2], call: (request, attempt) => ({ digest: `${request}/${attempt}` }) },
+    /^about \d+ of 60 calls/,
+  ],
+])('retries are %s', async (_, client, evidence) => {
+  const { rows } = await testModel(['error-status'], {
+    hasOneReplica: true,
+    details: (fault, durationMs) => ({ linkCalls: callsOf(client, fault, durationMs) }),
+  });
+  expect(rows[0]?.weaknesses[0]?.evidence[0]).toMatch(evidence);
+});

@@ -20,6 +20,8 @@ const MIN_COUNT = 5;
 const MIN_CALLS_PER_REQUEST = 0.8;
 /** Requests count as different from one another if at least this share of the healthy ones were. */
 const MIN_DISTINCT_SHARE = 0.9;
+/** The count of equal calls holds if it reaches this share of the estimate. Otherwise the attempts of a call differ. */
+const MIN_COUNTED_SHARE = 0.8;
 
 /** Whether healthy calls differ from one another, so that a call with the digest of an earlier one is a retry. */
 export function areDistinct(calls: readonly LinkCall[], { result }: RowEvidence): boolean {
@@ -73,6 +75,8 @@ export interface ErrorTurn {
   readonly calls: readonly LinkCall[];
   /** How many of the calls were retries. */
   readonly retries: number;
+  /** Whether `retries` comes from the rate of calls, and not from counting equal calls. */
+  readonly isEstimate: boolean;
   readonly areDistinct: boolean;
 }
 
@@ -87,7 +91,16 @@ export function listErrorTurns(evidence: RowEvidence): ErrorTurn[] {
   return [...Map.groupBy(answered, ({ status = 0 }) => status)].map(([status, calls]) => {
     const period: Period = [calls[0]?.startMs ?? 0, (calls.at(-1)?.startMs ?? 0) + 1];
     const repeats = isDistinct && !hasCallers ? calls.length - new Set(calls.map(({ digest }) => digest)).size : 0;
-    const retries = Math.max(repeats, excessCalls(measureCallRate(row, all, period, evidence)));
-    return { status, period, calls, retries: Math.min(retries, calls.length - 1), areDistinct: isDistinct };
+    const excess = excessCalls(measureCallRate(row, all, period, evidence));
+    const isEstimate = repeats < MIN_COUNTED_SHARE * excess;
+    const retries = isEstimate ? excess : repeats;
+    return {
+      status,
+      period,
+      calls,
+      retries: Math.min(retries, calls.length - 1),
+      isEstimate,
+      areDistinct: isDistinct,
+    };
   });
 }

@@ -22,7 +22,7 @@ import type { Survey } from './survey.ts';
 const NO_REPLICAS = 'a deploy row needs a service with two or more replicas';
 const NOT_RUN = 'it was not run';
 const NO_DEPENDENCY =
-  "no member connected to another. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
+  "no connection between members was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
 
 /** @throws ScenarioError if a selector names a row or an operation that the survey did not find */
 export async function testResilience(session: ResilienceSession): Promise<Matrix> {

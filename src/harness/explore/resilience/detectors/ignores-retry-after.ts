@@ -24,7 +24,7 @@ export const ignoresRetryAfter: WeaknessDetector = {
         label: 'ignores Retry-After',
         sentence: `\`${from}\` ignores Retry-After: it calls \`${to}\` again before the time is over.`,
         evidence: [
-          `${turn.areDistinct ? '' : 'about '}${formatCount(retries)} of ${formatCount(calls.length)} calls were retries, although each got 429 and was asked to wait ${formatDuration(RETRY_AFTER_MS)}`,
+          `${turn.isEstimate ? 'about ' : ''}${formatCount(retries)} of ${formatCount(calls.length)} calls were retries, although each got 429 and was asked to wait ${formatDuration(RETRY_AFTER_MS)}`,
         ],
         certainty: turn.areDistinct ? 'likely' : 'possible',
       },
