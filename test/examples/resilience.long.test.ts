@@ -101,7 +101,7 @@ describe.skipIf(!canRunGo)('the shop in Go, from its compose file', { tags: 'nig
     ['hangs', 'pricing:silent'],
     ['dies', 'db:restart'],
     ['multiplies-delay', 'db:slow'],
-    ['amplifies', 'pricing:reset'],
+    ['amplifies', 'pricing:restart'],
     ['none', 'db:silent,pricing:restart,pricing:reset'],
   ] as const)('with WEAKNESS=%s in the rows %s', async ([weakness, rows]) => {
     const args = ['--url', '/orders', '--url', '/price', '--only', rows];
