@@ -116,7 +116,8 @@ export class RowRunner {
       if (mayBeCrowded && this.#accompanied.has(group) && !session.signal.aborted) {
         if (!group.rows.some((other) => this.#postponed.includes(other))) this.#limit = Math.ceil(this.#limit / 2);
         this.#postponed.push(row);
-        onProgress(`runs alone at the end, and at most ${this.#limit} now run side by side: ${result.problem}`);
+        const why = result.problem ?? 'its requests may have hung because the machine was busy';
+        onProgress(`runs alone at the end, and at most ${this.#limit} now run side by side: ${why}`);
         continue;
       }
       this.#finished++;

@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { settle, VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { findSharedResource } from '../../../systems/compose/shared-resources.ts';
 import { watchMachine } from './machine.ts';
-import { during, type Model, testModel } from '../testing/model.ts';
+import { during, HANGS, type Model, testModel } from '../testing/model.ts';
 
 /** Runs the model with runs that overlap. `most` is the largest number of runs at one time. */
 async function sideBySide(only: readonly string[], model: Model = {}) {
@@ -138,4 +138,17 @@ test.for([
 test('two runs share the fixed ports that they keep', () => {
   const sharedBy = (port: string) => findSharedResource({ services: { api: { ports: [port] } } }, true);
   expect([sharedBy('80:80'), sharedBy('80')]).toEqual([expect.stringContaining("{ ports: 'free' }"), undefined]);
+});
+
+test.each([
+  ['docker', 300, 'passed'],
+  ['docker', 1, 'weak'],
+  ['proc', 300, 'weak'],
+] as const)('a hang in the first two runs, with figures from %s and stalls of %i ms, is %s', async (source, stallMs, outcome) => {
+  const { rows } = await sideBySide(['restart', 'reset'], {
+    stallMs,
+    respond: ({ load, isDuring, fault, run }) => load === 'orders' && isDuring && fault?.kind === 'crash' && run <= 2 && HANGS,
+    result: () => ({ memberResources: [{ member: 'api-1', service: 'api', source, at: [], figures: {} }] }),
+  });
+  expect(rows.find(({ failure }) => failure === 'restart')?.outcome).toBe(outcome);
 });
