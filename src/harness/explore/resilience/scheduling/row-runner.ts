@@ -116,6 +116,8 @@ export class RowRunner {
       if (mayBeCrowded && this.#accompanied.has(group) && !session.signal.aborted) {
         if (!group.rows.some((other) => this.#postponed.includes(other))) this.#limit = Math.ceil(this.#limit / 2);
         this.#postponed.push(row);
+        if (result.weaknesses.length > 0)
+          tester.notes.add(`Beside other rows, ${id} showed: ${summarise(result)}. The matrix has its later run alone.`);
         const why = result.problem ?? 'its requests may have hung because the machine was busy';
         onProgress(`runs alone at the end, and at most ${this.#limit} now run side by side: ${why}`);
         continue;

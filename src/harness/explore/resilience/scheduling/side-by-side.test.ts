@@ -145,10 +145,11 @@ test.each([
   ['docker', 1, 'weak'],
   ['proc', 300, 'weak'],
 ] as const)('a hang in the first two runs, with figures from %s and stalls of %i ms, is %s', async (source, stallMs, outcome) => {
-  const { rows } = await sideBySide(['restart', 'reset'], {
+  const { rows, notes } = await sideBySide(['restart', 'reset'], {
     stallMs,
     respond: ({ load, isDuring, fault, run }) => load === 'orders' && isDuring && fault?.kind === 'crash' && run <= 2 && HANGS,
     result: () => ({ memberResources: [{ member: 'api-1', service: 'api', source, at: [], figures: {} }] }),
   });
   expect(rows.find(({ failure }) => failure === 'restart')?.outcome).toBe(outcome);
+  expect(notes.some((note) => note.startsWith('Beside other rows, api:db:restart showed: hangs'))).toBe(outcome === 'passed');
 });
