@@ -139,7 +139,9 @@ export const networkResult = z.strictObject({
   load: z.string(),
   connections: count.describe('Number of connections that were opened'),
   tlsHandshakes: count.optional().describe('Number of TLS handshakes that were completed; absent when there was none'),
-  resent: count.describe('Requests sent again because the server had closed the idle connection before they arrived'),
+  resent: count.describe(
+    'Requests sent again because the server had closed the idle connection, or refused the stream of a gRPC call',
+  ),
   redirects: redirects.optional().describe('Redirects of the workload http with followRedirects; absent when none was followed'),
   bytesSent: count,
   bytesReceived: count,
