@@ -150,8 +150,8 @@ describe.each(RELEASES)('the release %s', (release) => {
   });
 
   test('its validations of the gate are judged again', async () => {
-    // 8624b903 has none, because it writes them as the earlier releases do.
-    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(release === '8624b903' ? 0 : 1);
+    // The later releases have none, because they write them as the earlier ones do.
+    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(['8624b903', 'ff6fdde2'].includes(release) ? 0 : 1);
     for (const path of globSync(join(results, 'gate-validation', '*'))) {
       expect(await readValidations(path)).toEqual(readJson(path));
       expect(await windtunnelHere('gate', '--validate', '--from', path)).toMatchObject({ code: 0 });
@@ -181,11 +181,14 @@ test.each([
   expect(await printed('report', path)).toContain(verdict);
 });
 
-describe('the matrices of 8624b903', () => {
-  const kept = join(ROOT, 'releases', '8624b903');
+describe.each([
+  ['8624b903', 'stock', 'api--store--restart'],
+  ['ff6fdde2', 'checkout', 'throttled'],
+])('the matrices of %s', (release, scenario, row) => {
+  const kept = join(ROOT, 'releases', release);
   const results = join(kept, 'results');
   const [sound = 'no matrix', weak = 'no matrix'] = globSync(join(results, 'resilience', '*', 'resilience.json')).sort();
-  const run = join(dirname(weak), 'api--store--restart', 'run-1');
+  const run = join(dirname(weak), row, 'run-1');
 
   test('both open whole', async () => {
     for (const path of [sound, weak]) expect(await readChecked(path, resilienceSchema, 'matrix')).toEqual(readJson(path));
@@ -193,7 +196,7 @@ describe('the matrices of 8624b903', () => {
 
   test('the run of a row and its details.json open whole', async () => {
     expect(JSON.parse(await printed('report', run, '--json'))).toEqual(readJson(join(run, 'run.json')));
-    const path = join(run, 'stock', 'details.json');
+    const path = join(run, scenario, 'details.json');
     expect(await readChecked(path, detailsSchema, 'record of requests')).toEqual(readJson(path));
   });
 
