@@ -1,62 +1,31 @@
 // Part of the script `build`: bundles the sources into dist/. Node spends most of a run's start on finding and linking modules, so
 // a few large files start much sooner than one for each source. Each module is in exactly one file.
-// Entries keep their paths below dist/, and `import.meta` keeps naming a module's own path there, so that code finds programs,
-// threads and other files as it does in a checkout.
+// Entries keep their paths below dist/. Code finds them, and all other files, through src/runtime/package-files.ts.
 import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'rolldown';
-import { transformSync } from 'rolldown/utils';
 
 /** Packages that every run loads, that consist of many modules, and whose objects are not shared with users' code. */
 const BUNDLED_PACKAGES = /^zod(\/|$)/;
 /** Stack traces count this folder as Windtunnel's own. */
 const CHUNKS = 'src/harness/chunks';
 const BROWSER_CODE = 'src/harness/report/page/client/';
-/** Name of the constant with the URL of dist/ in each file. */
-const DIST = 'WINDTUNNEL_DIST';
+/** This module finds the package from its own URL, so it must not become part of a shared file. */
+const PACKAGE_FILES = 'src/runtime/package-files';
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 const isShipped = (file) => !/\.test(-d)?\.ts$|\/(testing|testdata)\//.test(file);
 
-/** Returns the files that are loaded by their paths: exports, benchmarks, scenarios, and the programs that sources name by URL. */
+/** Returns the files that are loaded by their paths: exports, benchmarks, scenarios, and the programs that sources name. */
 function findEntries() {
   const programs = globSync('{src/**,bench,scenarios}/*.ts')
     .filter(isShipped)
     .flatMap((file) =>
-      [...readFileSync(file, 'utf8').matchAll(/new URL\(\s*'(\.[^']+\.ts)',\s*import\.meta\.url/g)].map(([, path]) =>
-        join(dirname(file), path),
-      ),
+      [...readFileSync(file, 'utf8').matchAll(/\bsource(?:Url|Path)\(\s*'([^']+\.ts)'/g)].map(([, path]) => join('src', path)),
     );
   const exported = Object.values(manifest.exports).flatMap(({ source }) => (source === undefined ? [] : join(source)));
   const files = ['src/cli/main.ts', ...exported, ...programs, ...globSync('{bench,scenarios}/*.ts').filter(isShipped)];
   return Object.fromEntries(files.filter((file) => !file.startsWith(BROWSER_CODE)).map((file) => [file.slice(0, -3), file]));
-}
-
-const keepModulePaths = {
-  name: 'keep-module-paths',
-  transform(code, id) {
-    // A module that reads the query of its own URL needs the real one. It is an entry that nothing imports.
-    if (!id.endsWith('.ts') || !code.includes('import.meta.') || code.includes('import.meta.url).searchParams')) return undefined;
-    const path = relative('.', id).replace(/\.ts$/, '.js');
-    const define = {
-      'import.meta.url': `${DIST}.url('${path}')`,
-      'import.meta.dirname': `${DIST}.path('${dirname(path)}')`,
-    };
-    const {
-      code: changed,
-      map,
-      errors,
-    } = transformSync(id, code, { define, sourcemap: true, typescript: { onlyRemoveTypeImports: true } });
-    if (errors.length > 0) throw new Error(`${id}: ${errors[0].message}`);
-    return { code: changed, map };
-  },
-};
-
-function defineDist({ fileName }) {
-  const up = relative(dirname(fileName), '.');
-  const url = `(path) => new URL('${up}/' + path, import.meta.url).href`;
-  const path = `(path) => process.getBuiltinModule('node:path').join(import.meta.dirname, '${up}', path)`;
-  return `const ${DIST} = { url: ${url}, path: ${path} };`;
 }
 
 /** Writes the licences of the packages whose code is in the bundle. */
@@ -81,12 +50,11 @@ const { output } = await build({
   transform: { target: 'node22.19', typescript: { onlyRemoveTypeImports: true } },
   external: (id, importer = '') =>
     /^[\w@]/.test(id) && importer.endsWith('.ts') && !id.startsWith('@oxc-project/') && !BUNDLED_PACKAGES.test(id),
-  plugins: [keepModulePaths],
   preserveEntrySignatures: 'strict',
   output: {
     dir: 'dist',
-    chunkFileNames: `${CHUNKS}/[name]-[hash].js`,
-    intro: defineDist,
+    chunkFileNames: ({ name }) => (name === PACKAGE_FILES ? '[name].js' : `${CHUNKS}/[name]-[hash].js`),
+    codeSplitting: { groups: [{ name: PACKAGE_FILES, test: (id) => id === resolve(`${PACKAGE_FILES}.ts`) }] },
     keepNames: true,
     comments: false,
     sourcemap: true,

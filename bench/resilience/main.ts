@@ -8,8 +8,8 @@ import { parseArgs } from 'node:util';
 import { listedMachineTimes } from '../../src/harness/observe/resources/listed-usage.ts';
 import { RESILIENCE_FILE, resilienceSchema } from '../../src/harness/result/documents/resilience.ts';
 import { readChecked } from '../../src/harness/result/storage/checked-json.ts';
-import { windtunnelProgram } from '../../src/harness/systems/members/windtunnel-program.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
+import { windtunnelProgram } from '../../src/runtime/package-files.ts';
 import { startProgram } from '../../src/runtime/program.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
 

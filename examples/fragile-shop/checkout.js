@@ -5,7 +5,7 @@ import { registerHooks } from 'node:module';
 
 const parentURL = new URL('../../package.json', import.meta.url).href;
 
-if (existsSync(new URL('../../src', import.meta.url)))
+if (existsSync(new URL('../../src/reference/pool/pool.ts', import.meta.url)))
   registerHooks({
     resolve: (specifier, context, next) =>
       next(specifier, specifier.startsWith('@windtunnel/') ? { ...context, parentURL, conditions: ['source'] } : context),

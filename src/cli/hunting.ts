@@ -30,6 +30,7 @@ import {
 } from '../harness/explore/hunt/text.ts';
 import { commandLine } from '../harness/report/text/verdict/next-steps.ts';
 import { wrap } from '../harness/report/text/layout/text.ts';
+import { packageFolder } from '../runtime/package-files.ts';
 import { plain } from '../runtime/plain-text.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { createResultFolder, resultId } from '../harness/result/storage/files.ts';
@@ -39,7 +40,7 @@ import { writeWhole } from '../harness/result/storage/whole-file.ts';
 import { loadScenarios, scenarioIn } from '../harness/scenario/discover.ts';
 import { secretOptions } from '../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../harness/scenario/variables.ts';
-import { packageFolder, shortPath } from '../runtime/folders.ts';
+import { shortPath } from '../runtime/folders.ts';
 import { catchInterrupts } from '../harness/run/process/interrupt.ts';
 import { attemptWrite } from '../harness/run/display/attempt-write.ts';
 import { asArgument, createFile } from './init/scenario-file.ts';

@@ -3,6 +3,7 @@
 import '../runtime/node-22.ts';
 import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
+import { version } from '../runtime/package-files.ts';
 import { beforeDashes, type Command, parseInvocation, UsageError } from './command.ts';
 import { COMMANDS } from './commands/registry.ts';
 import { endProcess } from './end-process.ts';
@@ -12,7 +13,6 @@ import { renderOverview } from './overview.ts';
 import { allowRestart } from '../runtime/restart.ts';
 import { guardTerminal } from '../runtime/terminal-guard.ts';
 import { widthOf } from '../runtime/terminal.ts';
-import { version } from '../runtime/version.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
   outliveReaders();

@@ -5,7 +5,7 @@
 import { Worker } from 'node:worker_threads';
 import { type AlarmMemory, alarmMemory, ASKED, FIRED } from './alarm-memory.ts';
 import { type Cancel, type Clock, sharedTimeOffsetMs, systemClock } from './clock.ts';
-import { entryPoint } from './entry-point.ts';
+import { sourceUrl } from './package-files.ts';
 
 /** Sets an alarm that calls `callback` once, at `dueMs` or soon after. The callback never runs synchronously. */
 export type SetAlarm = (dueMs: number, callback: () => void) => Cancel;
@@ -48,7 +48,7 @@ export class Alarms {
    */
   static async start(): Promise<Alarms> {
     const memory = alarmMemory();
-    const worker = new Worker(entryPoint(new URL('./alarm-thread.ts', import.meta.url), import.meta.url), {
+    const worker = new Worker(sourceUrl('runtime/alarm-thread.ts'), {
       workerData: memory,
       execArgv: [],
     });

@@ -3,24 +3,14 @@
 // ./sort.js. Imports stay imports, because compiled to CommonJS they would slow down benchmarks.
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import {
-  createRequire,
-  findPackageJSON,
-  type LoadFnOutput,
-  type LoadHookSync,
-  registerHooks,
-  type ResolveHookSync,
-} from 'node:module';
-import { dirname, join } from 'node:path';
+import { createRequire, type LoadFnOutput, type LoadHookSync, registerHooks, type ResolveHookSync } from 'node:module';
+import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Tsconfig from 'get-tsconfig';
 import { attempt } from './attempt.ts';
+import { exportedFile, SOURCE_URL } from './package-files.ts';
 import { decodeSavedText, encodingOf, readSavedTextSync } from './saved-text.ts';
 import { compileTypeScript, isCommonJs } from './typescript.ts';
-
-/** Windtunnel's own modules, in the sources and as built. Node loads these without help. */
-const OURS = new URL('..', import.meta.url).href;
-export const OUR_FOLDER = fileURLToPath(OURS);
 
 const TYPESCRIPT = /\.[cm]?ts$/;
 
@@ -145,7 +135,7 @@ function loadJavaScript(path: string, format: string | null | undefined): LoadFn
 }
 
 function isOfUser(url: string): boolean {
-  return url.startsWith('file:') && !url.includes('/node_modules/') && !url.startsWith(OURS);
+  return url.startsWith('file:') && !url.includes('/node_modules/') && !url.startsWith(SOURCE_URL);
 }
 
 function isPath(specifier: string): boolean {
@@ -169,12 +159,8 @@ function isFile(path: string): boolean {
 /** Finds Windtunnel's own modules for projects that have not installed it. */
 function ownExport(specifier: string): readonly string[] {
   const [, subpath] = /^@windtunnel\/harness(\/.+)$/.exec(specifier) ?? [];
-  if (subpath === undefined) return [];
-  const manifest = findPackageJSON(import.meta.url);
-  if (manifest === undefined) return [];
-  const { exports } = JSON.parse(readFileSync(manifest, 'utf8')) as { exports: Readonly<Record<string, Record<string, string>>> };
-  const { source = '', default: built = '' } = exports[`.${subpath}`] ?? {};
-  return [source, built].map((path) => join(dirname(manifest), path));
+  const file = subpath === undefined ? undefined : exportedFile(`.${subpath}`);
+  return file === undefined ? [] : [file];
 }
 
 /** Applies `paths` and `baseUrl` of the nearest tsconfig.json. */

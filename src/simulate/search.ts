@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { Cancel } from '../runtime/clock.ts';
 import { systemClock } from '../runtime/clock.ts';
-import { entryPoint } from '../runtime/entry-point.ts';
+import { sourceUrl } from '../runtime/package-files.ts';
 import type { SeedWorkerData, SeedWorkerMessage } from './seed-worker.ts';
 import type { Outcome, Violation } from './simulation.ts';
 
@@ -63,7 +63,7 @@ class SeedThread {
 
   constructor({ mutant, nodes, onEvent }: SearchOptions) {
     const workerData: SeedWorkerData = { mutant, nodes, printsEvents: onEvent !== undefined };
-    this.#worker = new Worker(entryPoint(new URL('./seed-worker.ts', import.meta.url), import.meta.url), {
+    this.#worker = new Worker(sourceUrl('simulate/seed-worker.ts'), {
       workerData,
       execArgv: [],
     });

@@ -1,7 +1,7 @@
 // Checks the code against the layers in ARCHITECTURE.md. Imports go only downwards, every file is
 // used, and only runtime/ accesses time, timers and chance. The linter looks for import cycles.
 
-import { globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 
@@ -42,7 +42,7 @@ const files = ['src', 'test', 'bench', 'scenarios', 'dashboards'].flatMap((folde
 const sources = new Map(files.map((file) => [file, readFileSync(join(ROOT, file), 'utf8')]));
 const isTest = (file: string) => /\.test(-d)?\.ts$|(^|\/)testing\/|^test\/outages\//.test(file);
 
-/** Finds imports, exports, and workers in `new URL(..., import.meta.url)`. */
+/** Finds imports, exports, and the programs and workers that a file names. */
 function importsOf(file: string): string[] {
   const text = sources.get(file) as string;
   const specifiers = [
@@ -51,7 +51,12 @@ function importsOf(file: string): string[] {
     ...text.matchAll(/\bimport\(\s*['"](\.[^'"]+)['"]\s*\)/g),
     ...text.matchAll(/new URL\(\s*['"](\.[^'"]+\.ts)['"]\s*,\s*import\.meta\.url/g),
   ].map((match) => match[1] as string);
-  return specifiers.map((specifier) => relative(ROOT, resolve(ROOT, dirname(file), specifier)));
+  const programs = namedFilesOf(file).filter((path) => path.endsWith('.ts'));
+  return [...specifiers.map((specifier) => relative(ROOT, resolve(ROOT, dirname(file), specifier))), ...programs];
+}
+
+function namedFilesOf(file: string): string[] {
+  return [...(sources.get(file) as string).matchAll(/\bsource(?:Url|Path)\(\s*'([^']+)'/g)].map(([, path]) => `src/${path}`);
 }
 
 const folderOf = (file: string) => LAYERS.flat().find((folder) => file.startsWith(`${folder}/`));
@@ -159,6 +164,27 @@ describe('layers', () => {
     expect(
       files.filter((file) => /\/(utils|common|helpers)\/|\/(types|index|util|utils)\.ts$/.test(file) && file.startsWith('src/')),
     ).toEqual([]);
+  });
+});
+
+describe("the package's files", () => {
+  const bundled = sourceFiles.filter((file) => /^src\/|^\w+\/[^/]+$/.test(file));
+  const filesWith = (pattern: RegExp) => bundled.filter((file) => pattern.test(sources.get(file) as string)).sort();
+
+  test('are found through runtime/package-files.ts, because the bundle moves all other modules', () => {
+    // Other packages are found from any place in the bundle. An escaped `${` is the text of a scenario that `init` writes.
+    expect(filesWith(/(?<!createRequire\(|parentURL: |\\\$\{)import\.meta\.(url|dirname|filename)/)).toEqual([
+      // This entry reads the query of its URL.
+      'src/harness/gate/observer-cost/slow-timers.ts',
+      'src/runtime/package-files.ts',
+    ]);
+  });
+
+  test('are named by literals, and exist', () => {
+    expect(filesWith(/\bsource(Url|Path)\((?!\s*'[^']+',?\s*\))/)).toEqual(['src/runtime/package-files.ts']);
+    const named = bundled.flatMap(namedFilesOf);
+    expect(named).toContain('src/reference/rpc/query.proto');
+    expect(named.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 });
 

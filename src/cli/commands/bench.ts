@@ -1,5 +1,6 @@
 // `windtunnel bench`: microbenchmarks, then the standard scenarios.
 
+import { packageFolder } from '../../runtime/package-files.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { impossibleOn } from '../../harness/scenario/system-consistency.ts';
@@ -15,7 +16,6 @@ import {
   UsageError,
   wholeNumber,
 } from '../command.ts';
-import { packageFolder } from '../../runtime/folders.ts';
 import type { CommandPlan } from '../measure.ts';
 import {
   BENCHMARKS_OPTION,

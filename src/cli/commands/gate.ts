@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { every, systemClock } from '../../runtime/clock.ts';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
+import { packageFolder } from '../../runtime/package-files.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/gate/rounds/play-rounds.ts';
@@ -19,7 +20,7 @@ import { renderGate } from '../../harness/report/text/gate/gate-text.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
 import { choice, type CommandDefinition, flag, list, text, UsageError, wholeNumber } from '../command.ts';
-import { packageFolder, resultsFolder, shortPath } from '../../runtime/folders.ts';
+import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { FORMATS, GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
 import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';

@@ -12,6 +12,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
+import { packageFolder } from '../../runtime/package-files.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import {
   type CommandDefinition,
@@ -22,7 +23,7 @@ import {
   text,
   UsageError,
 } from '../command.ts';
-import { packageFolder, shortPath } from '../../runtime/folders.ts';
+import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 /** Matches an image name: [HOST[:PORT]/]PATH[:TAG]. */

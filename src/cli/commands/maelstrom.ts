@@ -7,9 +7,9 @@ import { NodeProcess } from '../../maelstrom/node-process.ts';
 import { testNodes, type TestOutcome } from '../../maelstrom/test-run.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { Guard } from '../../harness/systems/members/guard.ts';
-import { windtunnelProgram } from '../../harness/systems/members/windtunnel-program.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
+import { windtunnelProgram } from '../../runtime/package-files.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { exitOf } from './check.ts';
 import {

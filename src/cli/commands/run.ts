@@ -2,6 +2,7 @@
 
 import { perSecondOf } from '../../runtime/amount.ts';
 import { parseDuration } from '../../runtime/duration.ts';
+import { packageFolder } from '../../runtime/package-files.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
@@ -20,7 +21,6 @@ import {
   UsageError,
   wholeNumber,
 } from '../command.ts';
-import { packageFolder } from '../../runtime/folders.ts';
 import { ENV_FILE_OPTION, loadEnvFiles } from '../options/env-file.ts';
 import { ENV_OPTION, FLAGS_OF_K6, passLoadToScripts, SCRIPT_OPTIONS, setVariables } from '../options/script-options.ts';
 import { countOf, rateOf } from '../options/load-options.ts';

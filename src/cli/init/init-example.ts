@@ -2,9 +2,9 @@
 
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { ourFolder } from '../../harness/systems/packaging/image-content.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { PACKAGE_ROOT } from '../../runtime/package-files.ts';
 import { UsageError } from '../command.ts';
 
 /** An entry of examples/needs.json. */
@@ -16,7 +16,7 @@ interface Needs {
   readonly other?: string;
 }
 
-const EXAMPLES = join(ourFolder(), 'examples');
+const EXAMPLES = join(PACKAGE_ROOT, 'examples');
 /** Files that belong to a checkout, and not to the example. */
 const LEFT_OUT = new Set(['node_modules', 'results', 'target', '__pycache__']);
 

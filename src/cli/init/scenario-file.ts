@@ -4,15 +4,12 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { IS_CHECKOUT, PACKAGE_ROOT, sourcePath } from '../../runtime/package-files.ts';
 import { pathFromModule, realPath } from '../../runtime/real-path.ts';
 import { UsageError } from '../command.ts';
-import { packageFolder } from '../../runtime/folders.ts';
 
 /** Import path for projects that have installed the package. */
 export const PACKAGE = '@windtunnel/harness/scenario';
-
-const PACKAGE_FOLDER = packageFolder('scenarios').replace(/[\\/]scenarios$/, '');
 
 /**
  * Returns the name of a file's scenario: 'my-first' for 'My first.scenario.ts'.
@@ -43,19 +40,14 @@ export function asArgument(file: string): string {
 
 /** Returns the path from which a new module at `file` can import `defineScenario`. */
 export function moduleFor(file: string): string {
+  // The path of a global installation would hold on this machine only.
+  if (!IS_CHECKOUT) return PACKAGE;
   const path = realPath(resolve(file));
-  const own = ownModule();
   // A module inside Windtunnel's own checkout imports the sources by path, whether or not they have been built.
-  const isCheckout = own.endsWith('.ts') && !relative(PACKAGE_FOLDER, path).startsWith('..');
-  if (!isCheckout && isInstalledFor(path)) return PACKAGE;
-  const way = pathFromModule(path, own).split(sep).join('/');
+  const isInside = !relative(PACKAGE_ROOT, path).startsWith('..');
+  if (!isInside && isInstalledFor(path)) return PACKAGE;
+  const way = pathFromModule(path, sourcePath('harness/scenario/scenario.ts')).split(sep).join('/');
   return way.startsWith('.') ? way : `./${way}`;
-}
-
-/** Returns the path of this Windtunnel's module that exports `defineScenario`, in the sources or the build. */
-function ownModule(): string {
-  const built = fileURLToPath(new URL('../../harness/scenario/scenario.js', import.meta.url));
-  return existsSync(built) ? built : built.replace(/\.js$/, '.ts');
 }
 
 /**

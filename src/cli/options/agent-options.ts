@@ -1,6 +1,7 @@
 // Flags that choose the machines that issue the load.
 
 import type { AgentsSource } from '../../harness/load/generators/agents/agents.ts';
+import { version } from '../../runtime/package-files.ts';
 import { userSecret } from '../../runtime/shared-secret.ts';
 import {
   firstGiven,
@@ -13,7 +14,6 @@ import {
   UsageError,
 } from '../command.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
-import { version } from '../../runtime/version.ts';
 
 export const AGENT_OPTIONS = {
   ...grouped('Load from other machines', {

@@ -7,6 +7,7 @@ import type { AgentJob } from '../../harness/systems/kubernetes/api/manifests.ts
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
+import { version } from '../../runtime/package-files.ts';
 import {
   type Invocation,
   list,
@@ -17,7 +18,6 @@ import {
   UsageError,
   wholeNumber,
 } from '../command.ts';
-import { version } from '../../runtime/version.ts';
 
 const [CPU, MEMORY, START_LIMIT] = ['1', '512Mi', '5m'];
 

@@ -15,7 +15,7 @@ import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { secretOptions, type ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { factsOf } from '../../harness/systems/registry.ts';
-import { packageFolder } from '../../runtime/folders.ts';
+import { packageFolder } from '../../runtime/package-files.ts';
 import { adviseScenario, type ComposeLoad, composeScenarioSource } from './compose-scenario.ts';
 
 export interface TargetOrder {

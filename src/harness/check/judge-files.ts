@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { entryPoint } from '../../runtime/entry-point.ts';
+import { sourceUrl } from '../../runtime/package-files.ts';
 import type { Judgement } from './judge.ts';
 import type { JudgeRequest } from './judge-worker.ts';
 
@@ -21,7 +21,7 @@ export async function* judgeFiles(
   // Prevent unhandled rejections: the iteration throws the failure, and may never await the other promises.
   for (const { promise } of waiting) promise.catch(() => undefined);
   const workers = Array.from({ length: Math.min(threads, paths.length) }, () => {
-    return new Worker(entryPoint(new URL('./judge-worker.ts', import.meta.url), import.meta.url), { execArgv: [] });
+    return new Worker(sourceUrl('harness/check/judge-worker.ts'), { execArgv: [] });
   });
   const stop = () => {
     for (const { reject } of waiting) reject(signal.reason);

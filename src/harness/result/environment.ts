@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import * as os from 'node:os';
-import { version } from '../../runtime/version.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { version } from '../../runtime/package-files.ts';
 import { runProgram } from '../../runtime/program.ts';
 import { withTimeout } from '../../runtime/wait.ts';
 import type { Environment } from './schema.ts';

@@ -4,9 +4,9 @@
 import { readdir, readFile, rename, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
+import { windtunnelProgram } from '../../runtime/package-files.ts';
 import { readRun, RUN_FILE } from '../result/storage/files.ts';
 import type { Run } from '../result/schema.ts';
-import { windtunnelProgram } from '../systems/members/windtunnel-program.ts';
 import { type ChildOutcome, startChildRun } from './child-run.ts';
 
 export interface RunFileOptions {

@@ -2,8 +2,7 @@
 // event, and its rejections that nothing handles. Such an error would end the generator's thread.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { SOURCE_FOLDER, SOURCE_URL } from '../../runtime/package-files.ts';
 
 /** Receives a stray error. `promise` is the promise without a handler, or undefined for an uncaught exception. */
 export type StrayErrorListener = (error: unknown, promise?: Promise<unknown>) => void;
@@ -128,9 +127,6 @@ export function findCallSite(error: unknown): Error | undefined {
   return callSite;
 }
 
-const SOURCE = join(import.meta.dirname, '../../');
-const SOURCE_URL = pathToFileURL(SOURCE).href;
-
 /** Whether Windtunnel's own code threw the error, with no user code on the stack. Such a bug must not be blamed on the user. */
 function isOurBug(error: unknown): boolean {
   if (!(error instanceof Error) || isHandedOver(error)) return false;
@@ -143,5 +139,5 @@ function isOurBug(error: unknown): boolean {
 
 /** Whether a stack frame is in Windtunnel's source. Its tests and their scenarios count as users' code. */
 function isOurFrame(frame: string): boolean {
-  return (frame.includes(SOURCE) || frame.includes(SOURCE_URL)) && !/\.(scenario|test)\./.test(frame);
+  return (frame.includes(SOURCE_FOLDER) || frame.includes(SOURCE_URL)) && !/\.(scenario|test)\./.test(frame);
 }

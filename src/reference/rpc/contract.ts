@@ -1,10 +1,11 @@
 // Service definitions of query.proto and peer.proto, and the TypeScript types of their messages.
 
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
+import { sourceUrl } from '../../runtime/package-files.ts';
 import { loadServices } from './proto-services.ts';
 
-const queryPackage = loadServices(new URL('./query.proto', import.meta.url));
-const peerPackage = loadServices(new URL('./peer.proto', import.meta.url));
+const queryPackage = loadServices(sourceUrl('reference/rpc/query.proto'));
+const peerPackage = loadServices(sourceUrl('reference/rpc/peer.proto'));
 
 // In proto3 a field with its default value is absent on the wire, so all fields are optional.
 

@@ -2,16 +2,16 @@
 
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Server } from '@grpc/grpc-js';
 import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
 import { ReflectionService } from '@grpc/reflection';
 import { protoPath as healthProto } from 'grpc-health-check';
+import { sourcePath } from '../../runtime/package-files.ts';
 
 /** The .proto file of each package that a node serves. */
 const FILES: Readonly<Record<string, string>> = {
-  'windtunnel.v1': fileURLToPath(new URL('./query.proto', import.meta.url)),
-  'windtunnel.peer.v1': fileURLToPath(new URL('./peer.proto', import.meta.url)),
+  'windtunnel.v1': sourcePath('reference/rpc/query.proto'),
+  'windtunnel.peer.v1': sourcePath('reference/rpc/peer.proto'),
   'grpc.health.v1': healthProto,
   'grpc.reflection.v1': reflectionProto('v1'),
   'grpc.reflection.v1alpha': reflectionProto('v1alpha'),

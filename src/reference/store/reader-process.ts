@@ -9,6 +9,7 @@ import { readSync, writeSync } from 'node:fs';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { sourceUrl } from '../../runtime/package-files.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { guard, newBudget, SqlConnection } from './connection.ts';
 import { writeOutcome } from './outcome.ts';
@@ -139,7 +140,7 @@ function watchParent(parent: number): void {
 if (isMainThread) {
   // Ctrl-C reaches every process of a terminal, but the node decides when its readers end.
   process.on('SIGINT', () => {});
-  const watcher = new Worker(new URL(import.meta.url), {
+  const watcher = new Worker(sourceUrl('reference/store/reader-process.ts'), {
     workerData: Number(process.argv[3]),
     resourceLimits: { maxOldGenerationSizeMb: 16, maxYoungGenerationSizeMb: 4 },
   });

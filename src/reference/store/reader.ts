@@ -1,15 +1,14 @@
 // Starts and controls a reader process, which runs SQL reads.
 
 import type { Duplex } from 'node:stream';
-import { fileURLToPath } from 'node:url';
 import { onAbort } from '../../runtime/abort.ts';
 import { assert, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { sourcePath } from '../../runtime/package-files.ts';
 import { ByteReader, ByteWriter, problemOfValue } from './bytes.ts';
 import type { SqlValue } from './bytes.ts';
 import { CommandError } from './command.ts';
 import { StoreFailedError } from './connection.ts';
-import { entryPoint } from '../../runtime/entry-point.ts';
 import { describeEnd, type Program, startProgram } from '../../runtime/program.ts';
 import { readOutcome } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
@@ -65,7 +64,7 @@ export class ProcessReader implements Reader {
 
   private constructor(path: string, clock: Clock, task: 'read' | 'rehearse') {
     this.#clock = clock;
-    const program = fileURLToPath(entryPoint(new URL('./reader-process.ts', import.meta.url), import.meta.url));
+    const program = sourcePath('reference/store/reader-process.ts');
     const reader = startProgram([process.execPath, program, path, String(process.pid), task], {
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
       env: { ...process.env, NODE_OPTIONS: '' },

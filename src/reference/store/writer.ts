@@ -2,10 +2,10 @@
 
 import { Worker } from 'node:worker_threads';
 import { assert } from '../../runtime/assert.ts';
+import { sourceUrl } from '../../runtime/package-files.ts';
 import { type Applied, type AppliedEntry, NOTHING_APPLIED } from './applied.ts';
 import { ByteWriter } from './bytes.ts';
 import { StoreFailedError } from './connection.ts';
-import { entryPoint } from '../../runtime/entry-point.ts';
 import { decodeOutcomes } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
 import type { WriterAnswer, WriterRequest } from './writer-worker.ts';
@@ -33,7 +33,7 @@ export class Writer {
   #failure: Error | undefined;
 
   private constructor(path: string, forgetsWrites: boolean) {
-    this.#worker = new Worker(entryPoint(new URL('./writer-worker.ts', import.meta.url), import.meta.url), {
+    this.#worker = new Worker(sourceUrl('reference/store/writer-worker.ts'), {
       workerData: { path, forgetsWrites },
       // The node's own flags (--input-type, --inspect) must not reach its threads.
       execArgv: [],

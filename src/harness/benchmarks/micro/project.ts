@@ -1,8 +1,7 @@
 // Measures all benchmarks of a project: suites in this process, and every other benchmark file in a child process of its own.
 
-import { fileURLToPath } from 'node:url';
 import { type Cancel, systemClock } from '../../../runtime/clock.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 import { discoverSuites, type Skipped } from './discover.ts';
@@ -13,7 +12,7 @@ import { canContain, isExcludedBy, matchesFilter } from './filter.ts';
 import { type MicroOptions, runSuites } from './runner.ts';
 import { serveVitest } from './runners/vitest-servers.ts';
 
-const PROGRAM = fileURLToPath(entryPoint(new URL('./file-program.ts', import.meta.url), import.meta.url));
+const PROGRAM = sourcePath('harness/benchmarks/micro/file-program.ts');
 
 /** A benchmark file's process times out if it sends no message for this long, plus the time for measuring one benchmark. */
 const SILENCE_MS = 60_000;

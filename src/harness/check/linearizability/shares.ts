@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { sourceUrl } from '../../../runtime/package-files.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
 import type { AskedOfFile, Help } from '../check-file.ts';
@@ -42,7 +42,7 @@ export class Helpers implements Help {
   /** @param of number of shares, at least 2 */
   constructor(path: string, options: AskedOfFile, of: number) {
     this.share = { number: 0, of };
-    const url = entryPoint(new URL('./share-worker.ts', import.meta.url), import.meta.url);
+    const url = sourceUrl('harness/check/linearizability/share-worker.ts');
     this.#workers = Array.from({ length: of - 1 }, (_, at) => {
       const workerData: ShareRequest = { path, options, share: { number: at + 1, of } };
       return new Worker(url, { workerData, execArgv: [], resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } });

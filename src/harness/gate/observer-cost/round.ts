@@ -1,10 +1,9 @@
 // Runs one round: starts a new harness and cluster for each tracing variant, and lets the variants take turns.
 
-import { fileURLToPath } from 'node:url';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { sourcePath, sourceUrl } from '../../../runtime/package-files.ts';
 import { Random } from '../../../runtime/random.ts';
 import { poll } from '../../../runtime/wait.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -63,8 +62,8 @@ export async function runRound(ways: readonly (TraceOptions | undefined)[], opti
 
 const STAGE = { starting: 0, ready: 1, loading: 2, checking: 3, done: 4 };
 
-const PRELOAD = entryPoint(new URL('./slow-timers.ts', import.meta.url), import.meta.url);
-const PROGRAM = fileURLToPath(entryPoint(new URL('./variant-process.ts', import.meta.url), import.meta.url));
+const PRELOAD = sourceUrl('harness/gate/observer-cost/slow-timers.ts');
+const PROGRAM = sourcePath('harness/gate/observer-cost/variant-process.ts');
 
 /** Follows the child process of one variant through its stages. */
 class Variant {

@@ -3,11 +3,10 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { type Program, startProgram } from '../../../runtime/program.ts';
 import { Random } from '../../../runtime/random.ts';
 import { RULE } from '../../benchmarks/compare/gate-validation.ts';
@@ -177,7 +176,7 @@ function rounded({ base, head }: PairedSamples): { base: number[]; head: number[
 }
 
 function startNeighbour(core: number | undefined): Program {
-  const source = fileURLToPath(entryPoint(new URL('./neighbour-program.ts', import.meta.url), import.meta.url));
+  const source = sourcePath('harness/gate/validation/neighbour-program.ts');
   return startProgram(pinned(core, [process.execPath, source]), { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], detached: true });
 }
 

@@ -1,8 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import { systemClock } from '../../../runtime/clock.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { exitWithoutThreads } from '../../../runtime/exit-at-once.ts';
+import { sourceUrl } from '../../../runtime/package-files.ts';
 import { shareLoadSecrets } from '../../../runtime/secrets.ts';
 import type { GeneratorWire } from './generator.ts';
 import type { FromGenerator, GeneratorData } from './protocol.ts';
@@ -12,7 +12,7 @@ const EXIT_WITHIN_MS = 2_000;
 
 export function generatorThread(data: GeneratorData): GeneratorWire {
   shareLoadSecrets();
-  const worker = new Worker(entryPoint(new URL('./generator-worker.ts', import.meta.url), import.meta.url), {
+  const worker = new Worker(sourceUrl('harness/load/generators/generator-worker.ts'), {
     workerData: data,
     // Flags of this process, such as --input-type and --inspect, must not be passed on to its threads.
     execArgv: [],

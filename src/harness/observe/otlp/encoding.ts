@@ -1,10 +1,10 @@
 // OTLP's two encodings, for traces, metrics and logs. Protobuf is decoded to the same plain objects
 // as JSON, except that ids are bytes.
 
-import { fileURLToPath } from 'node:url';
 import type Protobuf from 'protobufjs';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { onDemand } from '../../../runtime/on-demand.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { OtlpError } from './otlp-error.ts';
 
 export type Signal = 'traces' | 'metrics' | 'logs';
@@ -30,7 +30,7 @@ let root: Protobuf.Root | undefined;
 
 /** Loads otlp.proto on first use, because most commands never receive a request. */
 function messageType(name: MessageName): Protobuf.Type {
-  root ??= protobuf().loadSync(fileURLToPath(new URL('./otlp.proto', import.meta.url)));
+  root ??= protobuf().loadSync(sourcePath('harness/observe/otlp/otlp.proto'));
   return root.lookupType(`windtunnel.otlp.${name}`);
 }
 

@@ -7,6 +7,7 @@ import { isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { attempt } from '../../../runtime/attempt.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import { sourceUrl } from '../../../runtime/package-files.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { poll } from '../../../runtime/wait.ts';
@@ -32,7 +33,7 @@ export class NodeProfile {
     this.#folder = folder;
     mkdirSync(folder);
     chmodSync(folder, 0o1777);
-    copyFileSync(new URL('./node-preload.cjs', import.meta.url), join(folder, 'preload.cjs'));
+    copyFileSync(sourceUrl('harness/observe/profiles/node-preload.cjs'), join(folder, 'preload.cjs'));
   }
 
   /** Returns the text to add to NODE_OPTIONS. */

@@ -4,6 +4,7 @@ import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { packageFolder } from '../../../runtime/package-files.ts';
 import { JAEGER_PAGE_PORT } from '../../../telemetry/jaeger-page.ts';
 import { addressOf, type Stack, StackError, STACK_LABEL } from './stack.ts';
 
@@ -11,8 +12,8 @@ export const COMPOSE_FILE = 'compose.yaml';
 /** First line of the Compose file. It marks a folder that may be written again. */
 const MARK = '# Written by windtunnel stack, which replaces the files of this folder when it runs again.';
 
-/** Folder with Grafana's configuration and dashboards. The build copies it, so the relative path is the same in the package. */
-const GRAFANA_FILES = join(import.meta.dirname, '..', '..', '..', '..', 'dashboards', 'grafana');
+/** Folder with Grafana's configuration and dashboards. */
+const GRAFANA_FILES = join(packageFolder('dashboards'), 'grafana');
 
 /** The address to which the dashboards link traces. A stack replaces it with that of its own Jaeger. */
 export const DEFAULT_JAEGER_PAGE = `http://127.0.0.1:${JAEGER_PAGE_PORT}`;

@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { known } from '../../../runtime/assert.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import type { Duration } from '../../../runtime/duration.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { readRun } from '../../result/storage/files.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { startChildRun } from '../child-run.ts';
@@ -102,7 +102,7 @@ export async function run(scenario: Scenario<string, string> | string | URL, opt
     results: resolve(results),
   };
   refuseCode(order);
-  const program = fileURLToPath(entryPoint(new URL('./run-program.ts', import.meta.url), import.meta.url));
+  const program = sourcePath('harness/run/function/run-program.ts');
   const child = await startChildRun({
     command: [process.execPath, program],
     order,

@@ -12,7 +12,7 @@ import { json } from '../../report/formats/json.ts';
 import { receiveOrder } from '../serve-order.ts';
 import { acceptScenario, loadScenarios } from '../../scenario/discover.ts';
 import { withOverrides } from '../../scenario/validate.ts';
-import { packageFolder } from '../../../runtime/folders.ts';
+import { packageFolder } from '../../../runtime/package-files.ts';
 import { traceDestinationOf } from '../../../telemetry/trace-destination.ts';
 import { runPlan } from '../plan/run-plan.ts';
 import { createTerminalDisplay } from '../display/terminal-display.ts';

@@ -5,8 +5,8 @@ import { closeSync, openSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { known } from '../../../runtime/assert.ts';
 import { machineTimeMs, systemClock } from '../../../runtime/clock.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { sourceUrl } from '../../../runtime/package-files.ts';
 import type { Answer, Command, DiskSettings, FromThread, ThreadData, ToThread } from './messages.ts';
 import { detachMount, flushMappedPages, knockAt, mountDevice } from './mount-commands.ts';
 import { PostponedReplies } from './postponed-replies.ts';
@@ -23,7 +23,7 @@ process.chdir(settings.folder);
 // Clear the umask, because the kernel has already applied the umask of the program that creates a file.
 process.umask(0);
 
-const thread = new Worker(entryPoint(new URL('./serving-thread.ts', import.meta.url), import.meta.url), {
+const thread = new Worker(sourceUrl('harness/systems/disk/serving-thread.ts'), {
   workerData: { ...settings, counts } satisfies ThreadData,
   execArgv: [],
 });

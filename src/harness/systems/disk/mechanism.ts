@@ -1,8 +1,7 @@
-import { fileURLToPath } from 'node:url';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';
 
-const PROBE = fileURLToPath(entryPoint(new URL('./probe-program.ts', import.meta.url), import.meta.url));
+const PROBE = sourcePath('harness/systems/disk/probe-program.ts');
 
 export const FUSE: Mechanism = {
   name: 'simulated disk (FUSE)',

@@ -1,11 +1,10 @@
 // A folder that can lose unsynced writes, be slow, be full, or fail. It works for any program.
 
 import { realpath, stat } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
 import { assert } from '../../../runtime/assert.ts';
 import { LONGEST_TIMER_MS, systemClock } from '../../../runtime/clock.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, type Program, startProgram } from '../../../runtime/program.ts';
 import type { Answer, Command, DiskSettings } from './messages.ts';
 import { detachMount } from './mount-commands.ts';
@@ -59,7 +58,7 @@ export class SimulatedDisk {
 
   private constructor(settings: DiskSettings) {
     this.#folder = settings.folder;
-    const program = fileURLToPath(entryPoint(new URL('./disk-program.ts', import.meta.url), import.meta.url));
+    const program = sourcePath('harness/systems/disk/disk-program.ts');
     // Detached, so that Ctrl-C does not kill the disk's process while programs that use the disk are still stopping.
     const { child, ended } = startProgram([process.execPath, program, JSON.stringify(settings)], {
       detached: true,

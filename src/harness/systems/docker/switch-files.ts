@@ -3,7 +3,7 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { SOURCE_FOLDER, sourcePath } from '../../../runtime/package-files.ts';
 import { tool } from '../namespaces/namespaces.ts';
 import { runTool } from '../namespaces/run-tool.ts';
 import { SAMPLE_WORKER } from '../sockets/sample-thread.ts';
@@ -16,9 +16,8 @@ export interface CopiedFile {
 
 export const SWITCH_FOLDER = '/windtunnel';
 
-const SOURCES = fileURLToPath(new URL('../../..', import.meta.url));
-const PROGRAM = fileURLToPath(entryPoint(new URL('../network/switch-program.ts', import.meta.url), import.meta.url));
-const RELAY = fileURLToPath(entryPoint(new URL('../network/packet-relay-program.ts', import.meta.url), import.meta.url));
+const PROGRAM = sourcePath('harness/systems/network/switch-program.ts');
+const RELAY = sourcePath('harness/systems/network/packet-relay-program.ts');
 
 const TOOLS = ['ip', 'tc', 'ss', 'nft', 'nsenter', 'unshare', 'mount', 'sh', 'cat', 'readlink'];
 
@@ -59,5 +58,5 @@ export async function toolFiles(architecture: string, tools: readonly string[] =
 
 /** Returns the path of a source file in the container. */
 export function placeOf(source: string): string {
-  return posix.join(SWITCH_FOLDER, ...relative(SOURCES, source).split(sep));
+  return posix.join(SWITCH_FOLDER, ...relative(SOURCE_FOLDER, source).split(sep));
 }

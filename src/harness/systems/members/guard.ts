@@ -1,7 +1,6 @@
 // Makes sure that programs end with the harness, even if it is killed.
 
-import { fileURLToPath } from 'node:url';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { startTimeOf } from '../../../runtime/process-identity.ts';
 import { type Program, startProgram } from '../../../runtime/program.ts';
 import type { Guarded } from './guard-program.ts';
@@ -11,7 +10,7 @@ export class Guard {
   readonly #program: Program;
 
   constructor() {
-    const program = fileURLToPath(entryPoint(new URL('./guard-program.ts', import.meta.url), import.meta.url));
+    const program = sourcePath('harness/systems/members/guard-program.ts');
     // The guard process is detached, so that it survives if the harness's process group is killed.
     this.#program = startProgram([process.execPath, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
   }

@@ -4,12 +4,12 @@
 import type { Readable, Writable } from 'node:stream';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import { windtunnelProgram } from '../../../runtime/package-files.ts';
 import { describeEnd, type Program, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
 import { LaunchError } from '../running-system.ts';
 import { type Family, killFamily } from './process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
 import type { UsageStream } from './seen-member.ts';
-import { windtunnelProgram } from './windtunnel-program.ts';
 
 export type StopSignal = 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
 

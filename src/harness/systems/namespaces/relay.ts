@@ -4,10 +4,9 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
-import { fileURLToPath } from 'node:url';
 import { assert } from '../../../runtime/assert.ts';
-import { entryPoint } from '../../../runtime/entry-point.ts';
 import { type Listen, listen } from '../../../runtime/listen.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { LaunchError } from '../running-system.ts';
@@ -37,7 +36,7 @@ const STAND_IN = '127.77.0.1';
  */
 export async function startRelay(): Promise<Record<string, string>> {
   const folder = makeTemporaryFolder('relay');
-  const program = fileURLToPath(entryPoint(new URL('./relay-program.ts', import.meta.url), import.meta.url));
+  const program = sourcePath('harness/systems/namespaces/relay-program.ts');
   // The relay is detached, because it must still forward the run's last live page after Ctrl-C.
   const { child, ended } = startProgram([process.execPath, program, folder, String(process.pid)], {
     stdio: ['ignore', 'pipe', 'ignore'],

@@ -2,8 +2,7 @@
 // process, and return to the same port. Unmarked packets are not affected.
 
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../runtime/package-files.ts';
 import type { LinkRule } from '../links/rule.ts';
 import { tool } from '../namespaces/namespaces.ts';
 import type { Command, End, Path, RunCommand } from './packet-ends.ts';
@@ -37,7 +36,7 @@ export class PacketRelay {
   private constructor(run: RunCommand, ends: readonly End[], seed: number) {
     this.#run = run;
     this.#ends = ends;
-    const program = fileURLToPath(entryPoint(new URL('./packet-relay-program.ts', import.meta.url), import.meta.url));
+    const program = sourcePath('harness/systems/network/packet-relay-program.ts');
     const args = [process.execPath, program, String(seed), NEAR, String(VXLAN_PORT)];
     this.#helper = new Helper('the relay that delays packets', [tool('unshare'), '--net', ...args]);
   }

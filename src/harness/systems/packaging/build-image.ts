@@ -6,11 +6,12 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
+import { PACKAGE_ROOT } from '../../../runtime/package-files.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { poll } from '../../../runtime/wait.ts';
 import type { ImageBuilder } from './image-builder.ts';
-import { APP, type ImageContent, imageContent, ourFolder, type WantedPackage } from './image-content.ts';
+import { APP, type ImageContent, imageContent, type WantedPackage } from './image-content.ts';
 import { PackagingError } from './installed-packages.ts';
 
 export interface ImageOptions {
@@ -93,7 +94,7 @@ function nameOf({ hash }: ImageContent, options: ImageOptions): string {
 }
 
 function baseOf({ base }: ImageOptions): string {
-  const [, usual] = /^ARG BASE_IMAGE=(.+)$/m.exec(readFileSync(join(ourFolder(), 'Dockerfile'), 'utf8')) ?? [];
+  const [, usual] = /^ARG BASE_IMAGE=(.+)$/m.exec(readFileSync(join(PACKAGE_ROOT, 'Dockerfile'), 'utf8')) ?? [];
   return base ?? (process.env['WINDTUNNEL_BASE_IMAGE'] || known(usual, 'the Dockerfile names its base'));
 }
 

@@ -2,11 +2,10 @@
 // this machine's disk, so a build downloads no packages.
 
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { findPackageJSON } from 'node:module';
-import { dirname, join } from 'node:path';
-import { known } from '../../../runtime/assert.ts';
+import { join } from 'node:path';
+import { IS_CHECKOUT, PACKAGE_ROOT } from '../../../runtime/package-files.ts';
 import { placed, writeFiles } from './image-files.ts';
 import { dependenciesOf, filesBelow, filesOf, type InstalledPackage, OUR_NAME, packageAt } from './installed-packages.ts';
 import { addonCheck } from './native-addons.ts';
@@ -33,7 +32,7 @@ const OF_TESTS = /\.test(-d)?\.ts$|(^|\/)(testing|testdata)\//;
 
 /** Lists the files of an image with Windtunnel and the `wanted` packages. @throws PackagingError */
 export function imageContent(wanted: readonly WantedPackage[]): ImageContent {
-  const us = { ...packageAt(ourFolder(), OUR_NAME), place: APP };
+  const us = { ...packageAt(PACKAGE_ROOT, OUR_NAME), place: APP };
   const store = new PackageStore(us);
   const needed = dependenciesOf(us).filter(({ name }) => name !== LEFT_OUT);
   const ours = store.add(needed, join(APP, 'node_modules'));
@@ -55,13 +54,9 @@ export function imageContent(wanted: readonly WantedPackage[]): ImageContent {
   };
 }
 
-export function ourFolder(): string {
-  return dirname(known(findPackageJSON(import.meta.url), 'Windtunnel has a package.json'));
-}
-
 /** Returns Windtunnel's files: the sources of a checkout, as in bin/windtunnel.js, or dist/ of an installed package. */
 function ourFiles(root: string): string[] {
-  const folders = existsSync(join(root, 'src/cli/main.ts')) ? ['bin', 'src', 'bench', 'scenarios'] : ['bin', 'dist'];
+  const folders = IS_CHECKOUT ? ['bin', 'src', 'bench', 'scenarios'] : ['bin', 'dist'];
   const files = folders.flatMap((folder) => filesBelow(join(root, folder)).map((path) => join(folder, path)));
   return ['package.json', ...files.filter((path) => !OF_TESTS.test(path) && !NEVER_LOADED.test(path))];
 }

@@ -4,9 +4,10 @@ import { existsSync, globSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { SOURCE_FOLDER } from '../../../runtime/package-files.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
 import { compileTypeScript } from '../../../runtime/typescript.ts';
-import { isUserFile, loadedUserModules, OUR_FOLDER, resolveImport, specifiersImportedBy } from '../../../runtime/user-modules.ts';
+import { isUserFile, loadedUserModules, resolveImport, specifiersImportedBy } from '../../../runtime/user-modules.ts';
 import { findPackage, type InstalledPackage, OUR_NAME, packageNameOf } from './installed-packages.ts';
 import { type WrittenImport, writtenImports } from './written-imports.ts';
 
@@ -96,7 +97,7 @@ function filesLike(pattern: string, importer: string): string[] {
 
 /** Returns the installed package that an import refers to, if any. @param file the file that the import resolves to, if known */
 function packageOf(specifier: string, importer: string, file: string | undefined): InstalledPackage | undefined {
-  if (file?.startsWith(OUR_FOLDER)) return undefined;
+  if (file?.startsWith(SOURCE_FOLDER)) return undefined;
   // For an alias such as '#db', the package's name appears only in the path that the alias resolves to.
   const names = [specifier, ...(file === undefined || isUserFile(file) ? [] : file.split('/node_modules/').slice(-1))];
   return names

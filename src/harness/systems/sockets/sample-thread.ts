@@ -2,10 +2,10 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { entryPoint } from '../../../runtime/entry-point.ts';
+import { sourceUrl } from '../../../runtime/package-files.ts';
 import type { SampleRequest, SocketSample } from './sample-worker.ts';
 
-export const SAMPLE_WORKER: URL = entryPoint(new URL('./sample-worker.ts', import.meta.url), import.meta.url);
+export const SAMPLE_WORKER: URL = sourceUrl('harness/systems/sockets/sample-worker.ts');
 
 /** The thread starts with the first sample. */
 export class SampleThread {

@@ -1,4 +1,4 @@
-import { version } from '../../../runtime/version.ts';
+import { version } from '../../../runtime/package-files.ts';
 
 /** The default User-Agent, because firewalls often refuse requests without one. */
 export const USER_AGENT = `windtunnel/${version()}`;

@@ -3,10 +3,9 @@
 import { readFile, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
 import { ExpectedError } from '../../../../runtime/exit-code.ts';
+import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, runProgram, startProgram } from '../../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { NODE_FLAGS } from '../load.ts';
@@ -112,7 +111,7 @@ function valgrindArgs(job: CountJob, seed: number): string[] {
     `--hash-seed=${seed}`,
     `--random-seed=${seed}`,
     '--expose-gc',
-    fileURLToPath(entryPoint(new URL('./program.ts', import.meta.url), import.meta.url)),
+    sourcePath('harness/benchmarks/micro/instructions/program.ts'),
     JSON.stringify(job),
   ];
 }

@@ -4,14 +4,14 @@
 import { type LoadFnOutput, registerHooks, type ResolveFnOutput } from 'node:module';
 import { sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { sourceUrl } from '../../../../runtime/package-files.ts';
 import { offers } from './offers.ts';
 
-const TINYBENCH = JSON.stringify(entryPoint(new URL('./tinybench.ts', import.meta.url), import.meta.url).href);
-const MITATA = JSON.stringify(entryPoint(new URL('./mitata.ts', import.meta.url), import.meta.url).href);
-const VITEST = JSON.stringify(entryPoint(new URL('./vitest.ts', import.meta.url), import.meta.url).href);
-const TABLE_ROWS = JSON.stringify(entryPoint(new URL('./table-rows.ts', import.meta.url), import.meta.url).href);
-const WITHOUT_VITEST = entryPoint(new URL('./without-vitest.ts', import.meta.url), import.meta.url).href;
+const TINYBENCH = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/tinybench.ts').href);
+const MITATA = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/mitata.ts').href);
+const VITEST = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/vitest.ts').href);
+const TABLE_ROWS = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/table-rows.ts').href);
+const WITHOUT_VITEST = sourceUrl('harness/benchmarks/micro/runners/without-vitest.ts').href;
 
 /** Code that replaces exports of the module `real`. */
 const WRAPPERS = {

@@ -8,8 +8,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../../runtime/package-files.ts';
 import { type Program, startProgram } from '../../../../runtime/program.ts';
 import { pathForTree } from '../../../../runtime/tree-path.ts';
 import { describeUntested } from './vitest-project.ts';
@@ -18,7 +17,7 @@ import { type FromServer, type Granted, receive, send, type ToServer, type Wante
 /** Environment variable that tells descendant processes where to ask for a server. */
 const ADDRESS = 'WINDTUNNEL_VITEST_SOCKET';
 
-const PROGRAM = fileURLToPath(entryPoint(new URL('./vitest-server.ts', import.meta.url), import.meta.url));
+const PROGRAM = sourcePath('harness/benchmarks/micro/runners/vitest-server.ts');
 
 /** Warnings that this process has printed. A gate starts many servers. */
 const warned = new Set<string>();

@@ -1,8 +1,7 @@
 // Starts and controls a child process that runs benchmarks (benchmark-program.ts).
 
-import { fileURLToPath } from 'node:url';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, type Program, startProgram } from '../../../../runtime/program.ts';
 import { pathForTree } from '../../../../runtime/tree-path.ts';
 import { NODE_FLAGS } from '../../../benchmarks/micro/load.ts';
@@ -40,7 +39,7 @@ export class BenchmarkProcess {
 
   constructor(options: BenchmarkProcessOptions) {
     this.#options = options;
-    const source = fileURLToPath(entryPoint(new URL('./benchmark-program.ts', import.meta.url), import.meta.url));
+    const source = sourcePath('harness/gate/subjects/benchmarks/benchmark-program.ts');
     const command = pinned(options.core, [
       process.execPath,
       ...NODE_FLAGS,

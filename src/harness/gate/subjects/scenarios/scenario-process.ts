@@ -1,9 +1,8 @@
 // Runs a scenario in a child process if the scenario needs Linux namespaces. The gate itself stays outside the namespaces,
 // because it installs packages and may run other scenarios.
 
-import { fileURLToPath } from 'node:url';
 import { known } from '../../../../runtime/assert.ts';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../../runtime/package-files.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { startChildRun } from '../../../run/child-run.ts';
 import { type RunScenarioOptions, runScenario } from '../../../run/run.ts';
@@ -25,7 +24,7 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
   const { folder, seed, signal, systemFolder, systemFile, traces } = options;
   const { loads, warmupMs, totalDurationMs, generators } = scenario;
   const module = known(scenario.module, 'the gate plays only scenarios that are modules');
-  const source = fileURLToPath(entryPoint(new URL('./scenario-program.ts', import.meta.url), import.meta.url));
+  const source = sourcePath('harness/gate/subjects/scenarios/scenario-program.ts');
   const order: SideOrder = {
     changed: { loads, warmupMs, totalDurationMs, generators },
     systemFile: systemFile ?? module,

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { sep } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { sourceUrl } from '../../../../runtime/package-files.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { knownDataFiles } from '../../../workloads/users/load-files.ts';
 
@@ -13,7 +13,7 @@ import { knownDataFiles } from '../../../workloads/users/load-files.ts';
  */
 export async function shareDataFiles(scenario: ValidScenario): Promise<void> {
   if (scenario.generators === 1 || Object.values(scenario.loads).every(({ inputs }) => inputs?.data === undefined)) return;
-  const program = entryPoint(new URL('./data-worker.ts', import.meta.url), import.meta.url);
+  const program = sourceUrl('harness/load/generators/agents/data-worker.ts');
   const worker = new Worker(program, { workerData: scenario, execArgv: [] });
   const [files = []] = (await once(worker, 'message').catch(() => [])) as [typeof knownDataFiles?];
   for (const [key, file] of files) knownDataFiles.set(key, file);

@@ -6,7 +6,8 @@ import { findPackageJSON } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { attempt } from '../../../../runtime/attempt.ts';
-import { OUR_FOLDER, usedAliases } from '../../../../runtime/user-modules.ts';
+import { SOURCE_FOLDER } from '../../../../runtime/package-files.ts';
+import { usedAliases } from '../../../../runtime/user-modules.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { executors } from '../../../workloads/executors/registry.ts';
 import { publishedFiles } from '../../../systems/packaging/installed-packages.ts';
@@ -137,12 +138,12 @@ function aliasFiles(): ShippedFile[] {
  * path.
  */
 function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
-  const way = relative(root, OUR_FOLDER).split(sep);
+  const way = relative(root, SOURCE_FOLDER).split(sep);
   // Make no link if Windtunnel is outside the root. Make no link if Windtunnel is an installed package, because the agent links
   // packages already. Make no link if a file to send lies inside Windtunnel's folder, because no file may be written through a
   // link.
-  if (way.includes('..') || way.includes('node_modules') || paths.some((path) => path.startsWith(OUR_FOLDER))) return [];
-  return [{ path: OUR_FOLDER, content: 'windtunnel' }];
+  if (way.includes('..') || way.includes('node_modules') || paths.some((path) => path.startsWith(SOURCE_FOLDER))) return [];
+  return [{ path: SOURCE_FOLDER, content: 'windtunnel' }];
 }
 
 /** Returns `data` with each path that begins with RUN_FOLDER replaced by the real path below `folder`. */

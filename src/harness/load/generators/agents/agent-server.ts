@@ -7,8 +7,8 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { Server, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { assert, known } from '../../../../runtime/assert.ts';
 import { type Cancel, type Clock, machineTimeMs } from '../../../../runtime/clock.ts';
+import { SOURCE_FOLDER } from '../../../../runtime/package-files.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
-import { OUR_FOLDER } from '../../../../runtime/user-modules.ts';
 import { mayCall, serverCredentials, type ServerTls } from '../../../../runtime/grpc-access.ts';
 import { forgetDataFiles, shareDataFiles } from './agent-data.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
@@ -164,7 +164,7 @@ class AgentRun {
     for (const { path, content } of files.filter((each) => !isLinked(each.path))) {
       const file = inFiles(path);
       await mkdir(dirname(file), { recursive: true });
-      if (content === 'windtunnel') await symlink(OUR_FOLDER, file, 'junction');
+      if (content === 'windtunnel') await symlink(SOURCE_FOLDER, file, 'junction');
       else await writeFile(file, content, { mode: 0o600 });
     }
     this.#say({ type: 'packages', ...report });

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { sourcePath, sourceUrl } from '../../../../runtime/package-files.ts';
 import { linkScript } from './link-script.ts';
 
 export interface Assets {
@@ -25,15 +25,14 @@ export function pageAssets(hasFlames = false): Assets {
 
 function readAssets(hasFlames: boolean): Assets {
   const library = (name: string) => readFileSync(createRequire(import.meta.url).resolve(`uplot/${name}`), 'utf8');
-  const client = entryPoint(new URL('../client/main.ts', import.meta.url), import.meta.url);
-  const sheet = (name: string) => readFileSync(new URL(name, import.meta.url), 'utf8');
+  const client = sourceUrl('harness/report/page/client/main.ts');
   const style = [
     library('dist/uPlot.min.css'),
-    sheet('./page.css'),
-    sheet('./first-screen.css'),
-    sheet('./requests.css'),
-    sheet('./traces.css'),
-    sheet('./members.css'),
+    readFileSync(sourcePath('harness/report/page/html/page.css'), 'utf8'),
+    readFileSync(sourcePath('harness/report/page/html/first-screen.css'), 'utf8'),
+    readFileSync(sourcePath('harness/report/page/html/requests.css'), 'utf8'),
+    readFileSync(sourcePath('harness/report/page/html/traces.css'), 'utf8'),
+    readFileSync(sourcePath('harness/report/page/html/members.css'), 'utf8'),
   ].join('\n');
   // uPlot's licence requires that its text is included with the code.
   const script = [
@@ -60,7 +59,7 @@ function flameScripts(): string[] {
     `/*! d3-flame-graph, by Martin Spier\n${flames('LICENSE').trim()}\n\nThe modules of D3:\n${selection('LICENSE').trim()}\n*/`,
     flames('dist/d3-flamegraph.min.js'),
     selection('dist/d3-selection.min.js'),
-    linkScript(entryPoint(new URL('../client/flames.ts', import.meta.url), import.meta.url)),
+    linkScript(sourceUrl('harness/report/page/client/flames.ts')),
   ];
 }
 

@@ -1,9 +1,8 @@
 // Makes the image of the link containers: Node, and the program of the links.
 
-import { fileURLToPath } from 'node:url';
 import { text } from 'node:stream/consumers';
 import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
-import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { sourcePath } from '../../../../runtime/package-files.ts';
 import { endingOf } from '../../members/process-handle.ts';
 import { LaunchError } from '../../running-system.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from '../container-handle.ts';
@@ -12,7 +11,7 @@ import { hasImage, sharedImages } from '../shared-images.ts';
 import { DEFAULT_IMAGE, makeEmptyImage } from '../switch-container.ts';
 import { placeOf, programFiles, SWITCH_FOLDER, toolFiles } from '../switch-files.ts';
 
-export const LINK_PROGRAM = fileURLToPath(entryPoint(new URL('./link-program.ts', import.meta.url), import.meta.url));
+export const LINK_PROGRAM = sourcePath('harness/systems/docker/links/link-program.ts');
 
 /**
  * Returns the name of the image. The cleanup for `owner` removes it, unless it is shared with other runs.

@@ -1,10 +1,10 @@
 // Client for etcd's v3 API over gRPC. For the meaning of errors, see etcd-errors.ts.
 
-import { fileURLToPath } from 'node:url';
 import { type CallOptions, Client, connectivityState, credentials, Metadata, type MethodDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { known } from '../../../../runtime/assert.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
+import { sourcePath } from '../../../../runtime/package-files.ts';
 import { EtcdError, etcdErrorOf } from './etcd-errors.ts';
 
 /** A 64-bit integer as text, because a member's id does not fit a JavaScript number. */
@@ -77,7 +77,7 @@ export interface EtcdCallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const definitions = loadSync(fileURLToPath(new URL('./etcd.proto', import.meta.url)), { longs: String, enums: String });
+const definitions = loadSync(sourcePath('harness/systems/etcd/api/etcd.proto'), { longs: String, enums: String });
 
 /** Makes a node without a leader refuse at once instead of waiting: etcd's `WithRequireLeader`. */
 const requireLeader = new Metadata();
