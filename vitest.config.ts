@@ -46,6 +46,8 @@ const quick = {
   // Many tests wait for processes, sockets and disks, so four keep two cores busy.
   maxWorkers: 4,
 };
+/** Long tests run the installed package. */
+const INSTALL = 'tools/test-installation.ts';
 
 export default defineConfig({
   test: {
@@ -59,20 +61,31 @@ export default defineConfig({
         test: {
           name: 'long',
           include: [LONG],
+          globalSetup: [INSTALL],
           exclude: [...QUIET, MACHINES, CLUSTER, OUTAGES],
           retry,
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },
       },
-      { extends: true, test: { name: 'long-quiet', include: QUIET, sequence: { groupOrder: 2 } } },
-      { extends: true, test: { name: 'long-machines', include: [MACHINES], retry, maxWorkers: 3, sequence: { groupOrder: 3 } } },
+      { extends: true, test: { name: 'long-quiet', include: QUIET, globalSetup: [INSTALL], sequence: { groupOrder: 2 } } },
+      {
+        extends: true,
+        test: {
+          name: 'long-machines',
+          include: [MACHINES],
+          globalSetup: [INSTALL],
+          retry,
+          maxWorkers: 3,
+          sequence: { groupOrder: 3 },
+        },
+      },
       {
         extends: true,
         test: {
           name: 'long-cluster',
           include: [CLUSTER],
-          globalSetup: ['src/harness/systems/kubernetes/testing/cluster/setup.ts'],
+          globalSetup: [INSTALL, 'src/harness/systems/kubernetes/testing/cluster/setup.ts'],
           retry,
           sequence: { groupOrder: 4 },
         },

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Dashboard } from '@grafana/grafana-foundation-sdk/dashboard';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { freePortRow } from '../src/cli/testing/free-port-row.ts';
-import { windtunnel, windtunnelHere } from '../src/cli/testing/windtunnel.ts';
+import { windtunnel } from '../src/cli/testing/windtunnel.ts';
 import { processesNaming } from '../src/harness/systems/testing/processes.ts';
 import { HARNESS_JOB, NODE_JOB } from '../src/harness/observe/metrics/run-metrics.ts';
 import { readRun } from '../src/harness/result/storage/files.ts';
@@ -114,7 +114,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
     const [first] = (await readRun(join(results, id))).scenarios;
     result = first as ScenarioResult;
     const exported = join(folder, 'run.txt');
-    expect(await windtunnelHere('report', join(results, id), '--openmetrics', exported)).toMatchObject({ code: 0 });
+    expect(await windtunnel('report', join(results, id), '--openmetrics', exported)).toMatchObject({ code: 0 });
     mkdirSync(join(folder, 'data'));
     await promtool('tsdb', 'create-blocks-from', 'openmetrics', exported, join(folder, 'data'));
     prometheus = await startPrometheus(folder, await freePortRow(1), 'global: {}\n');

@@ -8,7 +8,7 @@ import { delimiter, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePortRow } from '../src/cli/testing/free-port-row.ts';
-import { start } from '../src/cli/testing/windtunnel.ts';
+import { installed, start } from '../src/cli/testing/windtunnel.ts';
 import { readRun } from '../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../src/harness/result/schema.ts';
 import { portsFrom, type Stack } from '../src/harness/observe/stack/stack.ts';
@@ -20,7 +20,7 @@ import { type OtlpStandIn, otlpStandIn } from './testing/otlp-stand-in.ts';
 import { prometheusMissing, type Series } from './testing/prometheus.ts';
 import { emptyPanels, shownPanels } from './testing/shown.ts';
 
-const EXAMPLES = join(import.meta.dirname, '..', 'examples');
+const EXAMPLES = installed().examples;
 const SHOP = join(EXAMPLES, 'slow-shop', 'express.scenario.ts');
 const missing = [
   prometheusMissing() ?? false,

@@ -4,13 +4,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test, type TestContext } from 'vitest';
-import { start } from '../../src/cli/testing/windtunnel.ts';
+import { installed, start } from '../../src/cli/testing/windtunnel.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 import { BRIDGE_AND_VETH } from '../../src/harness/systems/network/private-network.ts';
 
-const EXAMPLES = resolve(import.meta.dirname, '../../examples');
+const EXAMPLES = installed().examples;
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-clusters-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 

@@ -3,14 +3,15 @@
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
 import { uncomment } from '../../src/cli/testing/uncomment.ts';
+import { installed } from '../../src/cli/testing/windtunnel.ts';
 import { composeProgram } from '../../src/harness/systems/compose/compose-program.ts';
 import { ALLOW_OUTAGES } from '../../src/cli/testing/outages.ts';
 
-const EXAMPLES = resolve(import.meta.dirname, '../../examples');
+const EXAMPLES = installed().examples;
 const PACKAGES = join(EXAMPLES, 'node_modules');
 const TIMEOUT_MS = 300_000;
 

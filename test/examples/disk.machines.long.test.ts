@@ -3,9 +3,9 @@
 
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, expect, type TestContext, test } from 'vitest';
-import { start } from '../../src/cli/testing/windtunnel.ts';
+import { installed, start } from '../../src/cli/testing/windtunnel.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { FUSE } from '../../src/harness/systems/disk/mechanism.ts';
@@ -14,7 +14,7 @@ import { tryMechanisms } from '../../src/harness/systems/namespaces/mechanisms.t
 import { PACKET_FILTER } from '../../src/harness/systems/network/packet-mechanisms.ts';
 import { BRIDGE_AND_VETH, REWRITING } from '../../src/harness/systems/network/private-network.ts';
 
-const EXAMPLES = resolve(import.meta.dirname, '../../examples');
+const EXAMPLES = installed().examples;
 const SERVERS = {
   'redis-power': 'redis-server',
   'postgres-power': 'postgres',

@@ -3,15 +3,15 @@
 
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test, type TestContext } from 'vitest';
-import { start } from '../../src/cli/testing/windtunnel.ts';
+import { installed, start } from '../../src/cli/testing/windtunnel.ts';
 import { readOperations } from '../../src/harness/check/own-checks.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { BRIDGE_AND_VETH } from '../../src/harness/systems/network/private-network.ts';
 
-const EXAMPLE = resolve(import.meta.dirname, '../../examples', 'kafka');
+const EXAMPLE = join(installed().examples, 'kafka');
 
 async function missing(): Promise<string | undefined> {
   if (!existsSync(join(EXAMPLE, 'target'))) return 'its jars are missing: mvn -f examples/kafka dependency:copy-dependencies';

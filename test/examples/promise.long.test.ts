@@ -3,15 +3,15 @@
 
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, expect, test, type TestContext } from 'vitest';
-import { start } from '../../src/cli/testing/windtunnel.ts';
+import { installed, start } from '../../src/cli/testing/windtunnel.ts';
 import { checkFile } from '../../src/harness/check/check-file.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { CheckResult, ScenarioResult } from '../../src/harness/result/schema.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 
-const EXAMPLES = resolve(import.meta.dirname, '../../examples');
+const EXAMPLES = installed().examples;
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-promises-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 

@@ -3,14 +3,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
 import type { Running } from '../../src/cli/testing/windtunnel.ts';
+import { installed } from '../../src/cli/testing/windtunnel.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { EXIT } from '../../src/runtime/exit-code.ts';
 
-const EXAMPLE = resolve(import.meta.dirname, '../../examples', 'shop-flow');
+const EXAMPLE = join(installed().examples, 'shop-flow');
 const SCENARIO = join(EXAMPLE, 'shop.scenario.ts');
 
 const isInstalled = existsSync(join(EXAMPLE, '../node_modules/express-session'));

@@ -3,14 +3,14 @@
 
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { start } from '../../src/cli/testing/windtunnel.ts';
+import { installed, start } from '../../src/cli/testing/windtunnel.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 
-const SHOP = resolve(import.meta.dirname, '../../examples/slow-shop');
+const SHOP = join(installed().examples, 'slow-shop');
 
 type Case = readonly [cause: string, kind?: string, sentence?: RegExp];
 

@@ -21,6 +21,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { installed } from '../../src/cli/testing/windtunnel.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const ACTION = join(ROOT, '.github/actions/gate');
@@ -63,7 +64,7 @@ const taking = (ms: number | string) => ({ 'bench.sh': `echo '[{"name":"pricing/
 
 function installWindtunnel() {
   mkdirSync(join(work, 'node_modules/.bin'), { recursive: true });
-  symlinkSync(join(ROOT, 'bin/windtunnel.js'), join(work, 'node_modules/.bin/windtunnel'));
+  symlinkSync(installed().program, join(work, 'node_modules/.bin/windtunnel'));
 }
 
 function stepOf(file: string, name: string): string {

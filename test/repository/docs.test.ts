@@ -6,25 +6,21 @@
 //   ts file=NAME   other blocks of the page may import it by that name.
 //   sh run         its commands run beside the page's files and two results, and exit with 0.
 //
-// All other commands are only parsed. package.long.test.ts follows the tutorial.
+// All other commands are only parsed. docs.long.test.ts runs the blocks and the tutorial.
 
-import { execFile } from 'node:child_process';
-import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseInvocation } from '../../src/cli/command.ts';
 import { publicCommands } from '../../src/cli/main.ts';
-import { anchorsOf, type Block, blocksOf, commandsIn, linksOf, PAGES, ROOT, readRepositoryFile } from './testing/pages.ts';
-import { windtunnelHere } from '../../src/cli/testing/windtunnel.ts';
+import { BLOCKS, printsOf, SOURCES } from './testing/examples.ts';
+import { anchorsOf, type Block, commandsIn, linksOf, PAGES, ROOT, readRepositoryFile } from './testing/pages.ts';
 import { listScenarios, loadScenarios } from '../../src/harness/scenario/discover.ts';
 import { known } from '../../src/runtime/assert.ts';
 import { SPANS } from '../../src/telemetry/catalogue.ts';
 
-const SOURCES = globSync('src/**/*.ts', { cwd: ROOT }).filter((file) => /^ *(\/\*)?\* @example/m.test(readRepositoryFile(file)));
-const BLOCKS = [...PAGES, ...SOURCES].flatMap(blocksOf);
 const TYPESCRIPT = BLOCKS.filter(({ language }) => language === 'ts');
 const MODULES = TYPESCRIPT.filter(({ marks }) => !marks.includes('fragment'));
 const { exports } = JSON.parse(readRepositoryFile('package.json')) as { exports: Record<string, { source?: string }> };
@@ -145,18 +141,9 @@ describe('examples', () => {
     },
   );
 
-  const printsOf = ({ text }: Block) => [...text.matchAll(/\/\/ prints: (.*)/g)].map(([, line = '']) => line);
-  const programs = MODULES.filter((block) => printsOf(block).length > 0);
-
-  test.each(programs)('$place prints what its comments say', async (block) => {
-    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined };
-    const { stdout } = await promisify(execFile)(process.execPath, [pathOf(block)], { cwd: project, env, timeout: 100_000 });
-    expect(stdout.trimEnd().split('\n')).toEqual(printsOf(block));
-  });
-
   test('that run are on the page of every building block', () => {
     const pages = PAGES.filter((file) => /^docs\/libraries\/[a-z]/.test(file));
-    expect(pages.filter((page) => !programs.some(({ file }) => file === page))).toEqual([]);
+    expect(pages.filter((page) => !MODULES.some((block) => block.file === page && printsOf(block).length > 0))).toEqual([]);
   });
 });
 
@@ -190,16 +177,6 @@ describe('commands', () => {
 
   test('are all shown', () => {
     expect([...commands.keys()].filter((name) => !lines.some((line) => line.name === name))).toEqual([]);
-  });
-
-  test.each(BLOCKS.filter(({ marks }) => marks.includes('run')))('of $place succeed', async (block) => {
-    for (const name of ['baseline', '20260101T000000Z-unversioned'])
-      cpSync(join(ROOT, 'results/baseline'), join(project, block.file, 'results', name), { recursive: true });
-    expect(commandsIn(block.text)).not.toEqual([]);
-    for (const args of commandsIn(block.text)) {
-      const { code, out, err } = await inFolderOf(block, () => windtunnelHere(...args));
-      expect(code, `${args.join(' ')}\n${out}${err}`).toBe(0);
-    }
   });
 });
 

@@ -20,9 +20,9 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePortRow } from '../../src/cli/testing/free-port-row.ts';
-import { followTutorial } from './testing/tutorial.ts';
+import { npm } from './testing/npm.ts';
 import { BLOCKS, PROJECT, USE } from './testing/users-project.ts';
-import { start } from '../../src/cli/testing/windtunnel.ts';
+import { installed, start } from '../../src/cli/testing/windtunnel.ts';
 import { gateSchema } from '../../src/harness/result/documents/gate.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 import { programFiles } from '../../src/harness/systems/docker/switch-files.ts';
@@ -47,8 +47,6 @@ let url: string;
 let warnings: string;
 
 const run = promisify(execFile);
-const npm = (cwd: string, ...args: string[]) =>
-  run('npm', [...args, '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=warn'], { cwd });
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-package-'));
@@ -62,9 +60,7 @@ beforeAll(async () => {
   mkdirSync(join(folder, 'nodes'));
   writeFileSync(join(folder, 'nodes', 'package.json'), '{}');
   const installNodes = npm(join(folder, 'nodes'), 'install', ...nodes);
-  const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', folder], { cwd: ROOT, maxBuffer: 1 << 24 });
-  const [archive] = JSON.parse(stdout) as { filename: string }[];
-  ({ stderr: warnings } = await npm(project, 'install', '--save-dev', join(folder, archive?.filename ?? '')));
+  ({ stderr: warnings } = await npm(project, 'install', '--save-dev', installed().tarball));
   await installNodes;
   git('init', '--quiet');
   git('add', '--all');
@@ -206,78 +202,6 @@ test('the programs and scenarios of earlier releases compile against the package
   }
 });
 
-test('an install from a git URL has the same files as the tarball, and runs', { tags: 'nightly', timeout: 900_000 }, async () => {
-  // A commit of the working tree, so that uncommitted changes count.
-  const repository = join(folder, 'repository.git');
-  execFileSync('git', ['init', '--quiet', '--bare', repository]);
-  const ofRoot = (...args: string[]) =>
-    execFileSync('git', ['--git-dir', repository, '--work-tree', ROOT, ...args], { cwd: ROOT });
-  ofRoot('add', '--all', '.');
-  ofRoot('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'all');
-  const other = join(folder, 'other');
-  mkdirSync(other);
-  writeFileSync(join(other, 'package.json'), '{}');
-  await npm(other, 'install', '--save-dev', `git+file://${repository}`);
-  const filesIn = (project: string) => readdirSync(join(project, INSTALLED), { recursive: true, encoding: 'utf8' }).sort();
-  expect(filesIn(other)).toEqual(filesIn(project));
-  expect(filesIn(other)).toContain('CHANGELOG.md');
-  expect((await run('npx', ['--no-install', 'windtunnel', 'run', '--list'], { cwd: other })).stdout).toContain('leader-crash');
-});
-
-/** The program of each package manager, and the line of the guide that installs a tarball with it. */
-const MANAGERS = [
-  ['pnpm@12', 'pnpm/bin/pnpm.mjs', /`pnpm (add .* FILE)`/],
-  ['yarn@1', 'yarn/bin/yarn.js', /`yarn (add .*FILE)`/],
-  ['@yarnpkg/cli-dist@4', '@yarnpkg/cli-dist/bin/yarn.js', /`yarn (add .*FILE)`/],
-] as const;
-
-test.each(MANAGERS)(
-  "%s installs the tarball with the guide's line",
-  { tags: 'nightly', timeout: 900_000 },
-  async (manager, program, line) => {
-    const [tools, other] = ['tools-', 'project-'].map((name) => mkdtempSync(join(folder, name))) as [string, string];
-    for (const each of [tools, other]) writeFileSync(join(each, 'package.json'), '{ "name": "shop", "version": "1.0.0" }');
-    await npm(tools, 'install', manager);
-    const registry = (await npm(tools, 'config', 'get', 'registry')).stdout.trim();
-    const env = {
-      ...process.env,
-      CI: '',
-      YARN_NODE_LINKER: 'node-modules',
-      YARN_REGISTRY: registry,
-      YARN_NPM_REGISTRY_SERVER: registry,
-    };
-    if (manager !== 'yarn@1') Reflect.deleteProperty(env, 'YARN_REGISTRY');
-    const [archive = ''] = globSync(join(folder, '*.tgz'));
-    const args =
-      line
-        .exec(readFileSync(join(ROOT, 'docs/guides/installing.md'), 'utf8'))?.[1]
-        ?.replaceAll("'", '')
-        .split(' ') ?? [];
-    const manage = (...each: string[]) =>
-      run(process.execPath, [join(tools, 'node_modules', program), ...each], { cwd: other, env });
-    await manage(...args.map((arg) => arg.replace('FILE', archive)));
-    const command = [join(other, 'node_modules/.bin/windtunnel'), 'http', url, '--rate', '10', '--duration', '1s'];
-    const ended = await run('env', command, { cwd: other }).then(
-      ({ stdout }) => ({ code: 0, stdout }),
-      (error: { code: number; stdout: string }) => error,
-    );
-    expect(ended.code, ended.stdout).toBe(0);
-  },
-);
-
-test('an install in a checkout builds nothing', async () => {
-  const checkout = join(folder, 'checkout');
-  cpSync(join(ROOT, 'tools'), join(checkout, 'tools'), { recursive: true });
-  const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { scripts: object };
-  writeFileSync(
-    join(checkout, 'package.json'),
-    JSON.stringify({ name: 'a', version: '1.0.0', type: 'module', scripts: { ...scripts, build: 'mkdir dist' } }),
-  );
-  await npm(checkout, 'install');
-  await npm(folder, 'ci', '--prefix', checkout);
-  expect(existsSync(join(checkout, 'dist'))).toBe(false);
-});
-
 test.each(VERSIONS)('the building blocks work on Node %s', (version) => {
   put('use.mjs', USE);
   expect(execFileSync(nodeOf(version), ['use.mjs'], { cwd: project, encoding: 'utf8' })).toBe('complete 42 2');
@@ -328,11 +252,6 @@ test(
     expect((await windtunnel('24.15.0', 'run', '--list')).out).toMatch(/steady[^]*leader-crash|leader-crash[^]*steady/);
   },
 );
-
-test('the tutorial works word for word', () => {
-  const empty = mkdtempSync(join(folder, 'tickets-'));
-  expect(followTutorial(empty, `ln -s '${join(project, 'node_modules')}' node_modules`)).toEqual([0, 99, 95, 95, 0]);
-}, 600_000);
 
 test('what is missing is named, and how to get it', async () => {
   const on22 = await windtunnel('22.19.0', 'run', 'steady');

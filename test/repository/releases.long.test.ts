@@ -1,11 +1,12 @@
-// Runs the programs of earlier releases. `npm run typecheck` compiles them against the sources, and
+// Runs the programs of earlier releases on the installed package. `npm run typecheck` compiles them against the sources, and
 // package.long.test.ts against the package. Also compares the releases' declarations with today's types.
 
 import { spawnSync } from 'node:child_process';
-import { globSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { API } from 'typescript/unstable/sync';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
+import { installed } from '../../src/cli/testing/windtunnel.ts';
 import { type EntryPoints, readEntryPoints, unpackDeclarations } from './testing/declarations.ts';
 import { ADVICE, compareWithList, exportedTypes } from './testing/public-names.ts';
 import { findTypeBreaks } from './testing/type-breaks.ts';
@@ -18,9 +19,11 @@ test('the exported types, their members and their options only grow', () => {
   expect(compareWithList('types.txt', exportedTypes()), ADVICE).toEqual({ removed: [], unlisted: [] });
 });
 
+beforeAll(() => cpSync(join(ROOT, 'releases'), join(installed().project, 'releases'), { recursive: true }));
+
 test.each(globSync('releases/*/*.ts', { cwd: ROOT }))('%s runs', (program) => {
-  const { status, stderr } = spawnSync(process.execPath, ['--conditions=source', program], {
-    cwd: ROOT,
+  const { status, stderr } = spawnSync(process.execPath, [program], {
+    cwd: installed().project,
     encoding: 'utf8',
     timeout: 100_000,
   });

@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { freePortRow } from '../testing/free-port-row.ts';
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
-import { type Running, start, windtunnel, windtunnelHere } from '../testing/windtunnel.ts';
+import { type Running, start, windtunnel } from '../testing/windtunnel.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };
 
@@ -44,7 +44,7 @@ async function up(...options: string[]): Promise<Running & { port: number }> {
   return { ...cluster, port };
 }
 
-const query = (...args: string[]) => windtunnelHere('query', '--data', folder, '--timeout', '30s', ...args);
+const query = (...args: string[]) => windtunnel('query', '--data', folder, '--timeout', '30s', ...args);
 
 async function rows(sql: string): Promise<unknown[][]> {
   const { code, out, err } = await query('--json', sql);
@@ -121,7 +121,7 @@ test('an operator chooses who leads, and a node that is asked to end hands over 
   const cluster = await up();
   const before = leaderOf(cluster.out());
   const [heir = '', other = ''] = ['n1', 'n2', 'n3'].filter((node) => node !== before);
-  const transfer = (...args: string[]) => windtunnelHere('cluster', 'transfer', '--data', folder, ...args);
+  const transfer = (...args: string[]) => windtunnel('cluster', 'transfer', '--data', folder, ...args);
   const moved = await transfer(heir);
   expect(moved).toMatchObject({ code: 0, err: '' });
   const term = Number(new RegExp(`^${heir} leads in term (\\d+)\n$`).exec(moved.out)?.[1]);
@@ -142,7 +142,7 @@ test(
   async () => {
     const cluster = await up('--nodes', '4', '--voters', '3');
     const change = (...args: string[]) => windtunnel('cluster', ...args, '--data', folder);
-    const refusal = (...args: string[]) => windtunnelHere('cluster', ...args, '--data', folder);
+    const refusal = (...args: string[]) => windtunnel('cluster', ...args, '--data', folder);
     expect(await refusal('promote', 'n4')).toMatchObject({ code: 1, err: expect.stringContaining('add it first') as string });
     await query('create table t (a)');
     const over = new AbortController();
@@ -201,9 +201,9 @@ test('with --tls everything is encrypted, only clients with the token get in, an
   await query('insert into t values (1)');
   expect(await rows('select * from t')).toEqual([[1]]);
   const endpoint = ['--endpoints', `127.0.0.1:${port}`, '--timeout', '2s'];
-  expect((await windtunnelHere('query', ...endpoint, 'select * from t')).err).toContain('refused or broke');
+  expect((await windtunnel('query', ...endpoint, 'select * from t')).err).toContain('refused or broke');
   const ca = ['--ca', join(folder, 'tls', 'ca.pem')];
-  expect((await windtunnelHere('query', ...endpoint, ...ca, 'select * from t')).err).toContain('asks for a token');
+  expect((await windtunnel('query', ...endpoint, ...ca, 'select * from t')).err).toContain('asks for a token');
   await expect(fetch(`http://127.0.0.1:${port + 3}/healthz`)).rejects.toThrow('fetch failed');
 
   // SQL that would differ between replicas, or that reaches outside, is refused with advice.
@@ -241,7 +241,7 @@ describe('one node on its own data', () => {
     await first.printed(/"role":"leader"/);
     const port = /"grpcPort":(\d+)/.exec(first.out())?.[1];
     for (const sql of ['create table t (a)', 'insert into t values (1)', 'insert into t values (2)']) {
-      expect((await windtunnelHere('query', '--endpoints', `127.0.0.1:${port}`, sql)).code).toBe(0);
+      expect((await windtunnel('query', '--endpoints', `127.0.0.1:${port}`, sql)).code).toBe(0);
     }
     first.child.kill('SIGTERM');
     expect(await first.ended).toMatchObject({ code: 0 });
@@ -256,7 +256,7 @@ describe('one node on its own data', () => {
 
   async function rowsOf(node: Running): Promise<unknown> {
     const port = /"grpcPort":(\d+)/.exec(node.out())?.[1];
-    const read = await windtunnelHere('query', '--endpoints', `127.0.0.1:${port}`, '--json', 'select a from t order by a');
+    const read = await windtunnel('query', '--endpoints', `127.0.0.1:${port}`, '--json', 'select a from t order by a');
     return (JSON.parse(read.out) as { results: { rows: unknown }[] }).results[0]?.rows;
   }
 

@@ -12,7 +12,7 @@ import { packageIn, SEEN, WORKSPACE, writeTree } from '../../harness/systems/pac
 import { baseImage } from '../../harness/systems/testing/base-image.ts';
 import { listen } from '../../runtime/listen.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
-import { start, windtunnelHereIn } from '../testing/windtunnel.ts';
+import { start, windtunnelIn } from '../testing/windtunnel.ts';
 
 const { problem } = await baseImage();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: ${problem}, so windtunnel image was NOT tested\n\n`);
@@ -148,7 +148,7 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
     [['--tag', 'My Agent'], 1, "--tag takes a name such as registry.example/agent:1, not 'My Agent'"],
   ])('%j is refused', async (args, code, message) => {
     writeTree(root, { 'load/pg.ts': `import 'pg';` });
-    expect(await windtunnelHereIn(root, ['image', ...args])).toMatchObject({ code, err: expect.stringContaining(message) });
+    expect(await windtunnelIn(root, ['image', ...args])).toMatchObject({ code, err: expect.stringContaining(message) });
   });
 });
 

@@ -1,14 +1,15 @@
 // `windtunnel init` in a checkout. test/repository/package.long.test.ts tests the installed package.
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
+import { windtunnelProgram } from '../../runtime/package-files.ts';
 import { uncomment } from '../testing/uncomment.ts';
-import { start, windtunnelHereIn } from '../testing/windtunnel.ts';
+import { installed, start, windtunnelIn } from '../testing/windtunnel.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 
@@ -20,12 +21,11 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Throws the compiler's output. */
 function typeCheck(path: string): void {
+  symlinkSync(join(installed().project, 'node_modules'), join(folder, 'node_modules'));
   const options = ['--noEmit', '--strict', '--module', 'nodenext', '--allowImportingTsExtensions', '--erasableSyntaxOnly'];
   const types = ['--target', 'es2024', '--types', 'node', '--typeRoots', join(ROOT, 'node_modules/@types')];
   execFileSync(join(ROOT, 'node_modules/.bin/tsc'), [...options, ...types, path], { cwd: folder, stdio: 'pipe' });
 }
-
-const windtunnelIn = (cwd: string, ...args: string[]) => windtunnelHereIn(cwd, args);
 
 /** Changes to the written scenario that let it pass at any speed. A fault must last until a new leader is elected. */
 const PATIENT = [
@@ -42,7 +42,7 @@ test(
   'writes one file that type-checks, is a valid scenario with a fault, and runs with its commented faults',
   { tags: 'nightly' },
   async () => {
-    const written = await windtunnelIn(folder, 'init', '--reference', 'My first.scenario.ts');
+    const written = await windtunnelIn(folder, ['init', '--reference', 'My first.scenario.ts']);
     expect(written).toEqual({
       code: 0,
       out: 'wrote My first.scenario.ts\nrun it: npx --no-install windtunnel run ./My first.scenario.ts\n',
@@ -70,7 +70,7 @@ test(
 
 test('overwrites nothing', async () => {
   writeFileSync(join(folder, 'mine.ts'), 'precious');
-  expect(await windtunnelIn(folder, 'init', 'mine.ts')).toEqual({
+  expect(await windtunnelIn(folder, ['init', 'mine.ts'])).toEqual({
     code: 1,
     out: '',
     err: 'windtunnel: mine.ts exists already; nothing is overwritten: choose another name\n',
@@ -79,13 +79,13 @@ test('overwrites nothing', async () => {
 });
 
 test('without more it writes one for a service and its database, which type-checks and is valid', async () => {
-  expect(await windtunnelIn(folder, 'init')).toMatchObject({
+  expect(await windtunnelIn(folder, ['init'])).toMatchObject({
     code: 0,
     out: expect.stringContaining('wrote my.scenario.ts') as string,
   });
   const path = join(folder, 'my.scenario.ts');
-  typeCheck(path);
   const [scenario] = await loadScenarios([path], folder);
+  typeCheck(path);
   expect(scenario).toMatchObject({
     name: 'my',
     system: { kind: 'processes' },
@@ -98,7 +98,7 @@ test('without more it writes one for a service and its database, which type-chec
 });
 
 test.each(['plain.js', 'a.mjs', 'b.mts'])('writes %s as well', async (file) => {
-  expect(await windtunnelIn(folder, 'init', '--reference', file)).toMatchObject({ code: 0 });
+  expect(await windtunnelIn(folder, ['init', '--reference', file])).toMatchObject({ code: 0 });
   const [scenario] = await loadScenarios([join(folder, file)], folder);
   expect(scenario).toMatchObject({
     name: file.split('.')[0],
@@ -112,7 +112,7 @@ test('beside the sources it imports them', async () => {
   const inside = join(ROOT, 'results', `init-${process.pid}`);
   mkdirSync(inside);
   try {
-    expect(await windtunnelIn(inside, 'init', 'mine.ts')).toMatchObject({ code: 0 });
+    expect(await start(['init', 'mine.ts'], { cwd: inside, program: windtunnelProgram() }).ended).toMatchObject({ code: 0 });
     expect(readFileSync(join(inside, 'mine.ts'), 'utf8')).toContain("from '../../src/harness/scenario/scenario.ts';");
     expect((await loadScenarios([join(inside, 'mine.ts')], inside))[0]).toMatchObject({ name: 'mine' });
   } finally {

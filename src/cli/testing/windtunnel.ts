@@ -1,12 +1,20 @@
-// Runs the command line like a user, in a separate process.
+// Runs the command line like a user, in a separate process. Long tests run the installed package, and quick tests the checkout.
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { resolve } from 'node:path';
-import { vi } from 'vitest';
-import { execute } from '../main.ts';
+import { appendFileSync } from 'node:fs';
+import { inject, vi } from 'vitest';
+import { assert, known } from '../../runtime/assert.ts';
+import { windtunnelProgram } from '../../runtime/package-files.ts';
 import { isNightly } from '../../runtime/testing/nightly.ts';
+import type { Installation } from './installation.ts';
 
-const PROGRAM = resolve(import.meta.dirname, '../../../bin/windtunnel.js');
+/** Returns the installed package. Only long tests have one. */
+export function installed(): Installation {
+  return known(inject('installation'), 'the test is a long one');
+}
+
+/** Exit codes that show that a command did its work. */
+const VERDICTS = new Set<number | null>([0, 94, 95, 99]);
 
 /** Tests see the screen that users get, unless they pass `--verbose`. No test adds to the summary of the job that runs it. */
 const OUTPUT = { NO_COLOR: '1', WINDTUNNEL_VERBOSE: '', GITHUB_STEP_SUMMARY: '' };
@@ -35,9 +43,11 @@ export function start(
   args: readonly string[],
   options: { cwd?: string; env?: Record<string, string>; program?: string; node?: string; before?: readonly string[] } = {},
 ): Running {
-  const [name, ...rest] = [...(options.before ?? []), options.node ?? process.execPath, options.program ?? PROGRAM];
+  const installation = inject('installation');
+  const program = options.program ?? installation?.program ?? windtunnelProgram();
+  const [name, ...rest] = [...(options.before ?? []), options.node ?? process.execPath, program];
   const child = spawn(name, [...rest, ...seeded(args)], {
-    cwd: options.cwd,
+    cwd: options.cwd ?? installation?.project,
     env: { ...process.env, ...OUTPUT, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -50,7 +60,11 @@ export function start(
   child.stdout?.on('data', collect('out'));
   child.stderr?.on('data', collect('err'));
   const ended = new Promise<{ code: number | null; signal: NodeJS.Signals | null }>((settle) => {
-    child.on('close', (code, signal) => settle({ code, signal }));
+    child.on('close', (code, signal) => {
+      if (installation !== undefined && VERDICTS.has(code) && !args.includes('--help'))
+        appendFileSync(installation.commandLog, `${args[0]}\n`);
+      settle({ code, signal });
+    });
   });
   const printed = (pattern: RegExp) =>
     new Promise<void>((found, missed) => {
@@ -73,10 +87,12 @@ export interface Finished {
 }
 
 /**
- * Runs a command in the test's own process, which loads modules only once. For the many tests of
+ * Runs a command in the test's own process, which loads modules only once. For the many quick tests of
  * help texts and errors. Run one at a time.
  */
 export async function windtunnelHere(...args: string[]): Promise<Finished> {
+  assert(inject('installation') === undefined, 'a long test runs the installed package, with `windtunnel` or `start`');
+  const { execute } = await import('../main.ts');
   for (const [name, value] of Object.entries(OUTPUT)) vi.stubEnv(name, value);
   const text = { out: '', err: '' };
   const collect = (stream: 'out' | 'err') => (chunk: string | Uint8Array) => {
@@ -113,8 +129,16 @@ export async function windtunnelHereIn(
 }
 
 /** Runs a command until it ends. */
-export async function windtunnel(...args: string[]): Promise<Finished> {
-  const running = start(args);
+export function windtunnel(...args: string[]): Promise<Finished> {
+  return finish(start(args));
+}
+
+/** Like `windtunnel`, in another working directory and with further variables. */
+export function windtunnelIn(cwd: string, args: readonly string[], env: Record<string, string> = {}): Promise<Finished> {
+  return finish(start(args, { cwd, env }));
+}
+
+export async function finish(running: Running): Promise<Finished> {
   const { code } = await running.ended;
   return { code, out: running.out(), err: running.err() };
 }

@@ -1,7 +1,7 @@
 // A Redis Cluster whose members change. Redis' own list of them is the witness.
 
 import { readFileSync } from 'node:fs';
-import { defineFault, defineScenario, processes } from '../scenario/scenario.ts';
+import { defineFault, defineScenario, processes } from '@windtunnel/harness/scenario';
 
 export const readNodes = defineFault({
   kind: 'read-nodes',

@@ -12,13 +12,13 @@ import { httpServer } from '../../../src/harness/workloads/testing/servers.ts';
 import { makeTemporaryFolder } from '../../../src/runtime/temporary-folder.ts';
 import { needing } from '../../../src/runtime/testing/loud-skips.ts';
 import { uncomment } from '../../../src/cli/testing/uncomment.ts';
-import { start, windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 
 async function uncommented(args: string[], services?: object) {
   const folder = makeTemporaryFolder('test');
   onTestFinished(() => rmSync(folder, { recursive: true }));
   if (services !== undefined) writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services }));
-  const { code, err } = await windtunnelHereIn(folder, ['init', 'my.scenario.ts', ...args]);
+  const { code, err } = await windtunnelIn(folder, ['init', 'my.scenario.ts', ...args]);
   expect(code, err).toBe(0);
   const path = join(folder, 'my.scenario.ts');
   const lines = uncomment(path);

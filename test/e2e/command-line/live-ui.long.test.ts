@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { LiveEvent } from '../../../src/harness/report/page/client/chart-data.ts';
-import { type Running, start, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { type Running, start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };
 
@@ -127,7 +127,7 @@ test('Ctrl-C ends the run as without a page, and who looks on sees that', { tags
 
 describe('before anything is run', () => {
   test.each([['65536'], ['80a'], ['-1']])('the port %s is refused', async (port) => {
-    const { code, err } = await windtunnelHere('run', scenarioFile('5s'), `--ui=${port}`, '--results', results);
+    const { code, err } = await windtunnel('run', scenarioFile('5s'), `--ui=${port}`, '--results', results);
     expect(err).toContain(`--ui takes a whole number from 0 to 65535, not '${port}'`);
     expect(code).toBe(1);
     expect(existsSync(results)).toBe(false);
@@ -139,7 +139,7 @@ describe('before anything is run', () => {
     try {
       const { port } = holder.address() as AddressInfo;
       for (const args of [['run', scenarioFile('5s')], ['bench']]) {
-        const { code, err } = await windtunnelHere(...args, '--ui', String(port), '--results', results);
+        const { code, err } = await windtunnel(...args, '--ui', String(port), '--results', results);
         expect(err).toContain(`the page cannot be served at 127.0.0.1:${port}: another program listens there`);
         expect(code).toBe(1);
       }

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { LatencyHistogram } from '../../../src/harness/result/statistics/histogram.ts';
 import { isUnderLoad, LONG_TIMEOUT, scenarioFolder, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
-import { windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 
 const folder = scenarioFolder('measure');
 
@@ -44,7 +44,7 @@ test('a run writes a valid result, its histories and logs, prints the summary, a
   const base = join(results, run.id);
   for (const file of result?.historyFiles ?? ['missing']) {
     expect(existsSync(join(base, file))).toBe(true);
-    expect(await windtunnelHere('check', join(base, file))).toMatchObject({ code: 0 });
+    expect(await windtunnel('check', join(base, file))).toMatchObject({ code: 0 });
   }
   for (const node of ['n1', 'n2', 'n3'])
     expect(readFileSync(join(base, folder.scenario, `${node}.log`), 'utf8')).toContain('"event":"listening"');
@@ -52,7 +52,7 @@ test('a run writes a valid result, its histories and logs, prints the summary, a
   // The page is beside the result and shows this run.
   expect(out).toContain(`page    ${join(base, 'report.html')}`);
   expect(readFileSync(join(base, 'report.html'), 'utf8')).toContain(`</span> ${run.id}</h1>`);
-  const again = await windtunnelHere('report', run.id, '--results', results);
+  const again = await windtunnel('report', run.id, '--results', results);
   expect(again.out.length).toBeGreaterThan(500);
   expect(again.out).toContain(`page    ${join(base, 'report.html')}`);
 }, 120_000);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { httpServer } from '../../../src/harness/workloads/testing/servers.ts';
-import { start, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'windtunnel-screen-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
@@ -33,7 +33,7 @@ test('http prints one screen, adds to the job summary, and names the command for
   expect(screen).not.toMatch(/\binfo\b|instrument|baseline|unchecked|checking the history/);
   expect(readFileSync(summary, 'utf8')).toMatch(/^an earlier command\n## ❌ Windtunnel: thresholds not held[^]*\| 100 \|/);
   const [, folder = ''] = /windtunnel report (\S+)/.exec(out) ?? [];
-  expect((await windtunnelHere('report', join(cwd, folder))).out).toContain('service time');
+  expect((await windtunnel('report', join(cwd, folder))).out).toContain('service time');
 });
 
 test('--verbose prints every step and table, and a job summary that cannot be written is only reported', async () => {

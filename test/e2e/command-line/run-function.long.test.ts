@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, expect, test, vi } from 'vitest';
 import { external, processes, type Scenario } from '../../../src/harness/scenario/scenario.ts';
 import { known } from '../../../src/runtime/assert.ts';
-import { run, RunError } from '../../../src/harness/run/function/run-function.ts';
+import { run, RUN_MODULE, RunError } from '../testing/installed-run.ts';
 
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-function-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
@@ -64,7 +64,7 @@ test('a script prints nothing and ends, although its scenario prints and leaves 
     module,
     `console.log('noise', process.env.WORD); globalThis['setInterval'](() => {}, 1000); export default ${scenario};`,
   );
-  const script = `import { run } from ${JSON.stringify(join(import.meta.dirname, '../../../src/harness/run/function/run-function.ts'))};
+  const script = `import { run } from ${JSON.stringify(RUN_MODULE)};
     const { output, scenario } = await run(${JSON.stringify(module)}, { duration: '500ms', env: { WORD: 'here' } });
     process.stdout.write(output.split('\\n')[0] + ' ' + scenario.totals.ok);`;
   const options = { cwd: results, env: { ...process.env, GITHUB_STEP_SUMMARY: summary } };
@@ -77,7 +77,7 @@ test('a script prints nothing and ends, although its scenario prints and leaves 
 
 test('the system stops when the caller is killed', async () => {
   const file = join(results, 'killed');
-  const script = `import { run } from ${JSON.stringify(join(import.meta.dirname, '../../../src/harness/run/function/run-function.ts'))};
+  const script = `import { run } from ${JSON.stringify(RUN_MODULE)};
     await run(${JSON.stringify(scenarioOf(file, '10m'))});`;
   const caller = execFile(process.execPath, ['--input-type=module', '-e', script], {
     cwd: results,

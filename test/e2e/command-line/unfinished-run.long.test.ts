@@ -7,7 +7,7 @@ import { EXIT } from '../../../src/runtime/exit-code.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { sleep, systemClock } from '../../../src/runtime/clock.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 100 };
 const folder = scenarioFolder('unfinished');
@@ -35,7 +35,7 @@ test('a killed run leaves what it had measured, marked as unfinished', async () 
   expect(run).toMatchObject({ unfinished: true, status: 'interrupted', exit: { code: EXIT.interrupted } });
   expect(run.scenarios[0]?.verdicts).toMatchObject({ fast: 'unchecked', correct: 'unchecked' });
   expect(run.scenarios[0]?.statistics).not.toEqual([]);
-  expect((await windtunnelHere('report', join(results, run.id))).out).toContain('UNFINISHED');
+  expect((await windtunnel('report', join(results, run.id))).out).toContain('UNFINISHED');
 });
 
 test('a second Ctrl-C ends a run whose function is blocked in a system call, and keeps its result', async () => {

@@ -2,7 +2,7 @@
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { loadScenarios } from '../../../src/harness/scenario/discover.ts';
@@ -15,8 +15,6 @@ const TIMEOUT_MS = 180_000;
 const SEED = 7;
 /** Appears in the command line of every node. */
 const NAME = `nemesis-${process.pid}`;
-const MODULE = resolve(import.meta.dirname, '../../../src/harness/scenario/scenario.ts');
-const CLOCK = resolve(import.meta.dirname, '../../../src/runtime/clock.ts');
 
 let folder: string;
 let running: Running | undefined;
@@ -35,8 +33,8 @@ async function run(body: string) {
   const path = join(folder, `${NAME}.ts`);
   writeFileSync(
     path,
-    `import { defineScenario, steps } from '${MODULE}';
-     import { sleep, systemClock } from '${CLOCK}';
+    `import { defineScenario, steps } from '@windtunnel/harness/scenario';
+     import { sleep, systemClock } from '@windtunnel/harness/clock';
      export default defineScenario({ name: '${NAME}', description: 'For a test.', warmup: '1s', warmupLimit: '1s', recovery: '1s', operationTimeout: '${LONG_TIMEOUT}', ${body} });`,
   );
   const results = join(folder, 'results');

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
-import { windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 
 function commit(repository: GatedRepository, files: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(files)) {
@@ -16,7 +16,7 @@ function commit(repository: GatedRepository, files: Readonly<Record<string, stri
   repository.git('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'x');
 }
 
-const gate = (repository: GatedRepository, ...args: string[]) => windtunnelHereIn(repository.folder, ['gate', ...args]);
+const gate = (repository: GatedRepository, ...args: string[]) => windtunnelIn(repository.folder, ['gate', ...args]);
 
 const suite = (head: string) => `${head}
   function operation() { let sum = 0; for (let step = 0; step < steps; step++) sum += Math.sqrt(step); return sum; }

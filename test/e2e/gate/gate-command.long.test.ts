@@ -8,10 +8,10 @@ import { makeProject, PROJECTS } from '../../../bench/foreign/projects.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import type { Gate } from '../../../src/harness/result/documents/gate.ts';
 import { isRunning, startTimeOf } from '../../../src/runtime/process-identity.ts';
-import { start, windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 
 async function gateIn(cwd: string, args: readonly string[], env: Record<string, string> = {}) {
-  const { code, out, err } = await windtunnelHereIn(cwd, ['gate', '--base', 'HEAD', '--format', 'json', ...args], env);
+  const { code, out, err } = await windtunnelIn(cwd, ['gate', '--base', 'HEAD', '--format', 'json', ...args], env);
   expect(out, err).not.toBe('');
   const gate = JSON.parse(out) as Gate;
   expect(code).toBe(gate.exit.code);
@@ -95,7 +95,7 @@ test.each([
 test('a Go project without --command hears of that flag', async () => {
   using repository = repositoryOf(FINE, FINE);
   writeFileSync(join(repository.folder, 'go.mod'), 'module example.com/shop');
-  const { code, err } = await windtunnelHereIn(repository.folder, ['gate', '--base', 'HEAD']);
+  const { code, err } = await windtunnelIn(repository.folder, ['gate', '--base', 'HEAD']);
   expect([code, err]).toEqual([1, expect.stringMatching(/has go\.mod: .* --command/)]);
 });
 

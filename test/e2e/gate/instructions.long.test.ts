@@ -8,7 +8,7 @@ import { GatedRepository } from '../../../src/harness/gate/testing/gated-reposit
 import { valgrindVersion } from '../../../src/harness/benchmarks/micro/instructions/count.ts';
 import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
-import { start, windtunnelHereIn } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 
 const hasValgrind = (await valgrindVersion()) !== undefined;
 
@@ -98,7 +98,7 @@ test.each([['micro'], ['gate', '--base', 'HEAD'], ['gate', '--validate']])(
   '%s says that valgrind is missing',
   async (...args) => {
     using repository = new GatedRepository();
-    const { code, err } = await windtunnelHereIn(repository.folder, [...args, '--instructions'], { PATH: repository.folder });
+    const { code, err } = await windtunnelIn(repository.folder, [...args, '--instructions'], { PATH: repository.folder });
     expect([code, err]).toEqual([1, expect.stringContaining('--instructions needs valgrind on the PATH')]);
   },
 );
@@ -108,7 +108,7 @@ test('a benchmark is in one shard, and a shard without any passes', { timeout: L
   repository.commit({ steps: 300, messages: 40 });
   repository.commit({ steps: 300, messages: 41 });
   const shard = (part: string) =>
-    windtunnelHereIn(repository.folder, ['gate', '--base', 'HEAD~1', '--budget', '1s', '--shard', part]);
+    windtunnelIn(repository.folder, ['gate', '--base', 'HEAD~1', '--budget', '1s', '--shard', part]);
   const [empty, full] = [await shard('1/2'), await shard('2/2')].sort((a, b) => Number(a.code) - Number(b.code));
   expect([empty?.code, full?.code]).toEqual([0, 94]);
   expect(empty?.out).toContain('nothing to compare in this shard');

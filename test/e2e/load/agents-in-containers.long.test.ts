@@ -6,32 +6,31 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { GenericContainer, ImageName } from 'testcontainers';
+import { GenericContainer } from 'testcontainers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { known } from '../../../src/runtime/assert.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { freshSeed, Random } from '../../../src/runtime/random.ts';
 import { containers, containersSchema } from '../../../src/harness/systems/containers/options.ts';
 import { type ContainerSystem, launchContainerSystem } from '../../../src/harness/systems/containers/system.ts';
-import { dockerEngine } from '../../../src/harness/systems/docker/docker-engine.ts';
-import { plainImageName } from '../../../src/harness/systems/packaging/build-image.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
-import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 import { isUnderLoad, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
 
 const TOKEN = 'a token of this test, which is long enough';
 const SERVER = "require('node:http').createServer((_, response) => response.end('ok')).listen(8080)";
 
 const base = await baseImage();
-const image = plainImageName();
-const isBuilt = base.problem === undefined && (await (await dockerEngine()).image.exists(ImageName.fromString(image)));
-const problem = base.problem ?? (isBuilt ? undefined : `there is no image ${image}; windtunnel image makes it`);
+const { problem } = base;
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: agents in containers were NOT tested: ${problem}\n\n`);
 
 describe.skipIf(problem !== undefined)('of four agents in containers', () => {
   let folder: string;
   let cluster: ContainerSystem;
   beforeAll(async () => {
+    const built = await windtunnel('image');
+    expect(built.code, built.err).toBe(0);
+    const image = built.out.trim();
     folder = mkdtempSync(join(tmpdir(), 'windtunnel-agents-'));
     writeFileSync(join(folder, 'token'), TOKEN);
     const system = containersSchema.parse(

@@ -20,7 +20,7 @@ import { writeTree } from '../../../src/harness/systems/packaging/testing/projec
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { makeTemporaryFolder } from '../../../src/runtime/temporary-folder.ts';
-import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
+import { installed, type Running, start } from '../../../src/cli/testing/windtunnel.ts';
 
 const { problem } = await baseImage();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: ${problem}, so agents in pods were NOT tested\n\n`);
@@ -95,13 +95,12 @@ describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed
       'orders.scenario.ts': scenario(namespace.name, address),
       'order.ts': ORDER,
     });
-    const [{ filename }] = JSON.parse((await exec('npm', ['pack', '--json', '--pack-destination', project])).stdout);
     // With the versions of our own installation, npm's cache has the packages.
     const { devDependencies } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
     const others = ['ajv', '@kubernetes/client-node'].map((name) => `${name}@${devDependencies[name]}`);
     await exec(
       'npm',
-      ['install', '--save-dev', '--no-audit', '--no-fund', '--prefer-offline', `./${filename}`, ...others],
+      ['install', '--save-dev', '--no-audit', '--no-fund', '--prefer-offline', installed().tarball, ...others],
       project,
     );
     const build = windtunnel(['image', './orders.scenario.ts', '--tag', IMAGE]);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
 import { LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 
 const folder = scenarioFolder('generators');
 
@@ -92,6 +92,6 @@ test('a generator that ends by itself: exit 96, what was measured is kept, nothi
 }, 120_000);
 
 test('their number has bounds', async () => {
-  expect(await windtunnelHere('run', 'steady', '--generators', '17')).toMatchObject({ code: 1 });
-  expect((await windtunnelHere('bench', '--generators', '0')).err).toContain('--generators takes a whole number from 1 to 16');
+  expect(await windtunnel('run', 'steady', '--generators', '17')).toMatchObject({ code: 1 });
+  expect((await windtunnel('bench', '--generators', '0')).err).toContain('--generators takes a whole number from 1 to 16');
 });

@@ -4,11 +4,10 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 
-const SCENARIO = resolve(import.meta.dirname, '../../../src/harness/scenario/scenario.ts');
 const folder = scenarioFolder('own');
 
 test('both do their work', async () => {
@@ -28,7 +27,7 @@ test('both do their work', async () => {
       system: { kind: 'external' }, warmup: '500ms', recovery: '500ms', operationTimeout: '1m',
       loads: { bursts: { executor: 'bursts', size: 4, every: 100, duration: '3s', workload: { kind: 'http', url: '${url}' } } },
       faults: [{ kind: 'evict-cache', at: '1s', duration: '500ms' }] };
-      import { defineExecutor, defineFault, duration, integer } from '${SCENARIO}';
+      import { defineExecutor, defineFault, duration, integer } from '@windtunnel/harness/scenario';
       export const evictCache = defineFault({
         kind: 'evict-cache', summary: 'the cache is emptied', provenBy: 'how many entries were evicted',
         async begin() {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { sleep, systemClock } from '../../../src/runtime/clock.ts';
-import { run } from '../../../src/harness/run/function/run-function.ts';
+import { run } from '../testing/installed-run.ts';
 
 const [HANDSHAKE_MS, ANSWER_MS] = [300, 80];
 

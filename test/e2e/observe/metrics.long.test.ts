@@ -11,7 +11,7 @@ import { readRun, writeRun } from '../../../src/harness/result/storage/files.ts'
 import { sampleRun } from '../../../src/harness/result/testing/sample-run.ts';
 import { METRICS, type MetricName } from '../../../src/telemetry/catalogue.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 
 const folder = scenarioFolder('metrics');
@@ -85,7 +85,7 @@ test('a run serves its metrics, records those of everybody, a crashed node as a 
   expect(countersThatCameLater(record).filter((series) => !series.includes('_request_errors_total'))).toEqual([]);
 
   const file = join(folder.path, 'out.txt');
-  expect(await windtunnelHere('report', base, '--openmetrics', file)).toEqual({ code: 0, out: `${file}\n`, err: '' });
+  expect(await windtunnel('report', base, '--openmetrics', file)).toEqual({ code: 0, out: `${file}\n`, err: '' });
   const text = readFileSync(file, 'utf8');
   expect(text.endsWith('# EOF\n')).toBe(true);
   const recorded = namesOf(text.replaceAll(/ \d+\.\d{3}(?= #|$)/gm, ''));
@@ -101,13 +101,13 @@ test('a run serves its metrics, records those of everybody, a crashed node as a 
 
 test('a port that is taken or is none is refused before anything runs', async () => {
   const results = join(folder.path, 'results');
-  const none = await windtunnelHere('run', 'steady', '--metrics-port', '70000', '--results', results);
+  const none = await windtunnel('run', 'steady', '--metrics-port', '70000', '--results', results);
   expect(none).toMatchObject({ code: 1, out: '' });
   expect(none.err).toContain("--metrics-port takes [HOST:]PORT with a port from 0 to 65535, not '70000'");
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
-  const taken = await windtunnelHere('run', 'steady', '--metrics-port', String(port), '--results', results);
+  const taken = await windtunnel('run', 'steady', '--metrics-port', String(port), '--results', results);
   server.close();
   expect(taken).toMatchObject({ code: 1, out: '' });
   expect(taken.err).toMatch(new RegExp(`^windtunnel: cannot serve metrics on 127\\.0\\.0\\.1:${port}: .*EADDRINUSE.*\n$`));
@@ -117,7 +117,7 @@ test('a port that is taken or is none is refused before anything runs', async ()
 test('a result without metrics, or whose metrics were not kept, has none to export', async () => {
   const run = sampleRun();
   const write = (scenarios: typeof run.scenarios) => writeRun(folder.path, { ...run, scenarios });
-  const exported = () => windtunnelHere('report', folder.path, '--openmetrics');
+  const exported = () => windtunnel('report', folder.path, '--openmetrics');
   await write(run.scenarios);
   expect(await exported()).toMatchObject({
     code: 1,

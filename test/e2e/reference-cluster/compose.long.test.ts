@@ -14,7 +14,7 @@ import { imageOfCheckout } from '../../../src/harness/systems/reference/image.ts
 import { findRun } from '../../../src/harness/result/storage/find.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
-import { windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 import { light } from '../../../src/cli/testing/scenario-folder.ts';
 import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 import { known } from '../../../src/runtime/assert.ts';
@@ -219,7 +219,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     async () => {
       const path = scenarioFile('hopeless', 2);
       const failure = async (...target: string[]) => {
-        const { code, out, err } = await windtunnelHere('run', path, ...target, '--results', join(folder, 'failed'));
+        const { code, out, err } = await windtunnel('run', path, ...target, '--results', join(folder, 'failed'));
         expect(code).toBe(1);
         return `${out}${err}`.replaceAll(/\s+/g, ' ');
       };

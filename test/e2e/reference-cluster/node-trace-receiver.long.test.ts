@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { installed } from '../../../src/cli/testing/windtunnel.ts';
 import type { NodeEvent } from '../../../src/reference/rpc/node-event.ts';
 
 const PATIENCE_MS = 60_000;
@@ -24,7 +25,7 @@ test('node --trace-receiver sends the traces that standard input asks for, and n
   await once(receiver.listen(0, '127.0.0.1'), 'listening');
   const data = mkdtempSync(join(tmpdir(), 'windtunnel-receiver-'));
   const child = spawn(process.execPath, [
-    join(import.meta.dirname, '../../../bin/windtunnel.js'),
+    installed().program,
     ...'node --id=n1 --cluster=c --listen=127.0.0.1:0 --http=127.0.0.1:0 --insecure --exit-with-parent'.split(' '),
     `--data=${data}`,
     `--trace-receiver=http://127.0.0.1:${(receiver.address() as AddressInfo).port}/v1/traces`,

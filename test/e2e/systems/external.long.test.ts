@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
-import { type Running, start, windtunnel, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { type Running, start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 import { ALLOW_OUTAGES } from '../../../src/cli/testing/outages.ts';
 
 const TIMEOUT_MS = 180_000;
@@ -69,9 +69,9 @@ test(
       expect(result?.checks.map(({ checker }) => checker)).not.toContain('raft-invariants');
       expect(result?.loads?.filter(({ ok }) => ok === 0)).toEqual([]);
     }
-    expect(await windtunnelHere('query', '--data', data, '--timeout', '30s', 'select 1')).toMatchObject({ code: 0 });
+    expect(await windtunnel('query', '--data', data, '--timeout', '30s', 'select 1')).toMatchObject({ code: 0 });
     expect(readFileSync(join(data, 'endpoints.json'), 'utf8')).toContain(endpoints[0]);
-    const faulty = await windtunnelHere('run', 'leader-crash', ...aim);
+    const faulty = await windtunnel('run', 'leader-crash', ...aim);
     expect(faulty).toMatchObject({ code: 104, err: expect.stringContaining('(crash) needs a system that is launched') });
   },
   TIMEOUT_MS,

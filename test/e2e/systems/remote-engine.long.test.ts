@@ -2,9 +2,10 @@
 // that is itself in a container. Needs root, dockerd and the base image, which .ci/run provides.
 
 import { execFileSync } from 'node:child_process';
-import { chownSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { installed } from '../../../src/cli/testing/windtunnel.ts';
 import { dockerEngine } from '../../../src/harness/systems/docker/docker-engine.ts';
 import { enginePlace } from '../../../src/harness/systems/docker/engine-place.ts';
 import {
@@ -199,16 +200,9 @@ test(
   async ({ skip }) => {
     skip(!isHere, 'it needs a Docker engine on this machine');
     const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' }).trim();
-    const mounts = [`${socket}:/var/run/docker.sock`, `${folder.path}:${folder.path}`];
-    const sources = [CHECKOUT, realpathSync(join(CHECKOUT, 'node_modules'))].map((path) => `${path}:${path}:ro`);
-    const before = [
-      'docker',
-      'run',
-      '--rm',
-      '--hostname=job',
-      ...[...mounts, ...sources].map((each) => `--volume=${each}`),
-      image,
-    ];
+    const { project } = installed();
+    const mounts = [`${socket}:/var/run/docker.sock`, `${folder.path}:${folder.path}`, `${project}:${project}:ro`];
+    const before = ['docker', 'run', '--rm', '--hostname=job', ...mounts.map((each) => `--volume=${each}`), image];
     await expectWorked(
       folder.start(['run', writeScenario('links', FAULTS), ...results()], { before, node: 'node' }),
       'partition',

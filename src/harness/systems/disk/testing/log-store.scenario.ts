@@ -1,6 +1,6 @@
 // The log store under load. The variable CASE has its habit, and more options of the scenario.
 
-import { type ClientContext, defineScenario, processes } from '../../../scenario/scenario.ts';
+import { type ClientContext, defineScenario, processes } from '@windtunnel/harness/scenario';
 
 const {
   habit = 'careful',

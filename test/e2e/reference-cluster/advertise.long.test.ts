@@ -8,7 +8,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { queryService, type WireHealth } from '../../../src/reference/rpc/contract.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
-import { type Running, start, windtunnelHere } from '../../../src/cli/testing/windtunnel.ts';
+import { type Running, start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
 
 const IDS = ['n1', 'n2', 'n3'] as const;
 const folder = mkdtempSync(join(tmpdir(), 'windtunnel-advertise-'));
@@ -71,7 +71,7 @@ test('a follower names the leader where its caller can reach it', async () => {
   // The client knows only one node, which cannot write.
   for (const host of ['127.0.0.1', 'localhost'])
     expect(
-      await windtunnelHere('query', '--endpoints', `${host}:${grpc(follower)}`, 'create table if not exists u (k)'),
+      await windtunnel('query', '--endpoints', `${host}:${grpc(follower)}`, 'create table if not exists u (k)'),
     ).toMatchObject({ code: 0, err: '' });
 });
 
