@@ -9,8 +9,8 @@ import type { Exchange, RequestLine } from '../operation.ts';
 import type { GrpcChannel, Waiting } from './channel.ts';
 import type { GrpcConnection } from './connection.ts';
 import { FrameError, FrameReader } from './frames.ts';
-import type { HeaderField } from './http2/header-table.ts';
-import { HTTP2_ERROR } from '../../../runtime/http2-numbers.ts';
+import type { HeaderField } from '../../../runtime/http2/header-table.ts';
+import { HTTP2_ERROR } from '../../../runtime/http2/numbers.ts';
 import type { Http2Stream, StreamListener } from './http2/stream.ts';
 import type { RequestHeaders } from './request-headers.ts';
 import {

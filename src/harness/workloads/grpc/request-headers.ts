@@ -1,7 +1,7 @@
 // The HTTP/2 headers of a gRPC call. Source: "gRPC over HTTP2", section Requests.
 
 import { ScenarioError } from '../../options/options.ts';
-import type { HpackEncoder } from './http2/hpack-encoder.ts';
+import type { HpackEncoder } from '../../../runtime/http2/hpack-encoder.ts';
 
 /** Headers by their names in lower case. They replace the client's own headers of the same names. */
 export type RequestHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;

@@ -1,8 +1,8 @@
 // Derives the status of a call from how its HTTP/2 stream ended. The rules are those of grpc-go, on which grpcurl is built.
 
 import { attempt } from '../../../runtime/attempt.ts';
-import type { HeaderField } from './http2/header-table.ts';
-import { HTTP2_ERROR } from '../../../runtime/http2-numbers.ts';
+import type { HeaderField } from '../../../runtime/http2/header-table.ts';
+import { HTTP2_ERROR } from '../../../runtime/http2/numbers.ts';
 import { GRPC_STATUS, GRPC_STATUSES } from './status-names.ts';
 
 export interface Status {

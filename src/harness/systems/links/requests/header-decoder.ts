@@ -3,7 +3,7 @@
 
 import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import { Duplex } from 'node:stream';
-import { FLAG, FRAME, HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
+import { FLAG, FRAME, HTTP2_ERROR } from '../../../../runtime/http2/numbers.ts';
 import { encodeFrame, encodeHeaderBlock, encodeHeadersFrame, PREFACE } from './http2-frames.ts';
 import { MAX_HEADER_BYTES } from './reader.ts';
 import { type Header, pairHeaders } from './request-traits.ts';

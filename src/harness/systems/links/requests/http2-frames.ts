@@ -1,6 +1,6 @@
 // Divides a stream of HTTP/2 into frames (RFC 9113, section 4), and encodes the few frames that a link sends itself.
 
-import { DEFAULT_FRAME_BYTES, FLAG, FRAME, FRAME_HEADER_BYTES, MAX_31_BITS } from '../../../../runtime/http2-numbers.ts';
+import { DEFAULT_FRAME_BYTES, FLAG, FRAME, FRAME_HEADER_BYTES, MAX_31_BITS } from '../../../../runtime/http2/numbers.ts';
 import type { Header } from './request-traits.ts';
 import { MAX_HEADER_BYTES } from './reader.ts';
 

@@ -1,7 +1,7 @@
 import type { Cancel } from '../../../../runtime/clock.ts';
 import type { OpenCall } from './call-recorder.ts';
 import { HeaderDecoder } from './header-decoder.ts';
-import { FRAME, HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
+import { FRAME, HTTP2_ERROR } from '../../../../runtime/http2/numbers.ts';
 import {
   encodeHeaderBlock,
   encodeHeadersFrame,

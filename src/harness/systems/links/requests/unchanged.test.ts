@@ -6,7 +6,7 @@ import { Random } from '../../../../runtime/random.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { CallLog } from './call-log.ts';
 import { CallRecorder } from './call-recorder.ts';
-import { FLAG, FRAME } from '../../../../runtime/http2-numbers.ts';
+import { FLAG, FRAME } from '../../../../runtime/http2/numbers.ts';
 import { encodeFrame, encodeHeaderBlock, encodeHeadersFrame, PREFACE } from './http2-frames.ts';
 import { ProtocolDetector } from './protocol-detector.ts';
 import type { RequestRule } from './request-rule.ts';

@@ -8,8 +8,8 @@ import {
   FRAME,
   HTTP2_ERROR,
   MAX_31_BITS,
-} from '../../../../runtime/http2-numbers.ts';
-import { ConnectionError } from './connection-error.ts';
+} from '../../../../runtime/http2/numbers.ts';
+import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
 import type { Http2Stream } from './stream.ts';
 
 export class BodySender {

@@ -3,11 +3,11 @@
 
 import { InFlight } from '../../../../runtime/in-flight.ts';
 import { BodySender } from './body-sender.ts';
-import { FrameParser, type Http2Frame, removePadding } from './frame-parser.ts';
+import { FrameParser, type Http2Frame, removePadding } from '../../../../runtime/http2/frame-parser.ts';
 import { FrameWriter } from './frame-writer.ts';
-import { HeaderBlocks } from './header-blocks.ts';
-import type { HeaderField } from './header-table.ts';
-import { HpackEncoder } from './hpack-encoder.ts';
+import { HeaderBlocks } from '../../../../runtime/http2/header-blocks.ts';
+import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
+import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
 import {
   DEFAULT_FRAME_BYTES,
   DEFAULT_WINDOW_BYTES,
@@ -16,8 +16,8 @@ import {
   HTTP2_ERROR,
   MAX_31_BITS,
   SETTING,
-} from '../../../../runtime/http2-numbers.ts';
-import { ConnectionError } from './connection-error.ts';
+} from '../../../../runtime/http2/numbers.ts';
+import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
 import { Http2Stream, type StreamListener } from './stream.ts';
 
 export interface SessionHost {

@@ -1,6 +1,6 @@
 // One request and its response on an HTTP/2 connection.
 
-import type { HeaderField } from './header-table.ts';
+import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
 
 /** Receives a response. After `onEnd`, `onReset` or `onBreak`, or after the stream was cancelled, no method is called. */
 export interface StreamListener {

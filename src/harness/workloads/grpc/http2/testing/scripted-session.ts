@@ -1,8 +1,8 @@
 // A session whose server is the test, without a socket.
 
-import { FrameParser } from '../frame-parser.ts';
-import { FRAME } from '../../../../../runtime/http2-numbers.ts';
-import { ConnectionError } from '../connection-error.ts';
+import { FrameParser } from '../../../../../runtime/http2/frame-parser.ts';
+import { FRAME } from '../../../../../runtime/http2/numbers.ts';
+import { ConnectionError } from '../../../../../runtime/http2/connection-error.ts';
 import { Http2Session } from '../session.ts';
 import type { Http2Stream } from '../stream.ts';
 

@@ -1,6 +1,6 @@
 // Finds the HTTP/2 frames in the bytes of a connection, however the network split them. Source: RFC 9113, section 4.
 
-import { DEFAULT_FRAME_BYTES, FLAG, FRAME_HEADER_BYTES, HTTP2_ERROR, MAX_31_BITS } from '../../../../runtime/http2-numbers.ts';
+import { DEFAULT_FRAME_BYTES, FLAG, FRAME_HEADER_BYTES, HTTP2_ERROR, MAX_31_BITS } from './numbers.ts';
 import { ConnectionError } from './connection-error.ts';
 
 /** A frame whose payload is `bytes` from `start` to `end`. The parser reuses this object, but never changes `bytes`. */

@@ -1,6 +1,6 @@
 // Decodes the Huffman code of HPACK. Source: RFC 7541, section 5.2 and appendix B.
 
-import { HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
+import { HTTP2_ERROR } from './numbers.ts';
 import { ConnectionError } from './connection-error.ts';
 
 /** Bits in the code of each byte, and last of the end-of-string symbol. The code is canonical, so these lengths determine it. */

@@ -3,7 +3,7 @@
 import { type Http2Frame, removePadding } from './frame-parser.ts';
 import type { HeaderField } from './header-table.ts';
 import { headersTooLarge, HpackDecoder, MAX_HEADER_BYTES } from './hpack-decoder.ts';
-import { FLAG, FRAME, FRAME_HEADER_BYTES, HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
+import { FLAG, FRAME, FRAME_HEADER_BYTES, HTTP2_ERROR } from './numbers.ts';
 import { ConnectionError } from './connection-error.ts';
 
 const PRIORITY_BYTES = 5;

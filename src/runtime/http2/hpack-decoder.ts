@@ -2,7 +2,7 @@
 
 import { DEFAULT_TABLE_BYTES, DynamicTable, type HeaderField, sizeOfField } from './header-table.ts';
 import { decodeHuffman } from './huffman.ts';
-import { HTTP2_ERROR } from '../../../../runtime/http2-numbers.ts';
+import { HTTP2_ERROR } from './numbers.ts';
 import { ConnectionError } from './connection-error.ts';
 
 /** Limit for the headers or trailers of a response, both as sent and decoded. */

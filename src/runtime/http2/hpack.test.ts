@@ -1,7 +1,7 @@
 // The examples are those of RFC 7541, appendix C.
 
 import { describe, expect, test } from 'vitest';
-import { Random } from '../../../../runtime/random.ts';
+import { Random } from '../random.ts';
 import { STATIC_TABLE } from './header-table.ts';
 import { HpackDecoder } from './hpack-decoder.ts';
 import { HpackEncoder } from './hpack-encoder.ts';
