@@ -1,4 +1,4 @@
-/** A violation of the protocol that ends the whole connection. The message begins with 'the server'. */
+/** A violation of the protocol that ends the whole connection. Only clients show its message, which names the server. */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
   /** The error code for the GOAWAY frame. */

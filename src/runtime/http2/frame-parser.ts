@@ -15,13 +15,15 @@ export interface Http2Frame {
 
 export class FrameParser {
   readonly #onFrame: (frame: Http2Frame) => void;
+  readonly #maxFrameBytes: number;
   readonly #frame: Http2Frame = { type: 0, flags: 0, streamId: 0, bytes: Buffer.alloc(0), start: 0, end: 0 };
   /** Chunks of an incomplete frame. They are joined when `#wantedBytes` have arrived. */
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
   #wantedBytes = 0;
 
-  constructor(onFrame: (frame: Http2Frame) => void) {
+  constructor(onFrame: (frame: Http2Frame) => void, maxFrameBytes = DEFAULT_FRAME_BYTES) {
+    this.#maxFrameBytes = maxFrameBytes;
     this.#onFrame = onFrame;
   }
 
@@ -47,10 +49,10 @@ export class FrameParser {
       this.#wantedBytes = FRAME_HEADER_BYTES;
       if (at + FRAME_HEADER_BYTES > bytes.length) return at;
       const length = bytes.readUInt32BE(at) >>> 8;
-      if (length > DEFAULT_FRAME_BYTES)
+      if (length > this.#maxFrameBytes)
         throw new ConnectionError(
           HTTP2_ERROR.frameSize,
-          `an HTTP/2 frame of ${length} bytes; the limit is ${DEFAULT_FRAME_BYTES}`,
+          `an HTTP/2 frame of ${length} bytes; the limit is ${this.#maxFrameBytes}`,
         );
       this.#wantedBytes += length;
       if (at + this.#wantedBytes > bytes.length) return at;
@@ -66,7 +68,7 @@ export class FrameParser {
 }
 
 /**
- * Narrows the payload of a DATA or HEADERS frame to its content.
+ * Narrows the payload of a DATA, HEADERS or PUSH_PROMISE frame to its content.
  * @param skippedBytes further bytes that come before the content
  * @throws ConnectionError
  */

@@ -2,7 +2,7 @@
 
 import { type Http2Frame, removePadding } from './frame-parser.ts';
 import type { HeaderField } from './header-table.ts';
-import { headersTooLarge, HpackDecoder, MAX_HEADER_BYTES } from './hpack-decoder.ts';
+import { DEFAULT_HEADER_LIMITS, type HeaderLimits, headersTooLarge, HpackDecoder } from './hpack-decoder.ts';
 import { FLAG, FRAME, FRAME_HEADER_BYTES, HTTP2_ERROR } from './numbers.ts';
 import { ConnectionError } from './connection-error.ts';
 
@@ -16,12 +16,23 @@ interface PartialBlock {
   bytes: number;
 }
 
+/** Returns the size of the priority in a HEADERS frame. */
+export function priorityBytes({ flags }: Http2Frame): number {
+  return (flags & FLAG.priority) === 0 ? 0 : PRIORITY_BYTES;
+}
+
 export class HeaderBlocks {
-  readonly #decoder = new HpackDecoder();
+  readonly #decoder: HpackDecoder;
+  readonly #maxBytes: number;
   readonly #onBlock: (streamId: number, fields: HeaderField[], endsStream: boolean) => void;
   #partial: PartialBlock | undefined = undefined;
 
-  constructor(onBlock: (streamId: number, fields: HeaderField[], endsStream: boolean) => void) {
+  constructor(
+    onBlock: (streamId: number, fields: HeaderField[], endsStream: boolean) => void,
+    limits: HeaderLimits = DEFAULT_HEADER_LIMITS,
+  ) {
+    this.#decoder = new HpackDecoder(limits);
+    this.#maxBytes = limits.maxHeaderBytes;
     this.#onBlock = onBlock;
   }
 
@@ -30,9 +41,13 @@ export class HeaderBlocks {
     return this.#partial !== undefined;
   }
 
-  /** @throws ConnectionError */
-  begin(frame: Http2Frame): void {
-    removePadding(frame, (frame.flags & FLAG.priority) === 0 ? 0 : PRIORITY_BYTES);
+  /**
+   * Reads the first frame of a block, and narrows its payload to the block.
+   * @param prefixBytes size of the frame's fields before the block, without the length of its padding
+   * @throws ConnectionError
+   */
+  begin(frame: Http2Frame, prefixBytes = priorityBytes(frame)): void {
+    removePadding(frame, prefixBytes);
     const { flags, streamId, bytes, start, end } = frame;
     const endsStream = (flags & FLAG.endStream) !== 0;
     if ((flags & FLAG.endHeaders) !== 0) this.#onBlock(streamId, this.#decoder.decode(bytes, start, end), endsStream);
@@ -47,7 +62,7 @@ export class HeaderBlocks {
       throw new ConnectionError(HTTP2_ERROR.protocol, 'another frame inside a header block');
     partial.pieces.push(bytes.subarray(start, end));
     partial.bytes += FRAME_HEADER_BYTES + end - start;
-    if (partial.bytes > MAX_HEADER_BYTES) throw headersTooLarge();
+    if (partial.bytes > this.#maxBytes) throw headersTooLarge(this.#maxBytes);
     if ((flags & FLAG.endHeaders) === 0) return;
     this.#partial = undefined;
     const block = Buffer.concat(partial.pieces);

@@ -5,22 +5,32 @@ import { decodeHuffman } from './huffman.ts';
 import { HTTP2_ERROR } from './numbers.ts';
 import { ConnectionError } from './connection-error.ts';
 
-/** Limit for the headers or trailers of a response, both as sent and decoded. */
-export const MAX_HEADER_BYTES = 64 * 2 ** 10;
+export interface HeaderLimits {
+  /** Limit for the headers or trailers of one message, both as sent and decoded. */
+  readonly maxHeaderBytes: number;
+  /** Largest dynamic table that the sender may choose. */
+  readonly maxTableBytes: number;
+}
+
+export const DEFAULT_HEADER_LIMITS: HeaderLimits = { maxHeaderBytes: 64 * 2 ** 10, maxTableBytes: DEFAULT_TABLE_BYTES };
 /** No valid length or index needs more than four continuation bytes, of seven bits each. */
 const MAX_INTEGER_SHIFT = 21;
 
-export function headersTooLarge(): ConnectionError {
-  return new ConnectionError(
-    HTTP2_ERROR.enhanceYourCalm,
-    `headers or a status message of more than ${MAX_HEADER_BYTES >> 10} KiB`,
-  );
+export function headersTooLarge(maxBytes: number): ConnectionError {
+  return new ConnectionError(HTTP2_ERROR.enhanceYourCalm, `headers or a status message of more than ${maxBytes >> 10} KiB`);
 }
 
 export class HpackDecoder {
   readonly #table = new DynamicTable();
+  readonly #maxHeaderBytes: number;
+  readonly #maxTableBytes: number;
   #at = 0;
   #end = 0;
+
+  constructor({ maxHeaderBytes, maxTableBytes }: HeaderLimits = DEFAULT_HEADER_LIMITS) {
+    this.#maxHeaderBytes = maxHeaderBytes;
+    this.#maxTableBytes = maxTableBytes;
+  }
 
   /**
    * Decodes one whole block. Every block must be decoded, also that of a cancelled stream, because each may change the table.
@@ -39,7 +49,7 @@ export class HpackDecoder {
       }
       const field = first >= 0x80 ? this.#lookUp(this.#readInteger(bytes, 0x7f)) : this.#readLiteral(bytes, first >= 0x40);
       size += sizeOfField(field.name, field.value);
-      if (size > MAX_HEADER_BYTES) throw headersTooLarge();
+      if (size > this.#maxHeaderBytes) throw headersTooLarge(this.#maxHeaderBytes);
       fields.push(field);
     }
     return fields;
@@ -47,8 +57,8 @@ export class HpackDecoder {
 
   #resize(maxBytes: number, fieldsSoFar: readonly HeaderField[]): void {
     if (fieldsSoFar.length > 0) throw invalid('a table size after a field');
-    if (maxBytes > DEFAULT_TABLE_BYTES)
-      throw invalid(`a table size of ${maxBytes} bytes, above the limit of ${DEFAULT_TABLE_BYTES}`);
+    if (maxBytes > this.#maxTableBytes)
+      throw invalid(`a table size of ${maxBytes} bytes, above the limit of ${this.#maxTableBytes}`);
     this.#table.resize(maxBytes);
   }
 

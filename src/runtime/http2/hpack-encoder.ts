@@ -24,7 +24,7 @@ export class HpackEncoder {
   block: Buffer = Buffer.allocUnsafeSlow(1_024);
   length = 0;
 
-  /** Applies the server's setting for the size of the table. */
+  /** Applies the receiver's setting for the size of the table. */
   limitTable(allowedBytes: number): void {
     const maxBytes = Math.min(allowedBytes, DEFAULT_TABLE_BYTES);
     if (maxBytes === this.#table.maxBytes) return;

@@ -1,8 +1,12 @@
-// The numbers of HTTP/2. Source: RFC 9113, sections 4, 6 and 7.
+// The numbers of HTTP/2. Source: RFC 9113, sections 3.4, 4, 6 and 7.
 
+/** The first bytes that a client sends. */
+export const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 export const FRAME_HEADER_BYTES = 9;
 /** Largest payload of a frame, unless its receiver has announced more. */
 export const DEFAULT_FRAME_BYTES = 16_384;
+/** Largest payload that a receiver can allow. */
+export const MAX_FRAME_BYTES = 2 ** 24 - 1;
 /** Size of every flow-control window until SETTINGS or WINDOW_UPDATE changes it. */
 export const DEFAULT_WINDOW_BYTES = 65_535;
 /** Largest flow-control window, and largest stream id. */

@@ -73,10 +73,20 @@ test('a session from before the fault gets the status, also for a body beyond it
   expect(log).toEqual(['/before', '/after', '/trailers']);
 });
 
-test('one session carries more calls than any limit of the decoder', async () => {
-  const { session, routes } = await openShop();
-  for (let round = 0; round < 30; round++) await Promise.all(Array.from({ length: 50 }, () => send(session, '/a')));
-  expect(routes()).toMatchObject([{ calls: 1_500, repeats: 1_499 }]);
+test('lost responses beyond every window leave the other calls alone, at a member that allows one stream at a time', async () => {
+  const server = createServer({ settings: { maxConcurrentStreams: 1 } }).on('stream', (stream) => {
+    stream.resume().on('end', () => {
+      stream.respond();
+      stream.end('x'.repeat(200_000));
+    });
+  });
+  const { address, apply } = await openLab(server);
+  const session = connect(`http://${address}`).on('error', () => {});
+  onTestFinished(() => session.destroy());
+  await once(session, 'remoteSettings');
+  apply(LOSE, { routes: ['/lost'] });
+  const results = await Promise.all(['/lost', '/fine', '/lost', '/fine'].map((path) => send(session, path)));
+  expect(results.map((text) => text.slice(0, 7))).toEqual(['reset 2', '200 xxx', 'reset 2', '200 xxx']);
 });
 
 test("the counts equal a gRPC server's log, and the client sees gRPC statuses", async () => {

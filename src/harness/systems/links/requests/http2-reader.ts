@@ -1,29 +1,21 @@
 import type { Cancel } from '../../../../runtime/clock.ts';
-import type { OpenCall } from './call-recorder.ts';
-import { HeaderDecoder } from './header-decoder.ts';
 import { FRAME, HTTP2_ERROR } from '../../../../runtime/http2/numbers.ts';
-import {
-  encodeHeaderBlock,
-  encodeHeadersFrame,
-  encodeNumberFrame,
-  endsStream,
-  flowControlledBytes,
-  type Frame,
-  FrameSplitter,
-  headerTableSize,
-} from './http2-frames.ts';
-import { type Inlet, Outbox, type Reader, type ReaderContext } from './reader.ts';
+import type { OpenCall } from './call-recorder.ts';
+import { endsStream, flowControlledBytes, type Frame, namedStreamId } from './http2-frames.ts';
+import { Http2Relay } from './http2-relay.ts';
+import type { Inlet, Reader, ReaderContext } from './reader.ts';
 import type { ErrorResponse, RequestEffect } from './request-rule.ts';
 import { type Header, headerValue } from './request-traits.ts';
 
 /** The link waits this long for the end of a request that it responds to, because a stream of requests has no end. */
 const REQUEST_END_MS = 50;
-/** Limit for the open streams that are followed, and for the remembered streams that the member has not seen. */
+/** The link waits this long for the end of a response that it loses, because a stream of responses has no end. */
+const RESPONSE_END_MS = 1_000;
+/** Limit for the open streams that are followed, and for the remembered streams that a fault has cut. */
 const MAX_STREAMS = 10_000;
-const DEFAULT_TABLE_BYTES = 4_096;
 /**
- * The statuses for a lost response. A gRPC client reports a broken connection as UNAVAILABLE. One stream cannot stay silent, because
- * the caller needs its headers to decode later ones, so a timeout is reported at once, as by a gateway.
+ * The statuses for a lost response. A gRPC client reports a broken connection as UNAVAILABLE. A timeout is reported as by a
+ * gateway.
  */
 const LOSS_RESPONSES = { reset: { status: 503, grpcStatus: 14 }, timeout: { status: 504, grpcStatus: 4 } };
 
@@ -31,209 +23,197 @@ interface Stream {
   readonly id: number;
   readonly call: OpenCall;
   readonly isGrpc: boolean;
-  /** Undefined if the stream is left alone, or once the effect has happened. */
-  effect: RequestEffect | undefined;
-  cancelAnswer?: Cancel;
+  /** Undefined if the stream is left alone. */
+  readonly effect: RequestEffect | undefined;
+  /** Whether the stream counts against the member's limit of concurrent streams. */
+  isOpenAtMember: boolean;
+  cancelWait?: Cancel;
 }
 
 /**
- * Reads a connection with HTTP/2, from the end of its preface. A fault acts on one stream, and leaves the others alone. HPACK
- * compresses each header block against the earlier ones, which has two consequences:
- * 1. After the member has missed a block, it gets all further ones of the connection without compression.
- * 2. The frames of a lost response still go to the caller, after the reset of their stream. The caller decodes and discards them.
+ * Reads a connection with HTTP/2, from the end of its preface. A fault cuts one stream, and the connection stays valid for the
+ * others:
+ * 1. No frame of a cut stream passes, in either direction (RFC 9113, section 5.1).
+ * 2. The sender of dropped data gets its flow-control window back from the link (section 6.9).
+ * 3. A stream closes for the member no later than for the caller, whose next stream could otherwise exceed the member's limit
+ *    (section 5.1.2).
  */
 export class Http2Reader implements Reader {
   readonly fromCaller: Inlet;
   readonly fromMember: Inlet;
   readonly #context: ReaderContext;
-  readonly #toMember: Outbox;
-  readonly #toCaller: Outbox;
-  readonly #callerFrames = new FrameSplitter();
-  readonly #memberFrames = new FrameSplitter();
-  readonly #decoder = new HeaderDecoder();
+  readonly #toMember: Http2Relay;
+  readonly #toCaller: Http2Relay;
   readonly #streams = new Map<number, Stream>();
-  /** The streams that the member has not seen. It must get none of their frames. */
-  readonly #hiddenIds = new Set<number>();
+  readonly #cutIds = new Set<number>();
   #lastStreamId = 0;
-  /** The link's own frames, while they wait for the member's first frame, which must be its settings. */
-  #earlyFrames: Buffer[] | undefined;
-  /** A smaller table that the caller has asked for. The next header block to the caller must confirm its size. */
-  #unconfirmedTableSize: number | undefined;
-  /** Resolves when the caller's frames so far have been handled. Undefined if none waits. */
-  #reading: Promise<void> | undefined;
-  #hasGivenUp = false;
+  /** The member handles no stream above this one, because it has sent GOAWAY or closed the connection. */
+  #maxStreamId = Infinity;
 
   /** @param hasSettings whether the caller has got the member's settings already */
   constructor(context: ReaderContext, hasSettings: boolean) {
-    const { toMember, toCaller } = (this.#context = context);
-    this.#toMember = new Outbox(toMember);
-    this.#toCaller = new Outbox(toCaller);
-    this.#earlyFrames = hasSettings ? undefined : [];
-    const closeCaller = async (how: 'end' | 'abort'): Promise<void> => {
-      await this.#reading;
-      this.#toMember.add(this.#callerFrames.takeRest());
-      this.#flush();
-      toMember[how]();
-    };
+    this.#context = context;
+    this.#toMember = new Http2Relay(context.toMember, false, (frame) => this.#onCallerFrame(frame));
+    this.#toCaller = new Http2Relay(context.toCaller, hasSettings, (frame) => this.#onMemberFrame(frame));
     const closeMember = (how: 'end' | 'abort'): void => {
-      this.#toCaller.add(this.#memberFrames.takeRest());
-      this.#giveUp();
-      toCaller[how]();
+      this.close();
+      this.#toCaller.close(how);
     };
     this.fromCaller = {
-      push: (bytes) => {
-        this.#callerFrames.push(bytes);
-        this.#reading ??= this.#readCaller();
-      },
-      end: () => void closeCaller('end'),
-      abort: () => void closeCaller('abort'),
+      push: (bytes) => this.#read(this.#toMember, bytes),
+      end: () => this.#toMember.close('end'),
+      abort: () => this.#toMember.close('abort'),
     };
     this.fromMember = {
-      push: (bytes) => this.#readMember(bytes),
+      push: (bytes) => this.#read(this.#toCaller, bytes),
       end: () => closeMember('end'),
       abort: () => closeMember('abort'),
     };
   }
 
   close(): void {
-    this.#giveUp();
+    this.#endStreamsAbove(0);
   }
 
-  async #readCaller(): Promise<void> {
-    // Yield first, so that `#reading` is set before this method clears it.
-    await Promise.resolve();
-    for (let frame = this.#callerFrames.next(); frame !== undefined; frame = this.#callerFrames.next()) {
-      if (frame.type !== FRAME.headers || this.#hasGivenUp) this.#onCallerFrame(frame, frame.bytes);
-      else {
-        this.#flush();
-        const part = frame.streamId > this.#lastStreamId ? 'headers' : 'trailers';
-        this.#onCallerHeaders(frame, await this.#decoder.decode(frame.payload, part));
-      }
-    }
-    if (this.#callerFrames.isOverLimit) this.#giveUp();
-    if (this.#hasGivenUp) this.#toMember.add(this.#callerFrames.takeRest());
+  #read(relay: Http2Relay, bytes: Buffer): void {
+    if (!relay.read(bytes)) this.#giveUp();
     this.#flush();
-    this.#reading = undefined;
   }
 
-  #onCallerHeaders(frame: Frame, headers: readonly Header[] | undefined): void {
-    const { streamId } = frame;
-    if (streamId > this.#lastStreamId && headers !== undefined && !this.#hasGivenUp) this.#beginStream(streamId, headers);
-    this.#lastStreamId = Math.max(this.#lastStreamId, streamId);
-    if (this.#hiddenIds.size === 0) return this.#onCallerFrame(frame, frame.bytes);
-    // The member could not decode these headers, and the link cannot encode them anew.
-    if (headers === undefined) return this.#context.toCaller.abort();
-    this.#onCallerFrame(frame, encodeHeadersFrame(streamId, encodeHeaderBlock(headers, 0), endsStream(frame)));
+  #onCallerFrame(frame: Frame): void {
+    const { type, streamId, headers } = frame;
+    if (headers !== undefined && streamId > this.#lastStreamId) this.#beginStream(streamId, headers);
+    const isCut = this.#passOn(frame, this.#toMember, this.#toCaller);
+    const stream = this.#streams.get(streamId);
+    if (stream === undefined) return;
+    if (type === FRAME.reset) return isCut ? this.#endCutStream(stream) : this.#endStream(stream);
+    if (type === FRAME.data) stream.call.addRequestBody(frame.payload);
+    if (!endsStream(frame)) return;
+    stream.call.endRequest();
+    if (stream.effect?.action === 'answer') this.#fail(stream);
   }
 
   #beginStream(id: number, headers: readonly Header[]): void {
-    const { recorder, clock } = this.#context;
-    if (this.#streams.size >= MAX_STREAMS) return;
+    const { recorder } = this.#context;
+    this.#lastStreamId = id;
+    if (this.#streams.size >= MAX_STREAMS || id > this.#maxStreamId) return;
     const value = (name: string): string => headerValue(headers, name) ?? '';
     const isGrpc = /^application\/grpc(?:$|[+;])/.test(value('content-type'));
     const head = { protocol: isGrpc ? 'grpc' : 'http2', method: value(':method'), target: value(':path'), headers } as const;
     const effect = head.method === 'CONNECT' ? undefined : recorder.drawEffect(head);
-    const stream: Stream = { id, call: recorder.begin(head), isGrpc, effect };
+    const stream: Stream = { id, call: recorder.begin(head), isGrpc, effect, isOpenAtMember: effect?.action !== 'answer' };
     this.#streams.set(id, stream);
-    if (effect?.action !== 'answer') return;
-    this.#hiddenIds.add(id);
-    if (this.#hiddenIds.size > MAX_STREAMS) this.#hiddenIds.delete(this.#hiddenIds.values().next().value as number);
-    stream.cancelAnswer = clock.schedule(REQUEST_END_MS, () => {
-      this.#answer(stream, effect);
+    if (effect?.action === 'answer') this.#cutAndFailWithin(stream, REQUEST_END_MS);
+  }
+
+  #onMemberFrame(frame: Frame): void {
+    const stream = this.#streams.get(frame.streamId);
+    if (stream?.effect?.action === 'lose' && !this.#cutIds.has(stream.id) && isFinalResponse(frame)) {
+      stream.call.setFault('lost');
+      this.#cutAndFailWithin(stream, RESPONSE_END_MS);
+    }
+    const isCut = this.#passOn(frame, this.#toCaller, this.#toMember);
+    if (frame.type === FRAME.goAway) this.#endStreamsAbove(namedStreamId(frame));
+    if (frame.type === FRAME.pushPromise && isCut) {
+      this.#cut(namedStreamId(frame));
+      this.#toMember.sendReset(namedStreamId(frame), HTTP2_ERROR.cancel);
+    }
+    if (stream !== undefined) this.#onResponseFrame(stream, frame, isCut);
+  }
+
+  #onResponseFrame(stream: Stream, frame: Frame, isLost: boolean): void {
+    const { id, call } = stream;
+    const [isEnd, isReset] = [endsStream(frame), frame.type === FRAME.reset];
+    if (frame.type === FRAME.data) call.addResponseBody(frame.payload);
+    if (isEnd) call.endResponse();
+    if (isReset || (isEnd && call.isRequestComplete)) stream.isOpenAtMember = false;
+    if (!isLost) {
+      if (isEnd || isReset) this.#endStream(stream);
+      return;
+    }
+    // The member may finish its response, unless it would wait for the rest of the request.
+    if (stream.isOpenAtMember && call.isRequestComplete) this.#toMember.sendWindowUpdate(id, flowControlledBytes(frame));
+    else this.#fail(stream);
+  }
+
+  /** Forwards a frame, unless its stream is cut. Returns whether it is cut. */
+  #passOn(frame: Frame, toReceiver: Http2Relay, toSender: Http2Relay): boolean {
+    const isCut = this.#cutIds.has(frame.streamId);
+    if (isCut) {
+      toReceiver.drop(frame);
+      toSender.sendWindowUpdate(0, flowControlledBytes(frame));
+    } else toReceiver.forward(frame);
+    return isCut;
+  }
+
+  #cut(id: number): void {
+    this.#cutIds.add(id);
+    for (const oldest of this.#cutIds) {
+      if (this.#cutIds.size <= MAX_STREAMS) return;
+      if (!this.#streams.has(oldest)) this.#cutIds.delete(oldest);
+    }
+  }
+
+  #cutAndFailWithin(stream: Stream, waitMs: number): void {
+    this.#cut(stream.id);
+    stream.cancelWait = this.#context.clock.schedule(waitMs, () => {
+      this.#fail(stream);
       this.#flush();
     });
   }
 
-  /** @param bytes the frame as the member is to get it */
-  #onCallerFrame(frame: Frame, bytes: Buffer): void {
-    const tableSize = headerTableSize(frame);
-    if (tableSize !== undefined && tableSize < DEFAULT_TABLE_BYTES) this.#unconfirmedTableSize = tableSize;
-    if (!this.#hiddenIds.has(frame.streamId)) this.#toMember.add(bytes);
-    // The member cannot give back the part of the connection's window that it never saw used.
-    else if (flowControlledBytes(frame) > 0) this.#send(encodeNumberFrame(FRAME.windowUpdate, 0, flowControlledBytes(frame)));
-    const stream = this.#streams.get(frame.streamId);
-    if (stream === undefined) return;
-    if (frame.type === FRAME.reset) return this.#endStream(stream);
-    if (frame.type === FRAME.data) stream.call.addRequestBody(frame.payload);
-    if (!endsStream(frame)) return;
-    stream.call.endRequest();
-    if (stream.effect?.action === 'answer') this.#answer(stream, stream.effect);
-  }
-
-  #readMember(bytes: Buffer): void {
-    if (this.#hasGivenUp) return this.#context.toCaller.push(bytes);
-    this.#memberFrames.push(bytes);
-    for (let frame = this.#memberFrames.next(); frame !== undefined; frame = this.#memberFrames.next()) {
-      const stream = this.#streams.get(frame.streamId);
-      if (stream !== undefined) this.#onResponseFrame(stream, frame);
-      if (frame.type === FRAME.headers) this.#unconfirmedTableSize = undefined;
-      this.#toCaller.add(frame.bytes, ...(this.#earlyFrames ?? []));
-      this.#earlyFrames = undefined;
-    }
-    if (this.#memberFrames.isOverLimit) this.#giveUp();
-    this.#flush();
-  }
-
-  #onResponseFrame(stream: Stream, frame: Frame): void {
-    if (frame.type === FRAME.headers && stream.effect?.action === 'lose') this.#loseResponse(stream, stream.effect.mode);
-    if (frame.type === FRAME.data) stream.call.addResponseBody(frame.payload);
-    if (endsStream(frame)) stream.call.endResponse();
-    if (endsStream(frame) || frame.type === FRAME.reset) this.#endStream(stream);
-  }
-
-  #answer(stream: Stream, response: ErrorResponse): void {
-    this.#sendResponse(stream, response);
-    if (!stream.call.isRequestComplete) this.#send(encodeNumberFrame(FRAME.reset, stream.id, HTTP2_ERROR.none));
-    stream.call.setStatus(response.status);
-    stream.call.setFault('answered');
-    this.#endStream(stream);
-  }
-
-  #loseResponse(stream: Stream, mode: keyof typeof LOSS_RESPONSES): void {
-    const { id, call, isGrpc } = stream;
-    stream.effect = undefined;
-    const hasStatus = isGrpc || mode === 'timeout';
-    if (hasStatus) this.#sendResponse(stream, LOSS_RESPONSES[mode]);
-    this.#send(encodeNumberFrame(FRAME.reset, id, hasStatus ? HTTP2_ERROR.none : HTTP2_ERROR.internal));
-    call.setFault('lost');
-    call.end();
-    if (call.isRequestComplete) return;
-    // The member would wait for the rest of the request for ever.
-    this.#toMember.add(encodeNumberFrame(FRAME.reset, id, HTTP2_ERROR.cancel));
-    this.#endStream(stream);
+  /** Gives the caller of a cut stream the fault's error. */
+  #fail(stream: Stream): void {
+    const { id, call, effect, isGrpc } = stream;
+    if (effect?.action === 'answer') {
+      this.#sendResponse(stream, effect);
+      call.setStatus(effect.status);
+      call.setFault('answered');
+    } else if (effect?.mode === 'timeout') this.#sendResponse(stream, LOSS_RESPONSES.timeout);
+    else if (isGrpc) this.#sendResponse(stream, LOSS_RESPONSES.reset);
+    else this.#toCaller.sendReset(id, HTTP2_ERROR.internal);
+    this.#endCutStream(stream);
   }
 
   /** The response has no body, so it needs none of the caller's window, which the member believes to be its own. */
-  #sendResponse({ id, isGrpc }: Stream, response: ErrorResponse): void {
-    const block = encodeHeaderBlock(isGrpc ? grpcTrailers(response) : httpHeaders(response), this.#unconfirmedTableSize);
-    this.#send(encodeHeadersFrame(id, block, true));
+  #sendResponse({ id, call, isGrpc }: Stream, response: ErrorResponse): void {
+    this.#toCaller.sendLastHeaders(id, isGrpc ? grpcTrailers(response) : httpHeaders(response));
+    if (!call.isRequestComplete) this.#toCaller.sendReset(id, HTTP2_ERROR.none);
   }
 
-  #send(frame: Buffer): void {
-    if (this.#earlyFrames === undefined) this.#toCaller.add(frame);
-    else this.#earlyFrames.push(frame);
+  #endCutStream(stream: Stream): void {
+    if (stream.isOpenAtMember) this.#toMember.sendReset(stream.id, HTTP2_ERROR.cancel);
+    this.#endStream(stream);
   }
 
-  #endStream({ id, call, cancelAnswer }: Stream): void {
-    cancelAnswer?.();
+  #endStream({ id, call, cancelWait }: Stream): void {
+    cancelWait?.();
     call.end();
     this.#streams.delete(id);
   }
 
-  /** Stops reading. All further bytes pass unchanged. */
+  #endStreamsAbove(id: number): void {
+    this.#maxStreamId = id;
+    for (const stream of this.#streams.values()) if (stream.id > id) this.#endStream(stream);
+  }
+
+  /** Stops reading. If a fault has acted, the two sides would misread each other's headers, so the connection is reset. */
   #giveUp(): void {
-    this.#hasGivenUp = true;
-    for (const stream of this.#streams.values()) this.#endStream(stream);
-    this.#hiddenIds.clear();
-    this.#decoder.close();
-    this.#toCaller.add(this.#memberFrames.takeRest());
-    this.#flush();
+    this.close();
+    for (const relay of [this.#toMember, this.#toCaller])
+      if (this.#cutIds.size === 0) relay.stopReading();
+      else relay.close('abort');
   }
 
   #flush(): void {
     this.#toMember.flush();
     this.#toCaller.flush();
   }
+}
+
+/** An interim response, such as 100 Continue, does not show that the member has handled the request. */
+function isFinalResponse({ type, headers = [] }: Frame): boolean {
+  return type === FRAME.headers && headerValue(headers, ':status')?.startsWith('1') !== true;
 }
 
 function httpHeaders({ status, retryAfterMs }: ErrorResponse): Header[] {

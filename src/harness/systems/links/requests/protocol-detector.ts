@@ -1,5 +1,6 @@
+import { PREFACE } from '../../../../runtime/http2/numbers.ts';
 import { Http1Reader } from './http1-reader.ts';
-import { endsWithWholeFrame, PREFACE } from './http2-frames.ts';
+import { endsWithWholeFrame } from './http2-frames.ts';
 import { Http2Reader } from './http2-reader.ts';
 import { type Inlet, passThrough, type Reader, type ReaderContext } from './reader.ts';
 

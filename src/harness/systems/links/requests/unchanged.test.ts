@@ -6,11 +6,12 @@ import { Random } from '../../../../runtime/random.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { CallLog } from './call-log.ts';
 import { CallRecorder } from './call-recorder.ts';
-import { FLAG, FRAME } from '../../../../runtime/http2/numbers.ts';
-import { encodeFrame, encodeHeaderBlock, encodeHeadersFrame, PREFACE } from './http2-frames.ts';
+import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
+import { FLAG, FRAME, PREFACE } from '../../../../runtime/http2/numbers.ts';
+import { encodeFrame, encodeHeaderFrames, NO_BYTES } from './http2-frames.ts';
 import { ProtocolDetector } from './protocol-detector.ts';
 import type { RequestRule } from './request-rule.ts';
-import { CALLS, UNAVAILABLE, until } from './testing/lab.ts';
+import { CALLS, UNAVAILABLE } from './testing/lab.ts';
 
 type Side = 'fromCaller' | 'fromMember';
 interface Script {
@@ -80,7 +81,10 @@ function drawHttp2(random: Random): Script {
   const frame = (type: number, flags: number, id: number, payload = '') =>
     encodeFrame(type, flags, id, Buffer.from(payload, 'latin1')).toString('latin1');
   const headers = (id: number, isLast: boolean, ...list: [string, string][]) =>
-    encodeHeadersFrame(id, encodeHeaderBlock(list), isLast).toString('latin1');
+    encodeHeaderFrames(
+      { type: FRAME.headers, flags: isLast ? FLAG.endStream : 0, streamId: id, payload: NO_BYTES, headers: list },
+      new HpackEncoder(),
+    ).toString('latin1');
   const start: Script['turns'] = [
     ['fromCaller', PREFACE + frame(FRAME.settings, 0, 0)],
     ['fromMember', frame(FRAME.settings, 0, 0)],
@@ -100,6 +104,14 @@ function drawHttp2(random: Random): Script {
       ],
     ];
   }).flat();
+  const unreadable = random.pick([
+    '',
+    frame(FRAME.headers, FLAG.endHeaders, 99, '\xff\x7f'),
+    frame(FRAME.headers, 0, 99, '\x82') + frame(FRAME.data, 0, 99),
+    frame(FRAME.data, FLAG.padded, 1, '\x09'),
+    headers(99, true, ['a', 'v'.repeat(200_000)]),
+  ]);
+  turns.push([random.pick(['fromCaller', 'fromMember']), unreadable]);
   return { turns: [...random.shuffle(start), ...turns, ['fromCaller', '\0\0'], ['fromMember', '\0']], calls };
 }
 
@@ -123,7 +135,7 @@ describe.each([
   ['HTTP/2', drawHttp2, 40],
   ['other protocols', drawOther, 100],
 ])('%s', (name, draw, seeds) => {
-  test('passes unchanged, and each call is counted', async () => {
+  test('passes unchanged, and each call is counted', () => {
     for (let seed = 1; seed <= seeds; seed++) {
       const random = new Random(seed);
       const { turns, calls } = draw(random);
@@ -149,7 +161,6 @@ describe.each([
         if (name === 'other protocols') expect(got, `seed ${seed}`).toEqual(sent);
       }
       reader.fromCaller.end();
-      if (name === 'HTTP/2') await until(() => expect(got.fromCaller.endsWith('<end>')).toBe(true));
       reader.fromMember.end();
       reader.close();
       expect(got, `seed ${seed}`).toEqual({ fromCaller: `${sent.fromCaller}<end>`, fromMember: `${sent.fromMember}<end>` });

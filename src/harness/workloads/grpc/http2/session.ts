@@ -15,6 +15,7 @@ import {
   FRAME,
   HTTP2_ERROR,
   MAX_31_BITS,
+  PREFACE,
   SETTING,
 } from '../../../../runtime/http2/numbers.ts';
 import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
@@ -40,7 +41,6 @@ export interface Http2Request {
   readonly body: readonly Buffer[];
 }
 
-const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 const NO_BYTES = Buffer.alloc(0);
 const SETTING_BYTES = 6;
 /** Flow-control windows for one stream and for the whole connection. Large enough not to slow the server. */
@@ -75,7 +75,7 @@ export class Http2Session {
     this.#nextStreamId = firstStreamId;
     this.#writer = new FrameWriter((bytes) => host.write(bytes));
     this.#bodies = new BodySender(this.#writer);
-    host.write(PREFACE);
+    host.write(Buffer.from(PREFACE));
     const settings = Buffer.alloc(2 * SETTING_BYTES);
     settings.writeUInt16BE(SETTING.enablePush, 0);
     settings.writeUInt32BE(STREAM_WINDOW_BYTES, settings.writeUInt16BE(SETTING.initialWindowSize, SETTING_BYTES));
