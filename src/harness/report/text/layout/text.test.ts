@@ -51,6 +51,11 @@ describe('lines', () => {
     ).toBe('x'.repeat(30));
   });
 
+  test('that begin beyond the width move to the left', () => {
+    expect(fold(`${' '.repeat(120)}^`, 20)).toEqual([`${' '.repeat(10)}^`]);
+    expect(hang('  a very long name: ', 'one two', 20)).toEqual(['  a very long name:', '    one two']);
+  });
+
   test('are cut with an ellipsis, never through a surrogate pair', () => {
     expect(fit('abcdef', 6)).toBe('abcdef');
     expect(fit('abcdef', 5)).toBe('abcd…');

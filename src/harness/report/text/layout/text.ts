@@ -132,32 +132,51 @@ function fill(pieces: readonly string[], width: number): string[] {
       line = '';
     }
     line = line === '' ? piece : `${line} ${piece}`;
-    for (; line.length > width; line = line.slice(width)) lines.push(line.slice(0, width));
+    while (line.length > Math.max(0, width)) {
+      const head = cutWord(line, width);
+      lines.push(head);
+      line = line.slice(head.length);
+    }
   }
   return line === '' ? lines : [...lines, line];
 }
 
-/** Wraps text after `first`, and indents the following lines to the same column. */
-export function hang(first: string, text: string | readonly string[], width: number): string[] {
-  const room = width - first.length;
-  const lines = typeof text === 'string' ? wrap(text, room) : wrapFacts(text, ',', room);
-  const rest = ' '.repeat(first.length);
-  return lines.map((line, at) => `${at === 0 ? first : rest}${line}`);
+/** Returns the start of a word that is too long. It has at least one character, and splits no surrogate pair. */
+function cutWord(word: string, width: number): string {
+  const end = Math.max(1, Math.floor(width));
+  const splitsPair = (word.codePointAt(end - 1) ?? 0) > 0xffff;
+  return word.slice(0, splitsPair ? end - 1 || 2 : end);
 }
 
-/** Breaks a line only if it is too long. Keeps its spaces, and indents the rest by two more. */
+/**
+ * Wraps text after `first`, and indents the following lines to the same column. If `first` leaves less than a quarter of the
+ * width, both are folded as one line.
+ */
+export function hang(first: string, text: string | readonly string[], width: number): string[] {
+  const wrapTo = (room: number): string[] => (typeof text === 'string' ? wrap(text, room) : wrapFacts(text, ',', room));
+  if (first.length > width * 0.75) return wrapTo(Infinity).flatMap((line) => fold(first + line, width));
+  const rest = ' '.repeat(first.length);
+  return wrapTo(width - first.length).map((line, at) => `${at === 0 ? first : rest}${line}`);
+}
+
+/**
+ * Breaks a line only if it is too long. Keeps its spaces, and indents the rest by two more. The indentation of such a line takes
+ * at most half of the width.
+ */
 export function fold(line: string, width: number): string[] {
-  const indent = `${' '.repeat(line.length - line.trimStart().length)}  `;
+  if (line.length <= width) return [line];
+  const ownIndent = line.length - line.trimStart().length;
   const lines: string[] = [];
-  let rest = line;
-  while (rest.length > width) {
-    const space = rest.lastIndexOf(' ', width);
-    // Break at a space only if it comes after the indentation. Otherwise this loop would never end.
-    const end = space > indent.length ? space : width;
-    lines.push(rest.slice(0, end).trimEnd());
-    rest = indent + rest.slice(end).trimStart();
+  for (let rest = line.trim(); rest !== '';) {
+    const indent = Math.max(0, Math.min(ownIndent + (lines.length === 0 ? 0 : 2), Math.floor(width / 2)));
+    const room = width - indent;
+    const space = rest.length <= room ? rest.length : rest.lastIndexOf(' ', room);
+    // A marker such as '-' stays with the long word after it.
+    const head = space > 2 ? rest.slice(0, space) : cutWord(rest, room);
+    lines.push(' '.repeat(indent) + head.trimEnd());
+    rest = rest.slice(head.length).trimStart();
   }
-  return [...lines, rest];
+  return lines.length === 0 ? [''] : lines;
 }
 
 export interface Cell {
