@@ -64,7 +64,7 @@ type HuntInvocation = Invocation<typeof OPTIONS>;
 
 export const hunt: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `Exit codes: 95 a check failed, 99 a member did not survive, 0 nothing was found, 96 no try was valid.
+  notes: `Exit codes: 95 a check failed, 99 a member did not survive, 0 nothing was found, 96 nothing was tested.
 
 Examples:
   windtunnel hunt ./my.scenario.ts --budget 10m

@@ -78,6 +78,12 @@ export function loadsWithoutSuccess({ loads: all = [], status }: Pick<ScenarioRe
   return all.filter(({ ended, failed, dropped }) => ended === failed && (status === 'complete' || ended + dropped > 0));
 }
 
+/** Returns the loads whose workload has the option `check`. */
+export function loadsWithCheck({ configuration, loads = [] }: Pick<ScenarioResult, 'configuration' | 'loads'>): LoadResult[] {
+  const options = configuration['loads'] as Record<string, { workload?: { isChecked?: boolean } }> | undefined;
+  return loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
+}
+
 /** Whether a scenario has loads, and none of them had any success. */
 export function hasNoSuccess(scenario: Pick<ScenarioResult, 'loads' | 'status'>): boolean {
   const { loads = [] } = scenario;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { huntSchema } from '../../result/documents/hunt.ts';
 import { exitCodeOf } from './hunt.ts';
-import { endOf, type Plan } from './plan.ts';
+import { endOf, type Plan, type SearchSpace } from './plan.ts';
 import { failing, searchSpaceFor, huntModel, type Model, createHuntTarget } from './testing/model.ts';
 import { huntText } from './text.ts';
 
@@ -112,6 +112,22 @@ describe('a hunt that finds nothing', () => {
   test('does not pass if no try was valid', async () => {
     const { hunt } = await huntModel(space, () => ({ doubts: ['late'] }), { budgetMs: 100_000 });
     expect([exitCodeOf(hunt), hunt.tries.length]).toEqual([96, 3]);
+  });
+
+  const withoutFaults = { ...space, choices: [] };
+  const unproven = crashes.map((fault) => ({ ...fault, proven: false }));
+  const provesOnlyIfInvalid: Model = (_plan, _random, number) => (number === 1 ? { doubts: ['late'] } : { faults: [] });
+
+  test.for<[string, number, SearchSpace, Model, string]>([
+    ['proven faults and no check', 0, space, () => ({ checked: 0 }), 'No response was checked'],
+    ['checks and no possible fault', 0, withoutFaults, () => ({}), 'nothing found in 3 runs'],
+    ['no check and no possible fault', 96, withoutFaults, () => ({ checked: 0 }), 'undecided: no fault was injected'],
+    ['skipped faults', 96, space, () => ({ faults: [], checked: 0 }), 'undecided: no fault had'],
+    ['checks and faults without an effect', 96, space, () => ({ faults: unproven }), 'undecided: no fault had'],
+    ['proven faults only in an invalid try', 96, space, provesOnlyIfInvalid, 'undecided: no fault had'],
+  ])('with %s ends with %i', async ([, code, searched, model, words]) => {
+    const { hunt } = await huntModel(searched, model, { budgetMs: 100_000 });
+    expect([exitCodeOf(hunt), renderHunt(hunt)]).toEqual([code, expect.stringContaining(words)]);
   });
 
   test('gives up a kind that never has an effect', async () => {

@@ -202,11 +202,22 @@ function sightingOf({ findings, outcome }: HuntTry, kind: string): Sighting {
   return same ? { outcome: 'same', atMs: same.atMs } : { outcome: outcome === 'invalid' ? 'invalid' : 'absent' };
 }
 
-/** Returns the exit code. A hunt passes only if at least one try was valid. */
+/**
+ * Says why a hunt that found nothing cannot pass, or returns undefined if it can. A proven fault is evidence by itself, because
+ * the members had to survive it, and the operations to recover. Checks are enough only if no fault was planned.
+ */
+export function findMissingEvidence(tries: readonly HuntTry[]): 'valid-try' | 'proven-fault' | 'check' | undefined {
+  const passed = tries.filter(({ outcome }) => outcome === 'passed');
+  if (passed.length === 0) return 'valid-try';
+  if (passed.some(({ faults }) => faults.some(({ proven }) => proven))) return undefined;
+  if (tries.some(({ planned }) => planned.length > 0)) return 'proven-fault';
+  return passed.some(({ checked }) => checked > 0) ? undefined : 'check';
+}
+
 export function exitCodeOf({ status, tries, failure }: Hunt): number {
   const findings = tries.flatMap((each) => each.findings);
   if (failure !== undefined) return findings.some(({ what }) => what === 'violation') ? EXIT.violated : EXIT.thresholds;
   if (status === 'interrupted') return EXIT.interrupted;
   if (status === 'broken') return EXIT.error;
-  return tries.some(({ outcome }) => outcome === 'passed') ? EXIT.passed : EXIT.invalid;
+  return findMissingEvidence(tries) === undefined ? EXIT.passed : EXIT.invalid;
 }

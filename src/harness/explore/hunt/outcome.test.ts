@@ -30,6 +30,22 @@ test('a run that could not be decided counts as nothing', () => {
   expect(outcomeWith({ checks: [{ ...check, verdict: 'unknown' }] }).doubts).toEqual(['answers of set could not be decided']);
 });
 
+test('operations count as checked by a checker, a hook, the check of a request, or the checks of a flow', () => {
+  const checkedWith = (changes: Partial<ScenarioResult>, ...tries: Tries[]) =>
+    outcomeWith({
+      ...countedScenario({ tries: [{ ok: 50 }, ...tries] }),
+      checks: [],
+      checked: { operations: 0, of: 50, succeeded: 0 },
+      ...changes,
+    }).checked;
+  expect(checkedWith({})).toBe(0);
+  expect(checkedWith({ checked: { operations: 20, of: 50, succeeded: 20 } })).toBe(20);
+  for (const hook of ['verify', 'teardown'] as const)
+    expect(checkedWith({ checks: [{ ...check, verdict: 'valid', hook }] })).toBe(50);
+  expect(checkedWith({ configuration: { loads: { a: { workload: { isChecked: true } } } } })).toBe(50);
+  expect(checkedWith({}, { kind: 'check', name: 'paid', ok: 30 }, { kind: 'check', name: 'sent', ok: 10 })).toBe(30);
+});
+
 test('each symptom that the checker names is a kind of its own', () => {
   expect(kindsWith({ checks: [{ ...check, symptoms: ['lost'], counts: { lost: 1, duplicated: 2 } }] })).toEqual([
     'answers of set: lost',

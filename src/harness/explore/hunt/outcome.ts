@@ -1,12 +1,14 @@
 // Extracts the outcome of a try (one run of the hunt) from the run's result.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import { nameSubject } from '../../report/text/verdict/subject-sentences.ts';
-import { CHECK_FAILED, nameOfCheck } from '../../result/evidence.ts';
+import { CHECK_FAILED, loadsWithCheck, nameOfCheck } from '../../result/evidence.ts';
 import type { Finding, HuntTry } from '../../result/documents/hunt.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
+import { tally } from '../../result/parts/subjects.ts';
 import type { MemberFailure, CheckResult, Run, ScenarioResult } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { blamesSystem } from '../../verdict/blame.ts';
@@ -47,8 +49,7 @@ export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonl
       scenario.status === 'interrupted'
         ? []
         : scenario.faults.map(({ kind, target, proof }) => ({ kind, target, proven: proof.proven })),
-    // `verify` judges what all operations together have left behind.
-    checked: (scenario.checks.some(({ hook }) => hook === 'verify') ? scenario.checked?.of : scenario.checked?.operations) ?? 0,
+    checked: countChecked(scenario),
     isBroken,
     missed: [
       ...(scenario.skippedFaults ?? []).map(({ kind, atMs }) => ({ kind, atMs, why: 'skipped' }) as const),
@@ -57,6 +58,20 @@ export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonl
       ),
     ],
   };
+}
+
+/** Counts the operations that a checker, a hook or a `check` has judged. */
+function countChecked(scenario: ScenarioResult): number {
+  const { checks, checked, loads = [], subjects = [] } = scenario;
+  if (checked === undefined) return 0;
+  // A hook judges what all operations together have left behind.
+  if (checks.some(({ hook }) => hook !== undefined)) return checked.of;
+  // An iteration may have several checks, so only the most frequent one counts.
+  const iterations = sum(loads, ({ load, ended }) => {
+    const own = subjects.filter((subject) => subject.kind === 'check' && subject.load === load);
+    return Math.min(ended, Math.max(0, ...own.map(({ periods }) => tally(periods).tried)));
+  });
+  return Math.min(checked.of, checked.operations + iterations + sum(loadsWithCheck(scenario), ({ ok }) => ok));
 }
 
 export function brokenOutcome(reason: string): Outcome {

@@ -7,7 +7,7 @@ import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOp
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Hunt, HuntFailure, HuntTry } from '../../result/documents/hunt.ts';
-import type { Announced } from './hunt.ts';
+import { type Announced, findMissingEvidence } from './hunt.ts';
 import { CUT_SHORT } from './outcome.ts';
 
 /** The paths of a failure's report and scenario, and the command that repeats it. */
@@ -20,6 +20,13 @@ export interface Left {
 const MAX_DOUBTS = 5;
 const LONGEST_LINE = 300;
 const DOING: Readonly<Record<HuntTry['stage'], string>> = { search: 'searching', shrink: 'shrinking', repeat: 'repeating' };
+const MISSING_EVIDENCE = {
+  'valid-try': 'no try counted',
+  'proven-fault':
+    'no fault had an observed effect in a try that counted. Raise --budget, choose other kinds with --faults, or use a load that reaches the members.',
+  check:
+    'no fault was injected, and no response was checked. Give the scenario a system that supports faults and a load that lasts long enough for one, or use a checked workload, check or verify.',
+} as const;
 
 export function beginningLine(announced: Announced, elapsedMs: number): string {
   const { number, stage, planned } = announced;
@@ -75,15 +82,16 @@ function nothingLines({ status, tries }: Hunt, style: Style, width: number): str
     const [first = '', ...output] = tries.at(-1)?.doubts[0]?.split('\n').map(plain) ?? [];
     return [...hang('  the scenario cannot be run: ', first, width).map(style.bad), ...output.map((line) => `  ${line}`)];
   }
+  const missing = findMissingEvidence(tries);
+  if (missing !== undefined) return hang('  undecided: ', MISSING_EVIDENCE[missing], width).map(style.doubtful);
   const passed = tries.filter(({ outcome }) => outcome === 'passed');
-  if (passed.length === 0) return [style.doubtful('  undecided: no try counted')];
   const isBlind = passed.every(({ checked }) => checked === 0);
   return [
     style.good(`  nothing found in ${plural(passed.length, 'run')}`),
     ...(isBlind
       ? hang(
           '  ',
-          'No response was checked, only that members survive and operations recover. Use a checked workload, or verify.',
+          'No response was checked, only that members survive and operations recover. Use a checked workload, check or verify.',
           width,
         ).map(style.doubtful)
       : []),

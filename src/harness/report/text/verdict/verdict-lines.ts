@@ -1,6 +1,13 @@
 // Describes the verdicts of a scenario, with evidence.
 
-import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../../../result/evidence.ts';
+import {
+  CHECK_FAILED,
+  isAboutNodes,
+  loadsWithCheck,
+  nameOfChecks,
+  promiseWords,
+  unexplainedPaths,
+} from '../../../result/evidence.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../../result/schema.ts';
 import { ABORTED } from '../../../result/parts/subjects.ts';
@@ -144,9 +151,9 @@ function correctWords(scenario: ScenarioResult): string {
 /**
  * Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has that option.
  */
-function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioResult): string[] {
-  const options = configuration['loads'] as Record<string, { workload?: { isChecked?: boolean } }> | undefined;
-  const judged = loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
+function ownCheckWords(scenario: ScenarioResult): string[] {
+  const { failures = [] } = scenario;
+  const judged = loadsWithCheck(scenario);
   if (judged.length === 0) return [];
   const isWrong = ({ load, code }: Failure) => code === CHECK_FAILED && judged.some((each) => each.load === load);
   const wrong = sum(failures.filter(isWrong), ({ count }) => count);
