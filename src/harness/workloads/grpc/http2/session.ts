@@ -3,11 +3,11 @@
 
 import { InFlight } from '../../../../runtime/in-flight.ts';
 import { BodySender } from './body-sender.ts';
-import { FrameParser, type Http2Frame, removePadding } from './frame-parser.ts';
+import { FrameParser, type Http2Frame, removePadding } from '../../../../runtime/http2/frame-parser.ts';
 import { FrameWriter } from './frame-writer.ts';
-import { HeaderBlocks } from './header-blocks.ts';
-import type { HeaderField } from './header-table.ts';
-import { HpackEncoder } from './hpack-encoder.ts';
+import { HeaderBlocks } from '../../../../runtime/http2/header-blocks.ts';
+import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
+import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
 import {
   DEFAULT_FRAME_BYTES,
   DEFAULT_WINDOW_BYTES,
@@ -15,9 +15,10 @@ import {
   FRAME,
   HTTP2_ERROR,
   MAX_31_BITS,
+  PREFACE,
   SETTING,
-} from '../../../../runtime/http2-numbers.ts';
-import { ConnectionError } from './connection-error.ts';
+} from '../../../../runtime/http2/numbers.ts';
+import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
 import { Http2Stream, type StreamListener } from './stream.ts';
 
 export interface SessionHost {
@@ -40,7 +41,6 @@ export interface Http2Request {
   readonly body: readonly Buffer[];
 }
 
-const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 const NO_BYTES = Buffer.alloc(0);
 const SETTING_BYTES = 6;
 /** Flow-control windows for one stream and for the whole connection. Large enough not to slow the server. */
@@ -75,7 +75,7 @@ export class Http2Session {
     this.#nextStreamId = firstStreamId;
     this.#writer = new FrameWriter((bytes) => host.write(bytes));
     this.#bodies = new BodySender(this.#writer);
-    host.write(PREFACE);
+    host.write(Buffer.from(PREFACE));
     const settings = Buffer.alloc(2 * SETTING_BYTES);
     settings.writeUInt16BE(SETTING.enablePush, 0);
     settings.writeUInt32BE(STREAM_WINDOW_BYTES, settings.writeUInt16BE(SETTING.initialWindowSize, SETTING_BYTES));
