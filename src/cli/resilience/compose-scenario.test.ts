@@ -8,15 +8,13 @@ const folder = scenarioFolder('compose-scenario');
 
 test('the scenario has the files, the port and the request, but no secret header', () => {
   const headers = { Host: 'shop.test', Authorization: 'Bearer abcdef123456' };
-  const requests = [{ kind: 'http', url: '/orders', method: 'POST', body: '{"a":"${b}"}', headers }] as const;
+  const requests = [{ kind: 'http', url: '/orders', method: 'POST', body: '{"item":"tea"}', headers }] as const;
   const load = { files: ['/p/compose.yaml', '/p/test.yaml'], traffic: { requests }, service: 'my-api', port: 8_080 };
   const { source, variables } = composeScenarioSource(load, '/p/results/a.ts');
   expect(source).toContain(
     "compose(['../compose.yaml', '../test.yaml'], { 'my-api': { port: 8080, job: false } }, { requestsTo: 'my-api', ports: 'free' })",
   );
-  expect(source).toContain(
-    `method: 'POST', body: '{"a":"\${b}"}', headers: { Host: 'shop.test', Authorization: process.env.HEADER_AUTHORIZATION`,
-  );
+  expect(source).toContain(`body: '{"item":"tea"}', headers: { Host: 'shop.test', Authorization: HEADER_AUTHORIZATION }`);
   expect([source.includes('abcdef'), variables]).toEqual([false, { HEADER_AUTHORIZATION: 'Bearer abcdef123456' }]);
 });
 

@@ -3,13 +3,13 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { attempt } from '../../runtime/attempt.ts';
-import { shownHeader } from '../../runtime/hidden-values.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import { USUAL_RATE } from '../../harness/explore/resilience/variant.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { asArgument, asScenarioName, PACKAGE } from '../init/scenario-file.ts';
 import { property, quote } from '../init/scenario-source.ts';
 import type { OpenApiFlow } from '../init/openapi/openapi-flow.ts';
+import { RequestVariables } from './request-variables.ts';
 
 /** The source of the requests to a compose project. */
 export type Traffic =
@@ -54,19 +54,19 @@ interface LoadSource {
   readonly declarations: string;
   /** Options of the scenario, with its loads. */
   readonly options: string;
-  readonly variables: Readonly<Record<string, string>>;
+  readonly variables: RequestVariables['values'];
 }
 
 const EXECUTOR = `executor: 'constant-arrival-rate', rate: ${USUAL_RATE}, duration: '10s', preAllocatedVUs: 20`;
 
 /**
- * Returns the source of a module at `file`. The module lies among the results, so it reads headers that may be secret from the
+ * Returns the source of a module at `file`. The module lies among the results, so it reads values that may be secret from the
  * environment. `variables` has their values.
  */
 export function composeScenarioSource(
   { files, traffic, service, port }: ComposeLoad,
   file: string,
-): { readonly source: string; readonly variables: Readonly<Record<string, string>> } {
+): { readonly source: string; readonly variables: RequestVariables['values'] } {
   const pathSource = (path: string): string => quote(relative(dirname(file), resolve(path)));
   const { imports, declarations, options, variables } = loadSource(traffic, pathSource);
   const [first = '.'] = files;
@@ -100,26 +100,13 @@ function loadSource(traffic: Traffic, pathSource: (path: string) => string): Loa
 
 /** Each URL is a load of its own, so that the survey can run it alone. */
 function requestsSource(requests: readonly HttpWorkload[]): LoadSource {
-  const variables: Record<string, string> = {};
-  const headerSource = ([name, value]: [string, unknown]): string => {
-    if (shownHeader(name, String(value)) === value) return `${property(name)}: ${quote(value)}`;
-    const variable = `HEADER_${name.toUpperCase().replaceAll(/\W/g, '_')}`;
-    variables[variable] = String(value);
-    return `${property(name)}: process.env.${variable} ?? ''`;
-  };
-  const loads = requests.map(({ headers, ...rest }, at) => {
-    const options = [
-      ...Object.entries(rest).map(([option, value]) => `${option}: ${valueSource(value)}`),
-      ...(headers === undefined ? [] : [`headers: { ${Object.entries(headers).map(headerSource).join(', ')} }`]),
-    ];
-    return `    url${at + 1}: { ${EXECUTOR}, workload: { ${options.join(', ')} } },`;
+  const variables = new RequestVariables();
+  const loads = requests.map((request, at) => {
+    const name = `url${at + 1}`;
+    return `    ${name}: { ${EXECUTOR}, workload: ${variables.writeWorkload(request, name)} },`;
   });
-  return { imports: [], declarations: '', options: `loads: {\n${loads.join('\n')}\n  }`, variables };
-}
-
-function valueSource(value: unknown): string {
-  if (value instanceof Uint8Array) return `Buffer.from('${Buffer.from(value).toString('base64')}', 'base64')`;
-  return typeof value === 'string' ? quote(value) : JSON.stringify(value);
+  const options = `loads: {\n${loads.join('\n')}\n  }`;
+  return { imports: [], declarations: variables.writeDeclarations(), options, variables: variables.values };
 }
 
 /** Says which files Compose reads. */

@@ -17,6 +17,7 @@ import { variablesOf } from '../../harness/scenario/variables.ts';
 import { factsOf } from '../../harness/systems/registry.ts';
 import { packageFolder } from '../../runtime/folders.ts';
 import { adviseScenario, type ComposeLoad, composeScenarioSource } from './compose-scenario.ts';
+import { provideValues } from './request-variables.ts';
 
 export interface TargetOrder {
   /** Path of a scenario's module, or of the first compose file. */
@@ -96,7 +97,7 @@ async function loadScenario({ scenario, compose }: TargetOrder, folder: string):
     return known((await loadScenarios([scenario], packageFolder('scenarios')))[0], 'one scenario was loaded');
   const file = join(folder, 'compose.scenario.ts');
   const { source, variables } = composeScenarioSource(compose, file);
-  Object.assign(process.env, variables);
+  Object.assign(process.env, provideValues(variables));
   await writeFile(file, source);
   try {
     return await loadScenarioFile(file, scenario);

@@ -1,6 +1,7 @@
 // Parses and matches the selectors of --only, --skip, --optional and --accept, such as 'db:silent' or 'cache=GET /price'.
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { OperationId } from './operations.ts';
 import { type Row, rowWords } from './rows.ts';
@@ -19,8 +20,10 @@ export interface RowSelector {
  * @param known the words that a selector may have
  * @throws ScenarioError for any other word
  */
-export function parseSelector(text: string, option: string, known: readonly string[]): RowSelector {
-  const [path = '', operation] = text.split(/=(.*)/s);
+export function parseSelector(given: string, option: string, known: readonly string[]): RowSelector {
+  // Results quote a selector, so its text must not have the secrets of a URL.
+  const text = given.replace(/(?<==.*\b[A-Z]+ )(\/|https?:).*/s, (url) => shownUrl(url));
+  const [path = '', operation] = given.split(/=(.*)/s);
   const words = path.split(':').map((word) => word.trim());
   const unknown = words.find((word) => !known.includes(word));
   if (unknown === undefined) return { text, words, operation: operation?.trim() };
