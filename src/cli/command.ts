@@ -1,6 +1,7 @@
 // Defines commands. One table of options serves both the parser and the help text.
 
 import { parseArgs } from 'node:util';
+import { known } from '../runtime/assert.ts';
 import { ExpectedError } from '../runtime/exit-code.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { didYouMeanFlag } from '../runtime/did-you-mean.ts';
@@ -14,7 +15,10 @@ export interface OptionSpec {
    */
   readonly aliases?: readonly string[];
   readonly multiple?: boolean;
-  /** Names the value in the help text: 'N', 'DIR'. An option without a placeholder takes no value. */
+  /**
+   * Names the value in the help text: 'N', 'DIR'. An option without a placeholder takes no value. The placeholder also chooses
+   * the rule in `recorded-command.ts` that hides the value's secrets.
+   */
   readonly placeholder?: string;
   /**
    * If set, the option's value may be omitted, and is then ''. The next argument counts as the value only if it matches this
@@ -77,6 +81,20 @@ export interface Invocation<Specs extends OptionSpecs> {
   readonly positionals: readonly string[];
   /** The options in the order in which they were typed. */
   readonly typed?: readonly TypedOption[];
+  readonly line?: CommandLine;
+}
+
+/** A command's arguments, and where the user's values are in them. */
+export interface CommandLine {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly values: readonly {
+    /** Index of the argument that ends with the value. */
+    readonly at: number;
+    readonly value: string;
+    /** Absent for a positional argument. */
+    readonly option?: { readonly name: string; readonly spec: OptionSpec };
+  }[];
 }
 
 interface TypedOption<Name extends string = string> {
@@ -135,11 +153,20 @@ export function parseInvocation<Specs extends OptionSpecs>(
   const single = beforeDashes(argv).find((arg) => accepted[/^-([a-z][a-z-]+)(=|$)/.exec(arg)?.[1] ?? ''] !== undefined);
   if (single !== undefined) throw new UsageError(`long options have two dashes: write -${single}`);
   try {
-    const parsed = parseArgs({ args: withValues(accepted, argv), options, allowPositionals: true, strict: true, tokens: true });
+    const args = withValues(accepted, argv);
+    const parsed = parseArgs({ args, options, allowPositionals: true, strict: true, tokens: true });
     const typed = parsed.tokens
       .filter((token) => token.kind === 'option')
       .map((token) => ({ ...token, name: currentName(command.options, token.name) }));
-    return { options: collectValues(command.options, typed), positionals: parsed.positionals, typed };
+    const values = [
+      ...parsed.tokens.flatMap((token) => (token.kind === 'positional' ? { at: token.index, value: token.value } : [])),
+      ...typed.flatMap(({ name, index, value, inlineValue }) => {
+        const option = { name, spec: known(accepted[name], 'the parser accepted the option') };
+        return value === undefined ? [] : { at: inlineValue ? index : index + 1, value, option };
+      }),
+    ];
+    const line = { command: command.name ?? '', args, values };
+    return { options: collectValues(command.options, typed), positionals: parsed.positionals, typed, line };
   } catch (error) {
     const unknown = /Unknown option '(-[^']*)'/.exec(errorMessage(error))?.[1];
     const ambiguous = /Option '(?:-\w, )?(--[^ ']+).*' argument is ambiguous/.exec(errorMessage(error))?.[1];
@@ -278,8 +305,8 @@ export function choice<Specs extends OptionSpecs, T extends string>(
 ): T {
   const value = text(invocation, name);
   if (value === undefined) return otherwise;
-  const found = choices.find((known) => known === value);
+  const found = choices.find((each) => each === value);
   if (found === undefined)
-    throw new UsageError(`--${name} takes one of ${choices.filter((known) => known !== '').join(', ')}, not '${value}'`);
+    throw new UsageError(`--${name} takes one of ${choices.filter((each) => each !== '').join(', ')}, not '${value}'`);
   return found;
 }

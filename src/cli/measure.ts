@@ -5,6 +5,8 @@ import { systemClock } from '../runtime/clock.ts';
 import type { Plan } from '../harness/run/plan/plan.ts';
 import { runPlan } from '../harness/run/plan/run-plan.ts';
 import { createTerminalDisplay, type TerminalOptions } from '../harness/run/display/terminal-display.ts';
+import type { CommandLine } from './command.ts';
+import { recordCommand } from './recorded-command.ts';
 
 /** A plan as the flags of a command describe it. */
 export interface CommandPlan extends Omit<Plan, 'countInstructions' | 'measureObserverCost'>, TerminalOptions {
@@ -15,18 +17,17 @@ export interface CommandPlan extends Omit<Plan, 'countInstructions' | 'measureOb
 }
 
 /** Resolves with the exit code. Throws the errors of `runPlan`. */
-export async function measure({
-  isVerbose,
-  instructions = false,
-  observerRounds: rounds,
-  ...plan
-}: CommandPlan): Promise<number> {
+export async function measure(
+  invocation: { readonly line?: CommandLine },
+  { isVerbose, instructions = false, observerRounds: rounds, ...plan }: CommandPlan,
+): Promise<number> {
   const { micro, seed } = plan;
   const counting = instructions ? await import('./count-microbenchmarks.ts') : undefined;
   const observing = rounds === undefined ? undefined : await import('../harness/gate/observer-cost/observer-cost.ts');
   return runPlan(
     {
       ...plan,
+      command: recordCommand(invocation),
       countInstructions:
         counting && micro
           ? (timed, { signal, onStep }) => counting.countMicrobenchmarks(timed, micro, signal, onStep)

@@ -5,6 +5,7 @@ import { freshSeed } from '../runtime/random.ts';
 import { EXIT } from '../runtime/exit-code.ts';
 import type { External, GrpcWorkload, HttpWorkload, ThresholdInput } from '../harness/scenario/scenario.ts';
 import { metricNameOf } from '../harness/result/metric-names.ts';
+import { hasSecrets } from '../harness/result/storage/secrets.ts';
 import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
@@ -92,7 +93,7 @@ export async function runRequests(
     agents: await agentsOf(invocation, valid.totalDurationMs),
   };
   if (file !== undefined) {
-    await createFile(file, requestSource(scenario, file));
+    await saveRequest(scenario, file);
     process.stderr.write(`wrote ${file}; run it again: npx --no-install windtunnel run ${asArgument(file)}\n`);
   }
   process.stderr.write(`${scenario.description}\n`);
@@ -102,7 +103,7 @@ export async function runRequests(
   if (connections !== undefined && firstGiven(invocation, ['vus', 'rate', 'iterations', 'stage']) === undefined)
     process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
   const { measure } = await import('./measure.ts');
-  return measure({ ...options, scenarios: [valid] });
+  return measure(invocation, { ...options, scenarios: [valid] });
 }
 
 /**
@@ -168,6 +169,13 @@ const IDEAS = {
     "check: (reply) => reply.id !== undefined || 'it has no id',",
   ],
 };
+
+/** Writes the user's own scenario, which must run as it is. So it has the real values, and the user is told. @throws UsageError */
+export async function saveRequest(scenario: PlainScenario, file: string): Promise<void> {
+  await createFile(file, requestSource(scenario, file));
+  if (hasSecrets(scenario))
+    process.stderr.write(`${file} has values that may be secret; read them from process.env before you share the file\n`);
+}
 
 /** Returns a module that defines the scenario, with comments on what users may want to change. */
 export function requestSource(scenario: PlainScenario, file: string): string {

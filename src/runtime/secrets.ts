@@ -54,6 +54,21 @@ export function rememberSecrets(values: Iterable<string>): void {
   setEnvironmentData(INHERITED, [...secrets]);
 }
 
+/** Spellings of the secrets that `hideTokens` hides. */
+let tokenSpellings: string[] = [];
+
+/** Like `rememberSecrets`, for values that no word or figure can be mistaken for. They are hidden in names too. */
+export function rememberTokens(tokens: readonly string[]): void {
+  rememberSecrets(tokens);
+  tokenSpellings = [...new Set([...tokenSpellings, ...spellingsOf(tokens.filter((token) => secrets.has(token)))])];
+}
+
+/** Hides only the values of `rememberTokens` in this thread, so it is safe for any text. */
+export function hideTokens(text: string): string {
+  // With the line break, a name that only equals the start of a token does not count as cut off.
+  return tokenSpellings.reduce(hideOne, `${text}\n`).slice(0, -1);
+}
+
 /**
  * Returns the table that threads share. Call it before a thread starts, so that each thread also hides the secrets that the other
  * thread finds.
@@ -126,7 +141,9 @@ function hideOne(text: string, secret: string): string {
     let end = at + start.length;
     while (end - at < secret.length && text[end] === secret[end - at]) end++;
     const isWhole = end - at === secret.length;
-    const isCutOff = end === text.length || text[end] === '…';
+    // '/checkout' is not a part of 'checkout-5f3a9c'.
+    const isFirstWord = () => /^[A-Za-z][a-z]{1,11}[-_]$/.test(secret.slice(0, end - at + 1));
+    const isCutOff = (end === text.length && !isFirstWord()) || text[end] === '…';
     const isWord = () => !/[\p{L}\d]/u.test(`${text[at - 1] ?? ''}${text[end] ?? ''}`);
     if (secret.length >= LONG ? !isWhole && !isCutOff : !isWord()) continue;
     done += text.slice(from, at) + HIDDEN;

@@ -76,7 +76,7 @@ export const bench: CommandDefinition<typeof OPTIONS> = {
       );
     }
     const rounds = wholeNumber(invocation, 'rounds', 3, 50);
-    if (flag(invocation, 'observer-cost')) return carryOut(observerPlan(invocation, rounds ?? OBSERVER_ROUNDS));
+    if (flag(invocation, 'observer-cost')) return carryOut(invocation, observerPlan(invocation, rounds ?? OBSERVER_ROUNDS));
     if (rounds !== undefined) throw new UsageError('--rounds requires --observer-cost');
     const preset = choice(invocation, 'preset', ['quick', 'full'], 'quick');
     const { timeBudgetMs, durationMs } = PRESETS[preset];
@@ -84,7 +84,7 @@ export const bench: CommandDefinition<typeof OPTIONS> = {
     const hasLinks = overrides.system === undefined || impossibleOn(overrides.system, 'partition') === undefined;
     const names = STANDARD_SCENARIOS.filter((name) => hasLinks || name !== 'bad-network');
     const scenarios = await loadScenarios(names, packageFolder('scenarios'));
-    return carryOut({
+    return carryOut(invocation, {
       profile: preset,
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       scenarios: scenarios.map((scenario) => withOverrides(scenario, overrides)),
@@ -94,9 +94,9 @@ export const bench: CommandDefinition<typeof OPTIONS> = {
   },
 };
 
-async function carryOut(plan: CommandPlan): Promise<number> {
+async function carryOut(invocation: BenchInvocation, plan: CommandPlan): Promise<number> {
   const { measure } = await import('../measure.ts');
-  return measure(plan);
+  return measure(invocation, plan);
 }
 
 /**

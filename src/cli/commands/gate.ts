@@ -25,6 +25,7 @@ import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { patternsOf } from '../options/measure-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
+import { recordCommand } from '../recorded-command.ts';
 
 /** Time between updates of the progress display. */
 const TICK_MS = 1_000;
@@ -151,7 +152,7 @@ Examples:
         signal: interruption.signal,
         onProgress: progress.update,
         onNote: (note) => progress.note(note),
-        command: process.argv.slice(2),
+        command: recordCommand(invocation),
       });
     } catch (error) {
       // A Ctrl-C before the first measurement leaves nothing to judge, so just exit.

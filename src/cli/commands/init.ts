@@ -4,7 +4,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { type CommandDefinition, firstGiven, flag, optionNames, parseInvocation, text, UsageError } from '../command.ts';
 import { grpc, grpcRequest } from './grpc.ts';
 import { http, httpRequest } from './http.ts';
-import { LOAD_OPTIONS, type Request, requestScenario, requestSource } from '../request-scenario.ts';
+import { LOAD_OPTIONS, type Request, requestScenario, saveRequest } from '../request-scenario.ts';
 import { INIT_OPTIONS, type InitInvocation } from '../init/init-options.ts';
 import { asArgument, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../init/scenario-file.ts';
 import type { PlainScenario } from '../init/scenario-source.ts';
@@ -52,11 +52,9 @@ Examples:
     if (request !== undefined && flag(invocation, 'reference'))
       throw new UsageError('--reference cannot be used with --http or --grpc');
     const template = flag(invocation, 'reference') ? referenceTemplate : serviceTemplate;
-    const source =
-      request === undefined
-        ? template({ name: scenarioNameOf(file, 'init'), module: moduleFor(file), file })
-        : requestSource(request.scenario(file), file);
-    await createFile(file, source);
+    if (request === undefined)
+      await createFile(file, template({ name: scenarioNameOf(file, 'init'), module: moduleFor(file), file }));
+    else await saveRequest(request.scenario(file), file);
     process.stdout.write(`wrote ${file}\nrun it: npx --no-install windtunnel run ${asArgument(file)}\n`);
     return EXIT.passed;
   },

@@ -32,7 +32,7 @@ Examples:
     const instructions = flag(invocation, 'instructions');
     if (instructions) await requireValgrind();
     const { measure } = await import('../measure.ts');
-    return measure({
+    return measure(invocation, {
       seed: 0,
       scenarios: [],
       instructions,

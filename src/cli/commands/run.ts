@@ -184,7 +184,7 @@ More examples:
     }
     const agents = await agentsOf(invocation, loadMs);
     const { measure } = await import('../measure.ts');
-    return measure({
+    return measure(invocation, {
       agents,
       seed,
       scenarios,

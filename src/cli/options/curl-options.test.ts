@@ -11,7 +11,6 @@ import { join, resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
-import { commandWithoutSecrets } from '../../harness/result/storage/secrets.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { sendOnce } from '../../harness/workloads/testing/servers.ts';
 import { parseInvocation } from '../command.ts';
@@ -254,25 +253,4 @@ test.each([
   [['-s', '30s:10'], /for k6's -s, write --stage/],
 ])('%j is refused', async (args, message) => {
   await expect(workloadOf([at, ...args])).rejects.toThrow(message);
-});
-
-test('the recorded command has no cookie, field or password of a proxy', () => {
-  const args = [
-    '-b',
-    'sid=hush1',
-    '-sLb',
-    'a=hush2',
-    '--cookie=a=hush3',
-    '-F',
-    'a=hush4',
-    '--form-string',
-    'a=@hush5',
-    '-x',
-    'me:hush6@a:1',
-    '--url',
-    'a/?key=hush7',
-    '--json',
-    '{"a":"hush8"}',
-  ];
-  expect(commandWithoutSecrets(['http', ...args]).join(' ')).not.toContain('hush');
 });

@@ -1,5 +1,7 @@
 // The flag --env-file, which sets the environment variables that a scenario reads.
 
+import { rememberTokens } from '../../runtime/secrets.ts';
+import { findTokens } from '../../runtime/tokens.ts';
 import { type Invocation, list, type OptionSpec, readNamedFile, UsageError } from '../command.ts';
 
 export const ENV_FILE_OPTION = {
@@ -19,7 +21,11 @@ export async function loadEnvFiles(
   const files = await Promise.all(
     list(invocation, 'env-file').map(async (path) => parseEnvFile(await readNamedFile(path), path)),
   );
-  for (const variables of files.toReversed()) for (const [name, value] of variables) environment[name] ??= value;
+  for (const variables of files.toReversed())
+    for (const [name, value] of variables) {
+      environment[name] ??= value;
+      rememberTokens(findTokens(value));
+    }
 }
 
 /** A quoted value may have several lines, and a quote after a backslash does not end it. */

@@ -1,6 +1,8 @@
 // The flags of `run` for k6 scripts, and -e, which scenarios can use too.
 
 import { existsSync } from 'node:fs';
+import { rememberTokens } from '../../runtime/secrets.ts';
+import { findTokens } from '../../runtime/tokens.ts';
 import { GIVEN_NAMES, givenNames } from '../../harness/scenario/k6/given-variables.ts';
 import { isK6Script } from '../../harness/scenario/k6/recognise.ts';
 import type { LoadOverrides } from '../../harness/scenario/load-overrides.ts';
@@ -45,9 +47,10 @@ export const FLAGS_OF_K6: Readonly<Record<string, string>> = {
 /** Adds the variables of -e to the environment. The error omits the argument, which may be a secret. @throws UsageError */
 export function setVariables(invocation: Invocation<{ env: typeof ENV_OPTION }>, environment = process.env): void {
   for (const assignment of list(invocation, 'env')) {
-    const [, name, value] = /^([A-Za-z_]\w*)=(.*)$/s.exec(assignment) ?? [];
+    const [, name, value = ''] = /^([A-Za-z_]\w*)=(.*)$/s.exec(assignment) ?? [];
     if (name === undefined) throw new UsageError('-e takes NAME=VALUE, with a name of letters, digits and _');
     environment[name] = value;
+    rememberTokens(findTokens(value));
     environment[GIVEN_NAMES] = [...givenNames(environment), name].join();
   }
 }

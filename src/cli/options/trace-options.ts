@@ -2,7 +2,8 @@
 
 import { DEFAULT_SAMPLE, resolveTraceOptions } from '../../harness/run/plan/trace-settings.ts';
 import type { TraceOptions } from '../../harness/run/run-traces.ts';
-import { shownUrl } from '../../runtime/hidden-values.ts';
+import { isSecretName, shownUrl } from '../../runtime/hidden-values.ts';
+import { findTokens } from '../../runtime/tokens.ts';
 import { type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';
 import { parseTraceDestination, traceDestinationOf } from '../../telemetry/trace-destination.ts';
 import { grouped, type Invocation, text, UsageError } from '../command.ts';
@@ -65,9 +66,23 @@ export function tracesOf(
   if (page !== undefined && !isSent && service.readFrom === undefined)
     throw new UsageError('--trace-page requires --traces or --read-traces: it names the page that shows those traces');
   if (page !== undefined && !/^https?:\/\/.*\{traceId\}/.test(page))
-    throw new UsageError(`--trace-page takes a URL with {traceId} in it, not '${page}'`);
+    throw new UsageError(`--trace-page takes a URL with {traceId} in it, not '${shownUrl(page)}'`);
   const share = sample === undefined ? undefined : Number(sample);
-  return resolveTraceOptions({ destination, isChosen: word !== undefined, sample: share, page, ...service }, environment, warn);
+  return resolveTraceOptions(
+    { destination, isChosen: word !== undefined, sample: share, page: page && withoutLogin(page), ...service },
+    environment,
+    warn,
+  );
+}
+
+/** Removes the credentials of a link that results store. The link needs its other parameters, such as a data source's id. */
+function withoutLogin(page: string): string {
+  return page
+    .replace(/(?<=^https?:\/\/)[^/?#]*@/, '')
+    .replaceAll(/(?<=[?&#])([^=?&#]+)=([^&#]*)&?/g, (pair, name: string, value: string) => {
+      const isToken = /^[\w.+/=~-]+$/.test(value) && findTokens(value).length > 0 && !/id$|source|project/i.test(name);
+      return !value.includes('{traceId}') && (isSecretName(name) || isToken) ? '' : pair;
+    });
 }
 
 /** Reads --receive and --read-traces, which get the spans of a service that already runs. @throws UsageError */

@@ -16,7 +16,6 @@ import { perOperation } from '../result/documents/comparison.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
 import { type Gate, GATE_VERSION, type GateRatios, type GateSubject, SERVICE_MEASURES } from '../result/documents/gate.ts';
-import { commandWithoutSecrets } from '../result/storage/secrets.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './lists/accepted.ts';
 import { findUnaffected } from './trees/affected.ts';
 import { listCommands } from './subjects/commands/command-experiment.ts';
@@ -238,7 +237,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     status: signal.aborted ? 'interrupted' : 'complete',
     startedAt: new Date(startedWallMs).toISOString(),
     finishedAt: new Date(clock.wallTime()).toISOString(),
-    command: commandWithoutSecrets(options.command),
+    command: options.command.map((arg) => hideSecrets(arg)),
     environment,
     base: sideOf(trees.base, options.base),
     head: sideOf(trees.head, options.head),

@@ -11,6 +11,7 @@ import { planOf } from '../load/users/plan.ts';
 import { exchangeLines, shownText } from '../report/text/exchange-lines.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { secretOptions, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { givenNames } from '../scenario/k6/given-variables.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';
 import type { Measures } from '../workloads/measures.ts';
@@ -37,7 +38,7 @@ export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' |
  */
 export async function runOnce(scenario: ValidScenario, options: OnceOptions): Promise<boolean> {
   const { clock, seed, signal, print } = options;
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario));
+  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
   await using cleanup = new AsyncDisposableStack();
   const folder = makeTemporaryFolder('once');
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));

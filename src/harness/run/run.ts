@@ -22,7 +22,7 @@ import { checkClientSources } from './client-check.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
 import { unexcusedMemberFailures } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
-import { rememberSecretsOf } from '../result/storage/secrets.ts';
+import { rememberSecretsOf, withoutTokens } from '../result/storage/secrets.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunMembers } from './run-members.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
@@ -38,6 +38,7 @@ import {
   needsSimulatedDisks,
   type ValidScenario,
 } from '../scenario/valid-scenario.ts';
+import { givenNames } from '../scenario/k6/given-variables.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { LaunchError } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
@@ -89,7 +90,7 @@ const CHECK_TIME_LIMIT_MS = 60_000;
  */
 export async function runScenario(scenario: ValidScenario, options: RunScenarioOptions): Promise<ScenarioResult> {
   const { clock, signal, onStep } = options;
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario));
+  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using cleanup = new AsyncDisposableStack();
@@ -272,7 +273,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   const result = await members.addedTo({ ...judged, ...(failedTeardown !== undefined && { failedTeardown }) }, seen.resources);
   const cutLogs = system.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
   notes.push(...(system.notes ?? []), ...(measured.script?.notes ?? []));
-  const { summary } = result.script ?? {};
+  const summary = result.script?.summary && withoutTokens(result).script?.summary;
   if (summary !== undefined && options.print !== undefined) {
     const input = { summary, scenario, setup: generators.hooks.setupResult, print: options.print };
     notes.push(...(await handleScriptSummary(scenario, input)));

@@ -1,8 +1,12 @@
 // A member repeats all that it gets: in answers, in its log, and with control sequences.
 
+import { once } from 'node:events';
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
-import { expect, test } from 'vitest';
+import { text as readText } from 'node:stream/consumers';
+import { expect, onTestFinished, test } from 'vitest';
 import { EXIT } from '../../../src/runtime/exit-code.ts';
 import { nightly } from '../../../src/runtime/testing/nightly.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
@@ -113,6 +117,94 @@ test.each(['threads', ...nightly('an agent')])('values of data files, tokens and
   expect(texts['run.json']).toContain("Unexpected token 'Z', *** is not valid JSON");
   expect(texts['run.json']).toContain('last@shop.example ***');
   expect(texts['run.json']).toContain('The shop in eu-west-1');
+});
+
+/** Starts a server that repeats each request in an error, and also stands in for Jaeger and a collector. */
+async function serveEchoes(): Promise<{ readonly host: string; readonly requests: string[] }> {
+  const requests: string[] = [];
+  const server = createServer((request, response) => {
+    void readText(request).then((body) => {
+      if (/^\/(v1|api)\//.test(request.url ?? '')) return response.end('{"data":[]}');
+      requests.push(`${request.url} ${body} ${JSON.stringify(request.headers)}`);
+      return response.writeHead(400).end(requests.at(-1));
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return { host: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
+}
+
+const MARK = 'q7Lm2Xv9Rt4K';
+const OUTPUTS = [
+  '--results=out',
+  '--requests=out.csv',
+  '--reporter=junit',
+  '--reporter=markdown',
+  '--reporter=openmetrics',
+  '-v',
+];
+
+/** Returns the names of the texts that have the mark, as it is or in base64. */
+function findMarked(texts: Record<string, string>): string[] {
+  const encoded = [0, 1, 2].map((start) => btoa(MARK.slice(start, start + 9)));
+  return Object.keys(texts).filter((name) => [MARK, ...encoded].some((mark) => texts[name]?.includes(mark)));
+}
+
+test('no file has a value of -e or --env-file, and ordinary values change no name or figure', async () => {
+  const { host, requests } = await serveEchoes();
+  writeFileSync(join(folder.path, 'variables'), `D=d${MARK}`);
+  writeFileSync(
+    join(folder.path, 'load.js'),
+    `import http from 'k6/http';
+    import { check } from 'k6';
+    const env = __ENV;
+    export const options = { iterations: Number(env.COUNT) };
+    export const handleSummary = (data) => ({ 'out.json': JSON.stringify(data) });
+    export default function () {
+      const response = http.post('http://${host}/' + __ENV.MODE + '/bot:' + env.A, [env.B, env.C, env.D].join(' '));
+      check(response, { ['has ' + env.B + ' and ' + env.D]: () => true });
+      console.log(response.body);
+    }`,
+  );
+  const variables = ['-e', 'COUNT=10', '-e', 'MODE=add-to-cart', `-eA=a${MARK}`, `--env=B=b${MARK}`, '--env', `C=c${MARK}`];
+  const running = folder.start(['run', 'load.js', ...variables, '--env-file=variables', ...OUTPUTS], { cwd: folder.path });
+  expect((await running.ended).code, running.err()).toBe(EXIT.passed);
+
+  expect(requests.filter((request) => request.includes(`a${MARK} b${MARK} c${MARK} d${MARK}`))).toHaveLength(10);
+  const texts = textsOf(['out/**', 'out.*'], running);
+  expect(findMarked(texts)).toEqual([]);
+  for (const name of ['run.json', 'out.csv']) expect(texts[name], name).toContain('/add-to-cart/');
+  expect(JSON.parse(texts['out.json'] ?? '')).toMatchObject({
+    root_group: { checks: [{ name: 'has *** and ***', passes: 10 }] },
+  });
+});
+
+test('no file has a secret of a request, or of the address of another tool', async () => {
+  const { host } = await serveEchoes();
+  let count = 0;
+  const secret = (): string => `${count++}${MARK}`;
+  const url = (path: string): string => `http://me:${secret()}@${host}${path}?k=${secret()}`;
+  const request = [
+    url('/'),
+    `-Fa=${secret()}`,
+    `-bb=${secret()}`,
+    `-Hc: ${secret()}`,
+    `-e${url('/')}`,
+    `-xme:${secret()}@${host}`,
+  ];
+  const tools = [
+    `--metrics=${url('/metrics')}`,
+    `--push-metrics=${url('/v1/metrics')}`,
+    `--traces=otlp=${url('/v1/traces')}`,
+    `--read-traces=${url('/')}`,
+    `--trace-page=${url('/{traceId}')}&orgId=1`,
+  ];
+  const running = folder.start(['http', ...request, ...tools, '-n3', '--timeout=60s', ...OUTPUTS], { cwd: folder.path });
+  expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
+
+  const texts = textsOf(['out/**', 'out.*'], running);
+  expect(findMarked(texts)).toEqual([]);
+  expect(texts['run.json']).toContain(`"http://${host}/{traceId}?orgId=1"`);
 });
 
 /** Returns the output of a command and the texts of files, by their names. */

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { HIDDEN, hideSecrets } from '../../../runtime/secrets.ts';
-import { commandWithoutSecrets, rememberSecretsOf, runWithoutSecrets, withoutSecrets } from './secrets.ts';
+import { HIDDEN, hideSecrets, rememberTokens } from '../../../runtime/secrets.ts';
+import { rememberSecretsOf, runWithoutSecrets, withoutSecrets } from './secrets.ts';
 import type { Run } from '../schema.ts';
 
 test('what a scenario sends is hidden unless it is harmless; nothing else changes', () => {
@@ -27,45 +27,11 @@ test('what a scenario sends is hidden unless it is harmless; nothing else change
   expect(withoutSecrets(scenario('***'))).toEqual(scenario('***'));
 });
 
-test.each([
-  [
-    ['-H', 'Authorization: Bearer 123', '-X', 'PUT', '-kH', 'X-Odd: abc'],
-    ['-H', 'Authorization: ***', '-X', 'PUT', '-kH', 'X-Odd: ***'],
-  ],
-  [
-    ['--header=Cookie:123', '-Hx-api-key: 1'],
-    ['--header=Cookie:***', '-Hx-api-key: ***'],
-  ],
-  [
-    ['-u', 'me:123', '-ume:123', '--user=me:123'],
-    ['-u', '***', '-u***', '--user=***'],
-  ],
-  [
-    ['http', 'http://me:123@a:1/x', 'me:123@a:1/x', 'https://token@a/', 'a:1/?k=v'],
-    ['http', 'http://***@a:1/x', '***@a:1/x', 'https://***@a/', 'a:1/?k=***'],
-  ],
-  [
-    ['-d', '{"token":"x"}', '-dpw=x', '--data=x', '--data-raw', '@x'],
-    ['-d', '{"token":"***"}', '-dpw=***', '--data=***', '--data-raw', '***'],
-  ],
-  [
-    ['run', '--traces', 'otlp=https://me:123@a/v1?k=v'],
-    ['run', '--traces', 'otlp=https://***@a/v1?k=***'],
-  ],
-  ...[
-    ['-H', 'accept: text/html', '-d', '@body.json', '--duration', '5s'],
-    ['localhost:1', 'a.B/C', '-d', '{"id": 7}'],
-    ['run', './my?.scenario.ts', '--target', 'etcd', '--threshold', 'errors{code:HTTP_500}:count==0'],
-  ].map((harmless) => [harmless, harmless]),
-])('%j', (args, kept) => {
-  expect(commandWithoutSecrets(args)).toEqual(kept);
-});
-
 test('a result hides a secret where it quotes a server, and keeps its own words', () => {
   rememberSecretsOf({ loads: { a: { workload: { body: '{"key":"result-7c21","state":"result-code"}' } } } });
   const run = (secret: string) =>
     ({
-      scenarios: [{ failures: [{ code: 'result-code', message: `no such key: ${secret}` }] }],
+      scenarios: [{ name: 'a', failures: [{ code: 'result-code', message: `no such key: ${secret}` }] }],
       exit: { reasons: [`failed: ${secret}`] },
     }) as unknown as Run;
   expect(runWithoutSecrets(run('result-7c21'))).toEqual(run('***'));
@@ -80,6 +46,28 @@ test('a description shows what is hidden only as a precaution, but no credential
   rememberSecretsOf({ description, loads: { a: { workload } } }, Object.keys(variables));
   expect(withoutSecrets({ description }).description).toBe('zone-west-1 *** described-4 *** /a?k=***');
   expect(hideSecrets('other-west-2 described-6')).toBe('*** ***');
+});
+
+test('a variable of -e is searched for, unless it is a setting or a word of the configuration', () => {
+  const variables = { DOOR: 'open-the-door', MODE: 'add-to-cart', HOW: 'constant-vus', VUS: '10', WHAT: 'products' };
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  rememberSecretsOf({ loads: { a: { executor: 'constant-vus' } } }, ['MODE'], [], Object.keys(variables));
+  expect(hideSecrets(Object.values(variables).join(' '))).toBe('*** add-to-cart constant-vus 10 products');
+});
+
+test('a token is hidden in names, but not in paths, the commit, or a word with which it begins', () => {
+  const token = 'baseline-5f3a9c7e';
+  rememberTokens([token, 'recovery5f3a9c7e']);
+  const run = (shown: string) =>
+    ({
+      environment: { git: { commit: token } },
+      scenarios: [
+        { name: token, file: `${token}/a.log`, requests: [{ name: `GET /${shown}`, phase: 'recovery' }], [`a{b:${shown}}`]: 1 },
+      ],
+    }) as unknown as Run;
+  expect(runWithoutSecrets(run(token))).toEqual(run('***'));
+  expect(hideSecrets('GET /baseline')).toBe('GET /baseline');
 });
 
 test('the options that a protocol names as secret are hidden too', () => {

@@ -8,12 +8,14 @@ import {
   shownData,
   shownHeader,
   shownUrl,
-  shownUser,
 } from '../../../runtime/hidden-values.ts';
-import { HIDDEN, hideSecrets, rememberSecrets } from '../../../runtime/secrets.ts';
+import { HIDDEN, hideSecrets, hideTokens, rememberSecrets } from '../../../runtime/secrets.ts';
+import { findTokens } from '../../../runtime/tokens.ts';
 import type { Run } from '../schema.ts';
 
 const ignore: OnSecret = () => {};
+
+const SETTING = /(^|_)(MODE|ENV|ENVIRONMENT|STAGE|SCENARIO|FLOW|PROFILE|TYPE|REGION|NAME|VERSION)$/i;
 
 /**
  * Hides the values that a scenario sends: queries, headers, bodies, messages and parameters. Applying this function again changes
@@ -30,14 +32,41 @@ export function withoutSecrets<T>(configuration: T, sent: readonly string[] = []
  * are hidden only as a precaution, because their names do not say whether they are secret. Such a value is not remembered if the
  * scenario's description contains it, because the author then wants it shown.
  * @param variables names of the environment variables that the scenario reads
+ * @param given names of the variables of -e, which any module of the scenario may read
  */
-export function rememberSecretsOf(configuration: unknown, variables: readonly string[] = [], sent: readonly string[] = []): void {
+export function rememberSecretsOf(
+  configuration: unknown,
+  variables: readonly string[] = [],
+  sent: readonly string[] = [],
+  given: readonly string[] = [],
+): void {
   const plain = JSON.parse(JSON.stringify(configuration)) as { readonly description?: string };
-  const [named, others] = [secretsOfEnvironment(process.env), secretsOfEnvironment(process.env, variables)];
-  shownConfiguration(plain, (secret, name) => (isSecretName(name) ? named : others).push(secret), sent);
+  const named = secretsOfEnvironment(process.env);
+  const others: string[] = [];
+  const shown = JSON.stringify(
+    shownConfiguration(plain, (secret, name) => (isSecretName(name) ? named : others).push(secret), sent),
+  );
+  const searched = [...variables, ...given].filter((name) => {
+    const value = process.env[name] ?? '';
+    // The configuration must hide the same words as those of stored results, or the loads would count as different.
+    return shown.includes(value) ? variables.includes(name) : !isSetting(name, value);
+  });
+  others.push(...secretsOfEnvironment(process.env, searched));
   rememberSecrets(named);
   const description = hideSecrets(plain.description ?? '');
   rememberSecrets(others.filter((value) => !description.includes(value)));
+}
+
+/** Whether a scenario sends a value that may be a credential. */
+export function hasSecrets(configuration: unknown): boolean {
+  const found: string[] = [];
+  shownConfiguration(configuration, (secret) => void found.push(secret), []);
+  return found.length > 0;
+}
+
+/** Whether a variable selects what to run, as in MODE=add-to-cart. Requests and checks are often named after such a value. */
+function isSetting(name: string, value: string): boolean {
+  return SETTING.test(name) && /^[\w .-]+$/.test(value) && findTokens(value).length === 0;
 }
 
 function shownConfiguration(value: unknown, onSecret: OnSecret, sent: readonly string[], name = ''): unknown {
@@ -56,54 +85,6 @@ function shownConfiguration(value: unknown, onSecret: OnSecret, sent: readonly s
     return shownConfiguration(each, onSecret, sent, key);
   };
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, shownEntry(key, each)]));
-}
-
-type Shown = (value: string, onSecret: OnSecret) => string;
-
-const shownHeaderLine: Shown = (line, onSecret) => {
-  const [, start, name = '', value = ''] = /^(([^:\s]+):\s*)(.*)$/s.exec(line) ?? [];
-  return start === undefined ? shownHeader('', line, onSecret) : start + shownHeader(name, value, onSecret);
-};
-const shownBodyOrFile: Shown = (body, onSecret) => (body.startsWith('@') ? body : shownBody(body, onSecret));
-
-/**
- * Command-line flags whose values may be secret, each with the function that hides them. Short flags may be combined, as in
- * '-kH'.
- */
-const FLAGS: readonly (readonly [RegExp, Shown])[] = [
-  [/^(-[kLsSgGIv]*H|--header(?:=|$))(.*)/s, shownHeaderLine],
-  [/^(-[kLsSgGIv]*u|--user(?:=|$))(.*)/s, shownUser],
-  [/^(--pass(?:=|$))(.*)/s, (phrase, onSecret) => shownData(phrase, onSecret, 'passphrase') as string],
-  [/^(-[kLsSgGIv]*b|--cookie(?:=|$))(.*)/s, (cookies, onSecret) => shownHeader('cookie', cookies, onSecret)],
-  [/^(-[kLsSgGIv]*F|--form(?:=|$))(.*)/s, (field, onSecret) => (/^[^=]*=[@<]/.test(field) ? field : shownBody(field, onSecret))],
-  [/^(-[kLsSgGIv]*[xe]|--(?:proxy|url|referer)(?:=|$))(.*)/s, shownUrl],
-  [/^(--(?:data-raw|data-urlencode|form-string)(?:=|$))(.*)/s, shownBody],
-  [/^(-[kLsSgGIv]*d|--(?:data|data-[a-z]+|json)(?:=|$))(.*)/s, shownBodyOrFile],
-];
-
-/** Hides the secrets of a command line, and remembers them. */
-export function commandWithoutSecrets(args: readonly string[]): string[] {
-  const found = secretsOfEnvironment(process.env);
-  const onSecret: OnSecret = (secret) => void found.push(secret);
-  let ofNext: Shown | undefined;
-  const kept = args.map((arg) => {
-    const ofThis = ofNext;
-    ofNext = undefined;
-    if (ofThis !== undefined) return ofThis(arg, onSecret);
-    for (const [pattern, shown] of FLAGS) {
-      const [, flag, value = ''] = pattern.exec(arg) ?? [];
-      if (flag === undefined) continue;
-      if (value === '' && !flag.endsWith('=')) ofNext = shown;
-      return value === '' ? arg : flag + shown(value, onSecret);
-    }
-    // Find URLs after a prefix too, as in 'otlp=URL' and '--traces=otlp=URL'. A URL must have a scheme, so that globs and
-    // thresholds are not mistaken for URLs.
-    const [, start = '', url] = /^((?:[\w-]+=)*)([a-z\d+.-]+:\/\/.*)$/is.exec(arg) ?? [];
-    if (url !== undefined) return start + shownUrl(url, onSecret);
-    return args[0] === 'http' && !arg.startsWith('-') ? shownUrl(arg, onSecret) : arg;
-  });
-  rememberSecrets(found);
-  return kept.map((arg) => hideSecrets(arg));
 }
 
 /** Whether a stored command line has hidden secrets, so that it cannot be run again as it is. */
@@ -134,12 +115,26 @@ const QUOTING = new Set([
 
 /** Hides remembered secrets in all fields of a result that may quote outside text. */
 export function runWithoutSecrets(run: Run): Run {
-  return mapTexts(run, (text, name) => (QUOTING.has(name) ? hideSecrets(text) : text)) as Run;
+  const scenarios = run.scenarios.map((scenario) => withoutTokens(scenario));
+  return mapTexts({ ...run, scenarios }, (text, name) => (QUOTING.has(name) ? hideSecrets(text) : text)) as Run;
 }
 
-function mapTexts(value: unknown, change: (text: string, name: string) => string, name = ''): unknown {
+/** Hides tokens also in the names of requests, checks and tags. The scenario's name and paths stay, because they lead to files. */
+export function withoutTokens<T extends { readonly name: string }>(scenario: T): T {
+  const hide = (text: string): string =>
+    text === scenario.name || text.startsWith(`${scenario.name}/`) ? text : hideTokens(text);
+  // A key in camel case may be a field of the schema.
+  return mapTexts(scenario, hide, '', (key) => (/^[a-z][A-Za-z\d]*$/.test(key) ? key : hide(key))) as T;
+}
+
+function mapTexts(
+  value: unknown,
+  change: (text: string, name: string) => string,
+  name = '',
+  changeKey = (key: string): string => key,
+): unknown {
   if (typeof value === 'string') return change(value, name);
-  if (Array.isArray(value)) return value.map((each) => mapTexts(each, change, name));
+  if (Array.isArray(value)) return value.map((each) => mapTexts(each, change, name, changeKey));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, mapTexts(each, change, key)]));
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [changeKey(key), mapTexts(each, change, key, changeKey)]));
 }

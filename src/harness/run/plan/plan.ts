@@ -51,6 +51,6 @@ export interface Plan {
   readonly pushTo?: string | undefined;
   /** Port of the live page; 0 picks a free one. If absent, there is no live page. */
   readonly uiPort?: number | undefined;
-  /** The command line to record in the result. Default: the arguments of this process. */
+  /** The command line to record in the result, without its secrets. Default: none. */
   readonly command?: readonly string[];
 }

@@ -5,6 +5,8 @@ import { mkdtemp, rm, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
+import { secretsOfEnvironment } from '../../../runtime/hidden-values.ts';
+import { rememberSecrets } from '../../../runtime/secrets.ts';
 import type { Warn } from '../../../telemetry/otel-variables.ts';
 import { exitOf } from '../../report/text/verdict/exit.ts';
 import { html } from '../../report/formats/html.ts';
@@ -19,7 +21,7 @@ import {
   SCHEMA_VERSION,
   type ScenarioResult,
 } from '../../result/schema.ts';
-import { commandWithoutSecrets, runWithoutSecrets } from '../../result/storage/secrets.ts';
+import { runWithoutSecrets } from '../../result/storage/secrets.ts';
 import { decide } from '../../verdict/decide.ts';
 import { attemptWrite } from '../display/attempt-write.ts';
 import { makeReport } from '../display/make-report.ts';
@@ -66,14 +68,15 @@ export class RunRecord {
   }
 
   /** Makes the result's folder in `results`. */
-  static async create({ results, profile, command = process.argv.slice(2) }: RecordOptions, clock: Clock): Promise<RunRecord> {
+  static async create({ results, profile, command = [] }: RecordOptions, clock: Clock): Promise<RunRecord> {
+    rememberSecrets(secretsOfEnvironment(process.env));
     const startedWallMs = clock.wallTime();
     const environment = await captureEnvironment(clock);
     const { id, folder } = await createResultFolder(results, resultId(startedWallMs, environment.git));
     const known = {
       id,
       startedAt: new Date(startedWallMs).toISOString(),
-      command: commandWithoutSecrets(command),
+      command: [...command],
       ...(profile !== undefined && { profile }),
       environment,
     };
