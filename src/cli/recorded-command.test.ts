@@ -33,7 +33,7 @@ const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   PHRASE: ['%'],
   'NAME=VALUE': ['A=%', 'A=1&%=', 'A=b\n%'],
   'KEY=VALUE': ['a=%'],
-  COMMAND: ['PAT=%7x8y9z0w make', "./bench --password '%'", 'curl -u me:% a', 'curl -H "x-odd: %-abcd" a', './bench %7x8y9z0w'],
+  COMMAND: ['PAT=%x8y make', "./bench --password '%'", 'curl -u me:% a', 'curl -H "x-odd: %-abcd" a', './bench %7x8y9z0w'],
 };
 
 test('no flag of any command records a secret, in any spelling', () => {
@@ -71,6 +71,7 @@ test.each([
   ['http', '-H', 'accept: text/html', '-d', '@body.json', '-F', 'a=@b.png', '--threshold', 'errors{code:HTTP_500}:count==0'],
   ['grpc', 'localhost:1', 'a.B/C', '-d', '{"id":7}'],
   ['gate', '--command', 'GOMAXPROCS=1 go test -bench BenchmarkSHA256Sum1K', '--prepare', 'python -u make.py --no-auth release'],
+  ['gate', '--command', 'ONLY=BenchmarkSHA256Sum1K ./run --key-size 2048 --auth basic --tokens 1000,2000'],
 ])('harmless values of %s stay', (...args) => {
   expect(record(args)).toEqual(args);
 });

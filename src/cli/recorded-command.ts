@@ -39,6 +39,20 @@ const hideField: HidingRule = (field, onSecret) => {
 
 const hideAssignment: HidingRule = (assignment) => assignment.slice(0, assignment.indexOf('=') + 1) + HIDDEN;
 
+/** Shortest token that is hidden in a variable of a shell command. */
+const MIN_VARIABLE_LENGTH = 8;
+/** Matches names such as BenchmarkSHA256Sum1K, which have the form of a token. */
+const BENCHMARK_NAME = /[Bb]ench|^(BM_|test_|Test)/;
+
+/** Not every secret name has a secret value: `--key-size 2048`, `--auth basic` and `--key-type ed25519` select benchmarks. */
+function isPassword(name: string, value: string): boolean {
+  if (name.startsWith('--no-') || /^[-$]/.test(value)) return false;
+  return (
+    /(pass(word|wd|phrase)?|secret|token|api.?key)$/i.test(name) ||
+    (isSecretName(name) && !/^[a-z]{0,15}\d{0,7}(,\d+)*$/.test(value))
+  );
+}
+
 /** Hides only likely credentials, because a command's other arguments name the benchmarks that it reports. */
 const hideInShellCommand: HidingRule = (command, onSecret) => {
   const args = (command.match(/(?:"[^"]*"|'[^']*'|[^\s"';&|])+/g) ?? []).map((arg) => arg.replaceAll(/(["'])(.*?)\1/gs, '$2'));
@@ -48,11 +62,10 @@ const hideInShellCommand: HidingRule = (command, onSecret) => {
     hideInUrls(value, onSecret);
     if (/^(-H|--header)$/.test(name)) hideHeader(value, onSecret);
     else if (/^(-u|--user)$/.test(name) && value.includes(':')) shownUser(value, onSecret);
-    else if (isSecretName(name) && !name.startsWith('--no-') && !/^[-$]/.test(value)) hidePassword(value, onSecret);
-    // A name such as BenchmarkSHA256Sum1K has the form of a token too.
+    else if (isPassword(name, value)) hidePassword(value, onSecret);
     const isVariable = /^\w/.test(name);
-    for (const token of findTokens(value))
-      if (isVariable || (/\d/.test(token) && !/bench|[A-Z][a-z]{4}|(^|_)[a-z]{5,}_|^BM_/.test(token))) onSecret(token, name);
+    const tokens = isVariable ? findTokens(value, MIN_VARIABLE_LENGTH) : findTokens(value).filter((token) => /\d/.test(token));
+    for (const token of tokens) if (!BENCHMARK_NAME.test(token)) onSecret(token, name);
   }
   return command;
 };

@@ -15,10 +15,10 @@ const DATE = /^\d{4}-?\d\d-?\d\dT\d*Z?$/;
 const HOST = /\b[a-z][a-z\d+.-]{0,30}:\/\/[^/?#\s]*|^([a-z\d-]+\.)+[a-z]{2,12}(:\d+)?$/g;
 
 /** Returns the parts of a value that are long, and are no words, numbers, dates, hosts or existing paths. */
-export function findTokens(value: string): string[] {
+export function findTokens(value: string, minLength = MIN_LENGTH): string[] {
   if (existsSync(value)) return [];
   const parts = value.replaceAll(HOST, ' ').split(/[^\w+~-]+/);
   return parts.filter(
-    (part) => part.length >= MIN_LENGTH && !DATE.test(part) && !part.split(/[_+~-]/).every((word) => WORD.test(word)),
+    (part) => part.length >= minLength && !DATE.test(part) && !part.split(/[_+~-]/).every((word) => WORD.test(word)),
   );
 }
