@@ -96,6 +96,9 @@ export default defineConfig({
         test: {
           name: 'long-outages',
           include: ['test/outages/*.long.test.ts'],
+          globalSetup: [INSTALL],
+          // The confirmations import the scenarios into the test's own process.
+          alias: { '@windtunnel/harness/scenario': join(import.meta.dirname, 'src/harness/scenario/scenario.ts') },
           maxWorkers: 1,
           maxConcurrency: 8,
           sequence: { groupOrder: 5 },

@@ -104,7 +104,7 @@ const find: ResolveHookSync = (specifier, context, next) => {
     if (!NOT_FOUND.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
     const paths = isPath(specifier)
       ? [pathFrom(specifier, parent)]
-      : [...aliased(specifier, fileURLToPath(parent)), ...ownExport(specifier)];
+      : (ownExport(specifier) ?? aliased(specifier, fileURLToPath(parent)));
     const found = paths.flatMap((path) => [path, sourceOf(path) ?? path, ...ENDINGS.map((ending) => path + ending)]).find(isFile);
     if (found === undefined) throw error;
     if (!isPath(specifier) && isOfUser(pathToFileURL(found).href)) {
@@ -157,10 +157,10 @@ function isFile(path: string): boolean {
 }
 
 /** Finds Windtunnel's own modules for projects that have not installed it. */
-function ownExport(specifier: string): readonly string[] {
+function ownExport(specifier: string): readonly string[] | undefined {
   const [, subpath] = /^@windtunnel\/harness(\/.+)$/.exec(specifier) ?? [];
   const file = subpath === undefined ? undefined : exportedFile(`.${subpath}`);
-  return file === undefined ? [] : [file];
+  return file === undefined ? undefined : [file];
 }
 
 /** Applies `paths` and `baseUrl` of the nearest tsconfig.json. */

@@ -1,7 +1,7 @@
 // Runs `windtunnel resilience` on forms of the corpus, and reads the results.
 
 import { closeSync, globSync, mkdirSync, openSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import {
   RESILIENCE_FILE,
   RESILIENCE_FOLDER,
@@ -12,8 +12,6 @@ import { systemClock } from '../../src/runtime/clock.ts';
 import { startProgram } from '../../src/runtime/program.ts';
 import type { Form } from './members.ts';
 import { type Outage, scenarioPath } from './outages.ts';
-
-const WINDTUNNEL = resolve(import.meta.dirname, '../../bin/windtunnel.js');
 
 export interface Trial {
   readonly outage: Outage;
@@ -28,12 +26,12 @@ export function chooseResultsFolder(): string {
 const trialFolder = (results: string, { outage, form }: Trial): string => join(results, `${outage.folder}-${form}`);
 
 /** Runs the matrix of one form. Its folder below `results` also gets the command's output, as output.txt. */
-export async function runMatrix(results: string, trial: Trial, only: readonly string[] = []): Promise<void> {
+export async function runMatrix(program: string, results: string, trial: Trial, only: readonly string[] = []): Promise<void> {
   const folder = trialFolder(results, trial);
   mkdirSync(folder, { recursive: true });
   const output = openSync(join(folder, 'output.txt'), 'w');
   const args = ['resilience', scenarioPath(trial.outage), '--results', folder, ...only.flatMap((row) => ['--only', row])];
-  await startProgram([process.execPath, WINDTUNNEL, ...args], {
+  await startProgram([process.execPath, program, ...args], {
     env: { ...process.env, FORM: trial.form, NO_COLOR: '1', WINDTUNNEL_STACK: 'off', GITHUB_STEP_SUMMARY: '' },
     stdio: ['ignore', output, output],
   }).ended;

@@ -2,6 +2,7 @@
 // Runs `windtunnel resilience` on all forms of the corpus. The results stay in test/outages/results.
 
 import { expect, test } from 'vitest';
+import { installed } from '../../src/cli/testing/windtunnel.ts';
 import { inLanes } from '../../src/runtime/lanes.ts';
 import { chooseResultsFolder, readMatrix, runMatrix } from './matrices.ts';
 import { FORMS, requireInstallation } from './members.ts';
@@ -15,7 +16,7 @@ test('resilience names nine in ten outages, and accuses no fixed form', { timeou
   const results = chooseResultsFolder();
   const trials = OUTAGES.flatMap((outage) => FORMS.map((form) => ({ outage, form })));
   const scores = await inLanes(trials, 2, async (trial) => {
-    await runMatrix(results, trial);
+    await runMatrix(installed().program, results, trial);
     return scoreMatrix(trial, readMatrix(results, trial));
   });
   process.stdout.write(`${scores.map(formatScore).join('\n')}\n\n${formatTally(scores)}\nresults: ${results}\n`);

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../../src/runtime/error-message.ts';
 import { inLanes } from '../../src/runtime/lanes.ts';
+import { windtunnelProgram } from '../../src/runtime/package-files.ts';
 import { chooseResultsFolder, readMatrix, runMatrix } from './matrices.ts';
 import { FORMS, parseForm, requireInstallation } from './members.ts';
 import { type Outage, OUTAGES } from './outages.ts';
@@ -43,7 +44,7 @@ async function main(): Promise<void> {
   const results = resolve(values.from ?? chooseResultsFolder());
   print(`results: ${results}\n`);
   const scores = await inLanes(trials, Number(values.jobs), async (trial) => {
-    if (values.from === undefined) await runMatrix(results, trial, values.only);
+    if (values.from === undefined) await runMatrix(windtunnelProgram(), results, trial, values.only);
     const score = scoreMatrix(trial, readMatrix(results, trial));
     print(formatScore(score));
     return score;

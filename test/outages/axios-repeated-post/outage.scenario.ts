@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, findRepeated, type Form, type Members, node, provider, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({ provider, api: node('axios-repeated-post/api.js', form, ['provider']) });

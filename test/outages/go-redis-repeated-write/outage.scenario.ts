@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, findRepeated, type Form, go, type Members, redis, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({ redis, api: go('go-redis-repeated-write', form, ['redis']) });

@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, type Form, go, type Members, pricing, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({ pricing, api: go('grpc-ended-watch', form, ['pricing']) });

@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, type Form, java, type Members, redis, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({ redis, api: java('Sessions', form, ['redis']) });

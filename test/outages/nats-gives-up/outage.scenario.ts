@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, type Form, type Members, nats, node, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({ broker: nats, api: node('nats-gives-up/api.js', form, ['broker']) });

@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, type Form, type Members, node, postgres, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({ db: postgres, api: node('pg-idle-error/api.js', form, ['db']) });

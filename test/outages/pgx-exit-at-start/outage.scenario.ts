@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, type Form, go, type Members, postgres, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({ db: postgres, api: go('pgx-exit-at-start', form, ['db']) });

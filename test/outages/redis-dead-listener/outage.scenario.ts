@@ -1,4 +1,4 @@
-import { defineScenario, processes } from '../../../src/harness/scenario/scenario.ts';
+import { defineScenario, processes } from '@windtunnel/harness/scenario';
 import { chosenForm, type Form, type Members, python, redis, requests } from '../members.ts';
 
 export const members = (form: Form): Members => ({
