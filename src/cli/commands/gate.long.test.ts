@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { known } from '../../runtime/assert.ts';
+import { PACKAGE_ROOT, windtunnelProgram } from '../../runtime/package-files.ts';
 import { abandonedFolders } from '../../runtime/temporary-folder.ts';
 import { GatedRepository, type GatedSuite } from '../../harness/gate/testing/gated-repository.ts';
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
@@ -173,8 +174,13 @@ test('an acceptance that cannot be read is named, before anything is measured', 
 
 describe('scenarios', () => {
   const scenario = ['--base', 'HEAD', '--benchmarks', 'off', '--window', '4s'];
+  // Only this repository has commits of the reference cluster.
   const here = (args: readonly string[], env: Record<string, string> = {}) =>
-    start(['gate', '--format', 'json', '--seed', '1', '--results', folder, ...scenario, ...args], { env });
+    start(['gate', '--format', 'json', '--seed', '1', '--results', folder, ...scenario, ...args], {
+      cwd: PACKAGE_ROOT,
+      program: windtunnelProgram(),
+      env,
+    });
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'gated-scenarios-'));

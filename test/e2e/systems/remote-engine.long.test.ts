@@ -3,6 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { installed } from '../../../src/cli/testing/windtunnel.ts';
@@ -67,7 +68,7 @@ function writeScenario(network: 'packets' | 'links', more: string): string {
     front: { image: '${image}', command: ['node', '-e', ${text(FRONT)}], port: 80, stop: { grace: '100ms' },
       env: ({ address }) => ({ STORE: 'http://' + address('store') }) },
   } }, ${more}`);
-  const library = import.meta.resolve('testcontainers');
+  const library = createRequire(installed().program).resolve('testcontainers');
   writeFileSync(file, `import { GenericContainer } from '${library}';\n${readFileSync(file, 'utf8')}`);
   return file;
 }

@@ -134,7 +134,6 @@ test.each([...nightly(1), 2])(
     expect(ran.warmUp).toMatchObject({ settled: false });
     expect(ran.warmUp?.durationMs).toBeGreaterThanOrEqual(600);
   },
-  30_000,
 );
 
 test('a warm-up ends early when the run is to end', async () => {
@@ -148,7 +147,7 @@ test('a warm-up ends early when the run is to end', async () => {
   );
   expect(ran.recorder.totals(ran.report.durationMs)).toMatchObject({ started: 0 });
   expect(ran.failures).toEqual([]);
-}, 30_000);
+});
 
 describe('a server that takes 50 ms', () => {
   // The server reports the delay that its timers really made. The generator must report the same.
