@@ -123,7 +123,8 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
         loads: { registers: ${load(`{ kind: 'registers', keys: 5 }`)}, elements: ${load(`{ kind: 'set' }`)} },
         faults: [{ kind: 'pause', target: 'leader', at: '2s', duration: '500ms' }]`);
       const results = join(folder.path, 'results');
-      const service = `load-${way}`;
+      // A repeated test must not find the traces of its first attempt.
+      const service = `load-${folder.scenario}`;
       const page = `${jaeger.origin}/trace/{traceId}`;
       const running = folder.start(
         ['run', path, '--results', results, '--traces', destination(), '--sample', '0.05', '--trace-page', page],
