@@ -26,3 +26,10 @@ test('a folder brings its override file, and a file does not', () => {
   expect(describeFiles({ files: [folder.path] })).toBe(`Compose reads ${main}, ${override}.`);
   expect(describeFiles({ files: [main] })).toBe(`Compose reads ${main}.`);
 });
+
+test.each([
+  { requests: [{ kind: 'http', url: '/', followRedirects: true }] },
+  { openApi: { imports: [], declarations: '', workload: '{}' } },
+])('the load of %j follows no redirect out of the system', (traffic) => {
+  expect(composeScenarioSource({ files: ['/p/compose.yaml'], traffic }, '/p/a.ts').source).toContain('redirectOrigins: []');
+});

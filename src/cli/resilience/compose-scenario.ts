@@ -94,7 +94,7 @@ function loadSource(traffic: Traffic, pathSource: (path: string) => string): Loa
     return { imports: ['k6Script'], declarations: '', options, variables: {} };
   }
   const { imports, declarations, workload } = traffic.openApi;
-  const options = `loads: { users: { ${EXECUTOR}, workload: ${workload.replaceAll('\n', '\n  ')} } }`;
+  const options = `clients: { http: { redirectOrigins: [] } },\n  loads: { users: { ${EXECUTOR}, workload: ${workload.replaceAll('\n', '\n  ')} } }`;
   return { imports, declarations: `${declarations}\n`, options, variables: {} };
 }
 
@@ -111,6 +111,7 @@ function requestsSource(requests: readonly HttpWorkload[]): LoadSource {
     const options = [
       ...Object.entries(rest).map(([option, value]) => `${option}: ${valueSource(value)}`),
       ...(headers === undefined ? [] : [`headers: { ${Object.entries(headers).map(headerSource).join(', ')} }`]),
+      ...(rest.followRedirects === true ? ['redirectOrigins: []'] : []),
     ];
     return `    url${at + 1}: { ${EXECUTOR}, workload: { ${options.join(', ')} } },`;
   });

@@ -161,6 +161,8 @@ export interface SystemAddresses {
    * entry such as 'api:9090' names another port of the service than the one in `services`.
    */
   readonly publishedPorts?: Readonly<Record<string, string>>;
+  /** The host:port to which the load's connections go, for each published port that has another number in the run. */
+  readonly movedPorts?: Readonly<Record<string, string>>;
   /** Where reads of the store go: to the leader, or to every member in turn. Default 'any'. */
   readonly reads?: 'leader' | 'any';
   /** Files with the CA certificate (PEM) and the token that clients of the store need. Default: none. */
@@ -208,8 +210,14 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   /**
    * Returns what two runs of the system would share although each has its own process, as a clause for a sentence. Default:
    * nothing.
+   * @param folder where the scenario's relative paths start
    */
-  sharedBetweenRuns?(system: Valid): string | undefined;
+  sharedBetweenRuns?(system: Valid, folder?: string): string | undefined;
+  /**
+   * Returns notes on what a run may reach outside the system. A launch prints them too, so only commands that hide the output of
+   * their runs need this.
+   */
+  describeRisks?(system: Valid, folder: string): readonly string[];
   /** Makes the runs that this process starts build their images only once, until the result is disposed. */
   shareBuilds?(): Promise<SharedBuilds>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */

@@ -48,6 +48,8 @@ export function flowSource(recording: Recording, name: string, module: string): 
     `      headers: { origin: ${quote(origin)}, 'accept-encoding': 'gzip, deflate, br' },`,
     "      timeout: '10s',",
     "      connectionsPer: 'iteration',",
+    '      // A redirect to another origin is followed only if that origin is listed here.',
+    `      redirectOrigins: [${recording.redirectOrigins.map(quote).join(', ')}],`,
     '    },',
     '  },',
     '  loads: {',

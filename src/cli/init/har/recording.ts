@@ -57,6 +57,8 @@ export interface Recording {
   readonly recorded: number;
   /** Hosts of other sites, such as those of analytics. */
   readonly otherHosts: readonly string[];
+  /** Origins of the opened sites to which a request was redirected from another origin. */
+  readonly redirectOrigins: readonly string[];
 }
 
 const STATIC_KIND =
@@ -97,7 +99,13 @@ export function readRecording(content: string, file: string): Recording {
     return { url: urlOf(chain), request: first.request, chain, text: decoded, elements, idleMs };
   });
   const otherHosts = [...new Set(wanted.filter((chain) => !own.includes(chain)).map((chain) => urlOf(chain).host))];
-  return { origin: origins[0]?.[0] ?? '', visits, recorded: all.length, otherHosts };
+  const redirected = own.flatMap((chain) =>
+    chain
+      .map(({ request }) => new URL(request.url))
+      .filter((url) => url.origin !== urlOf(chain).origin && sites.has(siteOf(url))),
+  );
+  const redirectOrigins = [...new Set(redirected.map(({ origin }) => origin))];
+  return { origin: origins[0]?.[0] ?? '', visits, recorded: all.length, otherHosts, redirectOrigins };
 }
 
 export function headerOf({ headers }: Pick<Entry['request'], 'headers'>, name: string): string {

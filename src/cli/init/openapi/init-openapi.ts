@@ -62,7 +62,7 @@ export function writeScenario(
     "  description: 'Users call the operations of an OpenAPI document.',",
     '  system: external(),',
     '  // API_URL is the scheme, host and port. The requests have the whole path.',
-    `  clients: { http: { baseUrl: ${origin === undefined ? 'API_URL' : `process.env['API_URL'] ?? ${quote(origin)}`}, timeout: '10s' } },`,
+    `  clients: { http: { baseUrl: ${origin === undefined ? 'API_URL' : `process.env['API_URL'] ?? ${quote(origin)}`}, timeout: '10s', redirectOrigins: [] } },`,
     '  loads: {',
     '    users: {',
     "      executor: 'per-vu-iterations',",

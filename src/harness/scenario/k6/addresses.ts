@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import { isLoopback } from '../../../runtime/loopback.ts';
 import { inTurn, servicesOf } from '../../workloads/addresses.ts';
 import type { SharedContext } from '../../workloads/driver.ts';
+import { portOf } from '../../workloads/http/redirect-scope.ts';
 
 /** Limit on remembered origins. A script may make a new host name for each request. */
 const MAX_ORIGINS = 1_000;
@@ -98,8 +99,4 @@ export class ScriptAddresses {
     if (isIP(target) !== 0 && wildcard === undefined) return url.origin;
     throw reporter.refuse(`for https://${url.host}, options.hosts must name the host itself, and an IP address without a port`);
   }
-}
-
-function portOf({ port, protocol }: URL): string {
-  return port === '' ? (protocol === 'https:' ? '443' : '80') : port;
 }

@@ -174,7 +174,8 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
       if (hop.location === undefined) answer = chain?.finish(answer) ?? answer;
       else {
         const { canResendBody } = outgoing;
-        chain ??= new RedirectChain(target, { maxRedirects: redirects, canResendBody, isSameSite: this.#shared.isSameSite });
+        const { isSameSite, isInScope } = this.#shared;
+        chain ??= new RedirectChain(target, { maxRedirects: redirects, canResendBody, isSameSite, isInScope });
         try {
           target = chain.follow(hop.status, hop.location, answer.exchange ?? {});
           continue;

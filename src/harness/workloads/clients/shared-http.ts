@@ -5,6 +5,7 @@ import { addressBook, inTurn, servicesOf } from '../addresses.ts';
 import type { SharedContext } from '../driver.ts';
 import type { HttpConnections } from '../http/connections.ts';
 import { Outgoing } from '../http/outgoing.ts';
+import { createRedirectScope, type RedirectScope } from '../http/redirect-scope.ts';
 import { HttpTransport } from '../http/transport.ts';
 import { unsendable } from './request-error.ts';
 import { defaultName } from './request-parts.ts';
@@ -18,6 +19,7 @@ export const sharedHttp = (context: SharedContext): SharedHttp => new SharedHttp
 export class SharedHttp {
   readonly context: SharedContext;
   readonly transport: HttpTransport;
+  readonly isInScope: RedirectScope;
   readonly #nextBase: (() => string) | undefined;
   readonly #address: (service: string) => string;
   /** Maps the origin of each member to the origin of the first member in the same service. */
@@ -37,12 +39,17 @@ export class SharedHttp {
       baseUrl === undefined ? context.httpEndpoints.map((endpoint) => `http://${endpoint}`) : [baseUrl.replace(/\/+$/, '')];
     this.context = context;
     this.transport = new HttpTransport('clients.http', context.clients?.http ?? {}, context.clock);
+    this.isInScope = createRedirectScope(context, context.clients?.http?.redirectOrigins);
     this.#nextBase = bases.length === 0 ? undefined : inTurn(bases);
     this.#address = addressBook(servicesOf(context));
     for (const members of [context.httpEndpoints, ...Object.values(servicesOf(context))]) {
       const origins = members.flatMap((member) => URL.parse(`http://${member}`)?.origin ?? []);
       for (const origin of origins) this.#sites.set(origin, origins[0] as string);
     }
+    // A service that redirects to its published address still gets the user's cookies and headers.
+    for (const [port, endpoint] of Object.entries(context.movedPorts ?? {}))
+      for (const host of ['localhost', '127.0.0.1'])
+        this.#sites.set(new URL(`http://${host}:${port}`).origin, this.siteOf(`http://${endpoint}`));
   }
 
   /** Resolves a path or a whole URL. The result is cached and shared, so copy it before you change it. */

@@ -21,6 +21,7 @@ import type { HttpConnections } from './connections.ts';
 import { type ExchangeContext, HttpExchange } from './exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './outgoing.ts';
 import { shownExchange } from './read-exchange.ts';
+import { createRedirectScope, type RedirectScope } from './redirect-scope.ts';
 import { RedirectedOperation, type StartExchange } from './redirected-operation.ts';
 import { urlsOf } from './request.ts';
 import { HttpTransport } from './transport.ts';
@@ -46,6 +47,7 @@ export class HttpDriver implements Driver<NumberedAction> {
   readonly #context: ExchangeContext;
   readonly #transport: HttpTransport;
   readonly #next: () => Destination;
+  readonly #isInScope: RedirectScope;
   readonly #hints: Hints;
   readonly #signals = new WeakSet<AbortSignal>();
 
@@ -55,6 +57,7 @@ export class HttpDriver implements Driver<NumberedAction> {
     const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
     this.#transport = new HttpTransport(`loads.${name}.workload`, workload, clock);
     this.#workload = workload;
+    this.#isInScope = createRedirectScope(context, workload.redirectOrigins);
     this.#make = own?.request;
     this.#users = context.users;
     this.#transcript = context.transcript;
@@ -113,7 +116,7 @@ export class HttpDriver implements Driver<NumberedAction> {
     this.#watch(caller.signal);
     const deadlines = this.#transport.deadlinesFor(timeoutMs);
     if (this.#workload.followRedirects === true)
-      new RedirectedOperation(outgoing, caller, deadlines, this.#startExchange).start();
+      new RedirectedOperation(outgoing, caller, deadlines, this.#startExchange, this.#isInScope).start();
     else this.#exchangeOf(deadlines, connections, outgoing, caller).start();
   }
 

@@ -8,6 +8,7 @@ import { type Answer, countConnections, countTlsHandshakes, type Exchange, type 
 import { type JudgedRequest, shownPlace } from './answer.ts';
 import { onlyReads } from './options.ts';
 import { becomesGet, REDIRECT_FAILED, resolveLocation } from './redirect-rules.ts';
+import type { RedirectScope } from './redirect-scope.ts';
 
 /** One request of a chain. */
 export interface RequestTarget {
@@ -25,6 +26,7 @@ export interface RedirectPolicy {
   readonly canResendBody: boolean;
   /** Whether credentials for `from` may be sent to `to`. */
   isSameSite(from: URL, to: URL): boolean;
+  readonly isInScope: RedirectScope;
 }
 
 /** The redirects of one request. Create it at the first redirect, so that other requests do not pay for it. */
@@ -70,6 +72,10 @@ export class RedirectChain {
     this.#mayHaveWritten ||= !onlyReads(method) && status < 307;
     if (this.#count >= policy.maxRedirects) throw new Error(`there were more than ${policy.maxRedirects} redirects`);
     const next = resolveLocation(location, url);
+    if (!policy.isInScope(this.#firstUrl, next))
+      throw new Error(
+        `a redirect to ${next.origin} leaves the system: expect the status ${status}, or add that origin to redirectOrigins`,
+      );
     const isGet = becomesGet(method, status);
     if (keepsBody && !isGet && !policy.canResendBody)
       throw new Error(

@@ -7,6 +7,7 @@ import type { HttpCaller, HttpExchange } from './exchange.ts';
 import type { Outgoing } from './outgoing.ts';
 import { RedirectChain } from './redirect-chain.ts';
 import { MAX_REDIRECTS } from './redirect-rules.ts';
+import type { RedirectScope } from './redirect-scope.ts';
 
 /** Starts a request. Throws an Error if the request cannot be started. */
 export type StartExchange = (outgoing: Outgoing, caller: HttpCaller, deadlines: Deadlines) => HttpExchange;
@@ -17,18 +18,20 @@ export class RedirectedOperation extends Timed implements HttpCaller {
   readonly #caller: Caller;
   readonly #deadlines: Deadlines;
   readonly #startExchange: StartExchange;
+  readonly #isInScope: RedirectScope;
   readonly #first: Outgoing;
   #exchange: HttpExchange | undefined = undefined;
   /** The redirects so far. Undefined until the first one. */
   #chain: RedirectChain | undefined = undefined;
 
-  constructor(outgoing: Outgoing, caller: Caller, deadlines: Deadlines, startExchange: StartExchange) {
+  constructor(outgoing: Outgoing, caller: Caller, deadlines: Deadlines, startExchange: StartExchange, isInScope: RedirectScope) {
     super();
     this.signal = caller.signal;
     this.traceparent = caller.traceparent;
     this.#caller = caller;
     this.#deadlines = deadlines;
     this.#startExchange = startExchange;
+    this.#isInScope = isInScope;
     this.#first = outgoing;
   }
 
@@ -41,7 +44,7 @@ export class RedirectedOperation extends Timed implements HttpCaller {
     const first = this.#first;
     const chain = (this.#chain ??= new RedirectChain(
       { method: first.method, url: new URL(first.line.url), keepsBody: true, isForeign: false },
-      { maxRedirects: MAX_REDIRECTS, canResendBody: first.canResendBody, isSameSite: isSameOrigin },
+      { maxRedirects: MAX_REDIRECTS, canResendBody: first.canResendBody, isSameSite: isSameOrigin, isInScope: this.#isInScope },
     ));
     try {
       this.#exchange = this.#startExchange(first.redirectTo(chain.follow(status, location, exchange)), this, this.#deadlines);

@@ -76,6 +76,32 @@ test('all requests of an operation share one timeout', async () => {
   expect([answer.code, requests]).toEqual(['deadline-exceeded', 3]);
 });
 
+describe.each(['the http workload', 'a flow'])('redirectOrigins of %s', (sender) => {
+  test.each(['outside', 'listed', 'a member', 'a published port'])('a redirect to a server that is %s', async (kind) => {
+    let received = 0;
+    const other = await httpServer((_, response) => response.end(String(++received)));
+    const own = await httpServer(({ url }, response) =>
+      response.writeHead(307, { location: url === '/' ? '/next' : `http://${other.address}/?key=secret` }).end(),
+    );
+    onTestFinished(async () => void (await Promise.all([own.close(), other.close()])));
+    const [url, redirectOrigins] = [`http://${own.address}/`, kind === 'listed' ? [`http://${other.address}`] : []];
+    const driver = await driverOf(
+      sender === 'a flow'
+        ? { kind: 'function', run: ({ http }) => http.get(url) }
+        : { kind: 'http', url, followRedirects: true, redirectOrigins },
+      {
+        ...(sender === 'a flow' && { clients: { http: { headers: {}, redirectOrigins } } }),
+        ...(kind === 'a member' && { services: { other: [other.address] } }),
+        ...(kind === 'a published port' && { publishedPorts: { [other.address.replace(/.*:/, '')]: 'other' } }),
+      },
+    );
+    onTestFinished(() => driver.close());
+    const answer = await driver.invoke({ operation: 'GET', iteration: 0, user: 0 }, new AbortController().signal);
+    const refusal = { code: 'REDIRECT_FAILED', message: expect.stringContaining(`http://${other.address} leaves the system`) };
+    expect([received, answer]).toMatchObject(kind === 'outside' ? [0, refusal] : [1, { outcome: 'ok' }]);
+  });
+});
+
 interface Request {
   readonly method: string;
   readonly headers?: Record<string, string>;

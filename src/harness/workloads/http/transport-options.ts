@@ -27,6 +27,11 @@ export interface HttpTransportOptions {
   readonly hosts?: Readonly<Record<string, string>>;
   /** URL of an HTTP proxy, with name and password if it needs them. HTTPS and HTTP/2 use a tunnel. */
   readonly proxy?: string;
+  /**
+   * Origins outside the system to which redirects are followed, such as ['https://login.example.com']. A redirect to any other
+   * fails with REDIRECT_FAILED, so [] keeps the load within the system. Default: all origins.
+   */
+  readonly redirectOrigins?: readonly string[];
 }
 
 /** `HttpTransportOptions` after validation. */
@@ -37,9 +42,11 @@ export interface ValidHttpTransport {
   readonly socketPath?: string | undefined;
   readonly hosts?: Readonly<Record<string, string>> | undefined;
   readonly proxy?: string | undefined;
+  readonly redirectOrigins?: readonly string[] | undefined;
 }
 
 const MUST_BE_ADDRESS = 'must be an IP address';
+const MUST_BE_ORIGIN = "must be an origin such as 'https://login.example.com'";
 const MUST_BE_PROXY = "must be the URL of an HTTP proxy such as 'http://127.0.0.1:3128'";
 
 // The error message for a URL object must not begin with 'must'. The scenario's validation appends the value to such messages,
@@ -80,6 +87,14 @@ export const httpTransportOptions = {
     })
     .optional(),
   proxy: proxy.optional(),
+  redirectOrigins: z
+    .array(
+      z
+        .string(MUST_BE_ORIGIN)
+        .refine((origin) => /^https?:\/\/[^/@?#*]+\/?$/.test(origin) && URL.canParse(origin), MUST_BE_ORIGIN),
+      'must be a list of origins',
+    )
+    .optional(),
 };
 
 /** Reports options that exclude each other. @param path names the options in messages, such as 'clients.http' */
