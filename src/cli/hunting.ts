@@ -37,8 +37,9 @@ import { type Hunt, huntSchema } from '../harness/result/documents/hunt.ts';
 import { rememberSecretsOf } from '../harness/result/storage/secrets.ts';
 import { writeWhole } from '../harness/result/storage/whole-file.ts';
 import { loadScenarios, scenarioIn } from '../harness/scenario/discover.ts';
-import { secretOptions } from '../harness/scenario/valid-scenario.ts';
+import { folderOf, secretOptions } from '../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../harness/scenario/variables.ts';
+import { systemKind } from '../harness/systems/registry.ts';
 import { packageFolder, shortPath } from '../runtime/folders.ts';
 import { catchInterrupts } from '../harness/run/process/interrupt.ts';
 import { attemptWrite } from '../harness/run/display/attempt-write.ts';
@@ -84,6 +85,8 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const kinds = [...new Set(space.choices.map(({ kind }) => kind))].join(', ');
   say(`hunting ${target.valid.name} for ${formatDuration(order.budgetMs)}, seed ${order.seed}, in ${shortPath(folder)}`);
   say(kinds === '' ? 'this system supports none of the faults that a hunt injects, so only the seeds vary' : `faults: ${kinds}`);
+  const { system, basedOn, module } = target.valid;
+  for (const note of systemKind(system).describeRisks?.(system, folderOf(basedOn ?? module)) ?? []) say(note);
 
   const startMs = clock.now();
   const player = {

@@ -95,6 +95,8 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   if (compose !== undefined) say(describeFiles(compose));
   const player = await createPlayer({ folder, timeoutMs: target.timeoutMs, clock, signal, say });
   const { system, basedOn, module } = target.valid;
+  const risks = systemKind(system).describeRisks?.(system, folderOf(basedOn ?? module)) ?? [];
+  for (const risk of risks) say(risk);
   // Containers get copies of the folders that they mount.
   const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : undefined;
   await using builds = await systemKind(target.valid.system).shareBuilds?.();
@@ -113,7 +115,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
       return { ...played, overheadMs, ...(notes && { notes }) };
     },
     writeRepeat: repeatWriter(target, folder),
-    onProgress: say,
+    onProgress: (line) => (risks.includes(line) ? undefined : say(line)),
     onMatrix: async (soFar) => void (await keep(resultOf(soFar, 'running'))),
   });
   const result = resultOf(matrix, signal.aborted ? 'interrupted' : 'complete');

@@ -7,6 +7,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { connectDrivers, type Drivers } from '../load/generators/connect.ts';
+import { followMovedPorts, refuseEarlyConnections } from '../load/generators/moved-ports.ts';
 import { planOf } from '../load/users/plan.ts';
 import { exchangeLines, shownText } from '../report/text/exchange-lines.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
@@ -64,6 +65,8 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   };
   const setup: SetupResult = { value: undefined };
   const random = new Random(seed);
+  cleanup.use(followMovedPorts(addresses.movedPorts));
+  refuseEarlyConnections(addresses.movedPorts);
   const drivers = await connectDrivers({
     ...addresses,
     scenario,

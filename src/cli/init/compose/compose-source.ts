@@ -46,7 +46,6 @@ export default defineScenario({
 
   // The run starts a project of its own, with new volumes, and removes it afterwards. The second
   // argument takes what the file does not say, such as { api: { metrics: '/metrics' } }.
-  // Remove the option ports if your code connects to a published port by its number.
   // Members: ${inComment(running.flatMap(({ members }) => members).join(', '))}.
   system: compose(${args.join(', ')}),
 
@@ -139,7 +138,7 @@ function connections(front: ServiceOutline | undefined): WrittenWorkload {
 
 /** Returns the path that the service's health check requests on its main port, unless that request may need a secret. */
 function healthPath({ name, ports: [main] }: ServiceOutline, { services = {} }: ComposeModel): string | undefined {
-  const { healthcheck } = services[name] as { healthcheck?: { test?: string | string[] } };
+  const { healthcheck } = services[name] ?? {};
   const command = [healthcheck?.test ?? []].flat().join(' ');
   const [, port = '80', path] =
     /\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::(\d+))?(\/[\w./~-]*)(?=[\s'"`;|&)]|$)/.exec(command) ?? [];

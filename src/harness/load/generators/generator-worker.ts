@@ -37,6 +37,7 @@ import type { ActiveUsers } from '../statistics/user-counts.ts';
 import { TagFilters } from '../statistics/tag-filters.ts';
 import { EventBatchWriter } from './event-batch.ts';
 import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
+import { followMovedPorts } from './moved-ports.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
 
@@ -109,6 +110,9 @@ class GeneratorHost {
   static async connect(given: GeneratorData, post: Post): Promise<GeneratorHost> {
     // A thread has its own copy of the environment, so an agent's next run does not see these variables.
     Object.assign(process.env, given.scenario.script?.variables);
+    // The scenario's module may connect as soon as it is imported, and until this thread ends.
+    const destination = given.tracing?.destination;
+    followMovedPorts(given.addresses.movedPorts, destination && 'url' in destination ? destination.url : undefined);
     await loadOwnKinds(given.scenario);
     // The run has checked its own machine, but cannot know an agent's limit.
     const fit = () => fitToFileLimit(given.scenario, (note) => process.stderr.write(`${note}\n`), 1 / given.share.of);

@@ -8,6 +8,7 @@ import { Random } from '../../../runtime/random.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { connectDrivers, type RunAddresses } from './connect.ts';
 import type { Generator } from './generator.ts';
+import { followMovedPorts, refuseEarlyConnections } from './moved-ports.ts';
 import type { KeptSample } from '../../workloads/clients/client-use.ts';
 import type { HookOutcome } from '../../scenario/hooks.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';
@@ -99,6 +100,8 @@ export class RunHooks {
   async #tearDownHere() {
     const scenario = { ...this.#scenario, loads: {} };
     const setup = { value: this.#value };
+    refuseEarlyConnections(this.#addresses.movedPorts);
+    using _ports = followMovedPorts(this.#addresses.movedPorts);
     const drivers = await connectDrivers({ ...this.#addresses, scenario, clock: this.#clock, random: new Random(0), setup });
     try {
       return (await drivers.runHook?.('teardown')) ?? {};

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { attempt } from '../../../runtime/attempt.ts';
 import { withPackage } from '../../../runtime/optional-package.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { shareBuilds } from '../docker/share-builds.ts';
@@ -12,7 +13,10 @@ import type { LaunchedCompose } from './launch.ts';
 import type { ComposeModel } from './model.ts';
 import { composeFileSchema, type ValidComposeFile } from './options.ts';
 import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort } from './outline.ts';
-import { readProject } from './read-model.ts';
+import { type ReadProject, readProject } from './read-model.ts';
+import { describeOutsideSettings } from './seal/outside-settings.ts';
+import { findKeptPort } from './seal/port-plan.ts';
+import { type ProjectSettings, readSettings } from './seal/settings.ts';
 import { findSharedResource } from './shared-resources.ts';
 
 export const composeFileKind: SystemKind<ValidComposeFile> = {
@@ -21,23 +25,25 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
   summary: 'the services of a compose file, made with compose(FILE, ...) and started for the run',
   schema: composeFileSchema,
   read(system, { folder }, origin) {
-    let model: ComposeModel;
+    let project: ReadProject;
     try {
-      model = modelOf(system, folder);
+      project = readOnce(system, folder);
     } catch (error) {
       if (!(error instanceof LaunchError)) throw error;
       // A scenario that names its services can be listed and checked without Compose or the file.
       if (Object.keys(system.services).length > 0 && error instanceof MissingError) return system;
       throw new ScenarioError([`${origin}: system: ${error.message}`], { cause: error });
     }
-    const outline = outlineOf(model, system[definition]);
+    const outline = outlineOf(project.model, system[definition]);
     const problems = outlineProblems(outline, system);
     if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
     const found = { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) };
-    const shared = findSharedResource(model, system.ports !== 'free');
+    const shared = findSharedResource(project.model, system.ports !== 'free');
     return { ...system, found: { ...found, ...(shared !== undefined && { shared }) } };
   },
-  sharedBetweenRuns: ({ found }) => found?.shared,
+  sharedBetweenRuns: (system, folder) =>
+    system.found?.shared ?? (folder === undefined ? undefined : inspectSettings(system, folder, findKeptPort)),
+  describeRisks: (system, folder) => inspectSettings(system, folder, describeOutsideSettings) ?? [],
   facts(system) {
     const named = Object.keys(system.services);
     const { members, services } = system.found ?? {
@@ -71,17 +77,27 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
 };
 
 /** Cache of parsed compose files, because `windtunnel hunt` validates its scenario many times. A launch does not use it. */
-const models = new Map<string, ComposeModel>();
+const projects = new Map<string, ReadProject>();
 
-function modelOf(system: ValidComposeFile, folder: string): ComposeModel {
+function readOnce(system: ValidComposeFile, folder: string): ReadProject {
   const key = JSON.stringify([resolve(folder), system.file, system.profiles, system.env, system.envFile]);
-  const model = models.get(key) ?? readProject(system, folder).model;
-  models.set(key, model);
-  return model;
+  const project = projects.get(key) ?? readProject(system, folder);
+  projects.set(key, project);
+  return project;
+}
+
+/** Returns undefined if the file cannot be read, which the launch reports. */
+function inspectSettings<Result>(
+  system: ValidComposeFile,
+  folder: string,
+  inspect: (model: ComposeModel, settings: ProjectSettings) => Result,
+): Result | undefined {
+  const project = attempt(() => readOnce(system, folder));
+  return project && inspect(project.model, readSettings(project, outlineOf(project.model, system[definition])));
 }
 
 function addressed(
-  { running, outline, front }: LaunchedCompose,
+  { running, outline, front, movedPorts }: LaunchedCompose,
   system: ValidComposeFile,
   askedFor: AskedFor | undefined,
 ): Launched {
@@ -96,7 +112,7 @@ function addressed(
       metrics,
     }));
   const { addresses, ...rest } = launchedServices(running, { kind: system.kind, services });
-  const launched = { ...rest, addresses: { ...addresses, publishedPorts: servicesByPublishedPort(outline) } };
+  const launched = { ...rest, addresses: { ...addresses, publishedPorts: servicesByPublishedPort(outline), movedPorts } };
   if (system.metrics === undefined && launched.metrics.length > 0) return launched;
   const places = services.flatMap(({ name: service, members }) =>
     members.map((name) => ({ name, service, address: addressOf(name) })),

@@ -139,7 +139,7 @@ function runsTheImagesServer({ command, entrypoint }: ModelService, program: str
   return !entrypoint && (first === undefined || first.startsWith('-') || (first === program && isStorePort(port)));
 }
 
-function imageFacts({ container: { dockerode } }: ContainerRuntimeClient, image: string) {
+export function imageFacts({ container: { dockerode } }: ContainerRuntimeClient, image: string) {
   return dockerode
     .getImage(image)
     .inspect()

@@ -11,6 +11,7 @@ import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { uniqueName } from '../docker/docker-network.ts';
 import { engineFiles } from '../docker/engine-files.ts';
+import { enginePlace } from '../docker/engine-place.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
 import { chooseNetwork, type NetworkChoice } from '../docker/network-choice.ts';
 import { sharedImages, timeBuild } from '../docker/shared-images.ts';
@@ -26,12 +27,14 @@ import { frontOf } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
 import { leadToLinks, mayConnectByAddress } from './linking.ts';
-import { mountsEngineSocket } from './model.ts';
+import { type ComposeModel, mountsEngineSocket } from './model.ts';
 import type { ValidComposeFile } from './options.ts';
 import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
-import { dropFixedPorts, explainTakenPort, listFixedPorts, refuseTakenPorts } from './publishing.ts';
+import { dropFixedPorts, explainTakenPort, listFixedPorts, publish } from './publishing.ts';
 import { ComposeProject } from './project.ts';
 import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
+import { describeBypasses, planSeal, type SealPlan } from './seal/plan.ts';
+import { Seal } from './seal/seal.ts';
 import { ComposeSystem, type Created } from './system.ts';
 
 export interface ComposeFileOptions extends Pick<
@@ -61,6 +64,8 @@ export interface LaunchedCompose {
   readonly outline: readonly ServiceOutline[];
   /** The service that receives requests that name only a path. Undefined if no service has a port. */
   readonly front: string | undefined;
+  /** See `SystemAddresses`. */
+  readonly movedPorts: Readonly<Record<string, string>>;
 }
 
 /**
@@ -80,14 +85,19 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   if (override !== undefined)
     onNote(`${basename(override)} is not used, as with \`docker compose -f\`. To use it, name both files, or only their folder`);
   const engine = await dockerEngine();
+  const sealPlan = await planSeal(engine, read, outline, system.ports === 'free');
+  for (const note of sealPlan.notes) onNote(note);
+  const moved = new Set(sealPlan.moved.filter(({ protocol }) => protocol === 'tcp').map(({ published }) => Number(published)));
   // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
   const random = new Random(freshSeed());
   const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
   const launchWith = (network: NetworkChoice): Promise<ComposeSystem> =>
-    launchOnFreePorts(most, random, async (ports) => {
-      const common = { ...options, onNote, engine, name, random, outline, network };
-      const attempt = await launchOn(ports, { ...common, read: structuredClone(read) });
+    // Each moved port may need a free one, and may be among the chosen ones, where it would have two meanings.
+    launchOnFreePorts(most + 2 * moved.size, random, async (ports) => {
+      const common = { ...options, onNote, engine, name, random, outline, network, sealPlan };
+      const usable = ports.filter((port) => !moved.has(port));
+      const attempt = await launchOn(usable, { ...common, read: structuredClone(read) });
       launched = attempt;
       return attempt.running;
     });
@@ -109,10 +119,11 @@ interface Attempt extends ComposeFileOptions {
   readonly random: Random;
   readonly network: NetworkChoice;
   readonly read: ReadProject;
+  readonly sealPlan: SealPlan;
   readonly outline: readonly ServiceOutline[];
 }
 
-async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise<LaunchedCompose> {
+async function launchOn(freePorts: number[], attempt: Attempt): Promise<LaunchedCompose> {
   const { system, engine, name, read, onNote, onStep = () => {}, clock, signal } = attempt;
   const { model } = read;
   const labels = labelsOf(name);
@@ -140,35 +151,63 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     signal?.throwIfAborted();
     await guard.watchMark(name);
     await guard.watchEngine(thisHarness());
-    if (system.ports === 'free') dropFixedPorts(model);
-    await refuseTakenPorts(model, engine);
+    if (system.ports === 'free') dropFixedPorts(model, attempt.sealPlan.kept);
     const fixedPorts = listFixedPorts(model);
     const builders = await isolate(model, { project: name, labels, copies, onNote, shared });
     await timeBuild(clock, () => images.build(model, buildOrder(model, builders, read.directory, copies.folder), onStep));
     signal?.throwIfAborted();
     const outline = await withImagePorts(attempt.outline, model, project, onStep);
     const front = chosenFront(outline, system, onNote);
-    const places = await arrange(model, outline, [...freePorts], project, attempt);
+    const places = await arrange(model, outline, freePorts, project, attempt);
     const members = longRunning(outline).flatMap((service) => service.members);
     const linkNetworks = attempt.network === 'links' ? leadToLinks(model, members, name) : undefined;
     const packetFaults = attempt.network === 'links' ? undefined : attempt.packetFaults;
+    if (attempt.network !== 'direct')
+      describeBypasses(attempt.sealPlan, attempt.network === 'links').forEach((note) => onNote(note));
+    const findMovedPorts = await publishMovedPorts(model, outline, freePorts, attempt);
+    const seal = new Seal(attempt.sealPlan, engine, name, clock);
+    await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])]);
     await project.create(model);
+    const relayAddresses = await seal.startRelays();
     for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
     signal?.throwIfAborted();
     const isEngineWatched = Object.values(model.services ?? {}).some(mountsEngineSocket);
     const running = new ComposeSystem(
-      { ...attempt, project, front, remove, linkNetworks, packetFaults, isEngineWatched },
+      { ...attempt, project, front, remove, linkNetworks, relayAddresses, packetFaults, isEngineWatched },
       created,
     );
     const start = () =>
       abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, fixedPorts));
-    return { running: await startedOrStopped(running, start), outline, front };
+    return { running: await startedOrStopped(running, start), outline, front, movedPorts: findMovedPorts(running) };
   } catch (error) {
     await remove();
     throw signal?.aborted === true ? interruption : error;
   } finally {
     signal?.removeEventListener('abort', interrupt);
   }
+}
+
+/** Publishes the moved ports under free numbers. The returned function gives the load's address for each, once the system runs. */
+async function publishMovedPorts(
+  model: ComposeModel,
+  outline: readonly ServiceOutline[],
+  freePorts: number[],
+  { engine, sealPlan }: Attempt,
+): Promise<(running: ComposeSystem) => Record<string, string>> {
+  const place = await enginePlace(engine);
+  const addresses = sealPlan.moved.flatMap(({ service, published, target, protocol }) => {
+    const member = outline.find(({ name }) => name === service)?.members[0];
+    const port = member === undefined || protocol !== 'tcp' ? undefined : publish(model, member, target, place, freePorts);
+    return port === undefined ? [] : [[published, `${place.host}:${port}`] as const];
+  });
+  // Faults on the load's traffic act only at a member's `endpoint`.
+  return ({ members }) =>
+    Object.fromEntries(
+      addresses.map(([port, direct]) => [
+        port,
+        members.find(({ directEndpoint }) => directEndpoint === direct)?.endpoint ?? direct,
+      ]),
+    );
 }
 
 /**

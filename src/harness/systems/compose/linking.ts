@@ -49,7 +49,7 @@ export function mayConnectByAddress({ services = {} }: ComposeModel): boolean {
   );
 }
 
-function networksOf({ networks }: ModelService): string[] {
+export function networksOf({ networks }: ModelService): string[] {
   return Object.keys(networks ?? { default: null });
 }
 
@@ -63,7 +63,7 @@ function namesIn(network: string, member: string, service: ModelService): string
  * Returns the highest free addresses of a network in which services have fixed addresses. Link containers start first, so the
  * engine could give them one of those.
  */
-function spareAddresses({ services = {}, networks = {} }: ComposeModel, network: string, count: number): string[] {
+export function spareAddresses({ services = {}, networks = {} }: ComposeModel, network: string, count: number): string[] {
   const fixed = Object.values(services).flatMap((service) => service.networks?.[network]?.ipv4_address ?? []);
   const pool = networks[network]?.ipam?.config?.find(({ subnet = '' }) => isIPv4(subnet.replace(/\/.*/, '')));
   if (fixed.length === 0 || pool?.subnet === undefined) return [];

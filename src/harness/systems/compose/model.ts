@@ -3,7 +3,7 @@
 
 import type * as Yaml from 'yaml';
 import { onDemand } from '../../../runtime/on-demand.ts';
-import type { ComposeMount } from '../docker/mount-parts.ts';
+import { type ComposeMount, partsOf } from '../docker/mount-parts.ts';
 
 const yaml = onDemand<typeof Yaml>('yaml');
 
@@ -42,6 +42,7 @@ export interface ModelService {
   expose?: (string | number)[];
   command?: string | string[] | null;
   entrypoint?: unknown;
+  healthcheck?: { test?: string | string[] };
   cgroup_parent?: string;
   profiles?: string[];
   scale?: number;
@@ -51,6 +52,8 @@ export interface ModelService {
   links?: string[];
   /** 'name:alias', which Compose passes to the engine as it is. */
   external_links?: string[];
+  /** 'name=address' or 'name:address', or addresses by name. */
+  extra_hosts?: string[] | Record<string, string>;
   secrets?: unknown[];
   configs?: unknown[];
   pre_start?: unknown;
@@ -76,7 +79,7 @@ export interface ComposeModel {
   volumes?: Record<string, ComposeResource | null>;
   networks?: Record<string, ComposeResource | null>;
   secrets?: Record<string, { file?: string } | null>;
-  configs?: Record<string, { file?: string } | null>;
+  configs?: Record<string, { file?: string; content?: string } | null>;
 }
 
 /** Returns the namespaces (network, PID, IPC) that a service shares with another service, and that service's name. */
@@ -101,7 +104,13 @@ export function parseComposeModel(printed: string): ComposeModel {
   return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: -1 }) ?? {})) as ComposeModel;
 }
 
+export const ENGINE_SOCKET = /(docker|podman)\.sock/;
+
+export function isEngineSocket(mount: ComposeMount): boolean {
+  return partsOf(mount).kind === 'path' && ENGINE_SOCKET.test(JSON.stringify(mount));
+}
+
 /** Whether a service can ask the engine about containers, as Traefik does. */
 export function mountsEngineSocket({ volumes = [] }: ModelService): boolean {
-  return /(docker|podman)\.sock/.test(JSON.stringify(volumes));
+  return volumes.some(isEngineSocket);
 }

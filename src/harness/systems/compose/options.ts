@@ -67,7 +67,7 @@ export interface ComposeFiles {
   readonly envFile?: string;
   /**
    * 'fixed': the ports that the file publishes keep their numbers, and the run is refused if one is in use. 'free': the run
-   * publishes free ports instead, so it works beside your own project. Default 'fixed'.
+   * publishes free ports instead, and leads the file's numbers to them, so it works beside your own project. Default 'fixed'.
    */
   readonly ports?: 'fixed' | 'free';
   /**

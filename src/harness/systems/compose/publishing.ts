@@ -1,14 +1,13 @@
 // Gives members addresses that the harness can reach, and that stay the same after a crash. Otherwise the engine would choose a
 // new port at each start.
 
-import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
-import { type EnginePlace, enginePlace, hostOfPublished } from '../docker/engine-place.ts';
-import { isFree } from '../members/free-ports.ts';
+import { type EnginePlace, hostOfPublished } from '../docker/engine-place.ts';
 import { LaunchError } from '../running-system.ts';
 import { START_FAILURE } from './container.ts';
+import { networksOf } from './linking.ts';
 import type { ComposeModel, ModelService } from './model.ts';
-import { isFixed, publicationOf, publishedTcp, shortForm } from './ports.ts';
+import { isFixed, type Publication, publicationOf, publishedTcp, shortForm } from './ports.ts';
 
 /**
  * Publishes the port `target` of a member in `model`, and returns the published port, which the harness reaches at `place.host`.
@@ -50,8 +49,8 @@ export function networkOwner({ services = {} }: ComposeModel, member: string): M
  */
 export function openInternalNetworks({ services = {}, networks = {} }: ComposeModel): void {
   for (const service of Object.values(services)) {
-    const keys = Object.keys(service.networks ?? { default: null });
-    if (service.network_mode !== undefined || !keys.every((key) => networks[key]?.internal === true)) continue;
+    if (!hasOnlyInternalNetworks({ networks }, service)) continue;
+    const keys = networksOf(service);
     const twin = `${keys[0]}-windtunnel`;
     networks[twin] = {
       driver_opts: { 'com.docker.network.bridge.enable_ip_masquerade': 'false' },
@@ -63,30 +62,15 @@ export function openInternalNetworks({ services = {}, networks = {} }: ComposeMo
   }
 }
 
-/** Removes the file's published ports that another project could hold. The run then publishes free ones. Changes `model`. */
-export function dropFixedPorts({ services = {} }: ComposeModel): void {
-  for (const service of Object.values(services))
-    if (service.ports) service.ports = service.ports.filter((port) => publicationOf(port).published === '');
+export function hasOnlyInternalNetworks({ networks = {} }: ComposeModel, service: ModelService): boolean {
+  return service.network_mode === undefined && networksOf(service).every((key) => networks[key]?.internal === true);
 }
 
-/** Checks the fixed ports before images are built, which may take minutes. The engine finds what this misses. @throws LaunchError */
-export async function refuseTakenPorts(
-  { services = {}, networks = {} }: ComposeModel,
-  engine: ContainerRuntimeClient,
-): Promise<void> {
-  if ((await enginePlace(engine)).kind !== 'here') return;
-  const isReachable = (service: ModelService): boolean =>
-    service.network_mode === undefined &&
-    Object.keys(service.networks ?? { default: null }).some((key) => networks[key]?.internal !== true);
-  const hasMembers = ({ scale, deploy }: ModelService): boolean => (scale ?? deploy?.replicas) !== 0;
-  for (const port of Object.values(services).filter(isReachable).filter(hasMembers).flatMap(publishedTcp).filter(isFixed))
-    // Only root may listen on a low port, so such a port would seem to be in use.
-    if (
-      Number(port.published) >= 1_024 &&
-      ['', '0.0.0.0', '127.0.0.1'].includes(port.hostIp) &&
-      !(await isFree(Number(port.published)))
-    )
-      throw takenPortError(port.published);
+/** Removes the file's published ports that another project could hold, except `kept`. The run then publishes free ones. Changes `model`. */
+export function dropFixedPorts({ services = {} }: ComposeModel, kept: readonly Publication[]): void {
+  const stays = new Set(['', ...kept.map(({ published }) => published)]);
+  for (const service of Object.values(services))
+    if (service.ports) service.ports = service.ports.filter((port) => stays.has(publicationOf(port).published));
 }
 
 /** Returns the ports of the engine's machine that the file names. Call it before `publish` adds the run's own. */
@@ -111,9 +95,9 @@ export function explainTakenPort(error: Error, fixedPorts: readonly string[]): n
   throw port !== undefined && isOfStart && fixedPorts.includes(port) ? takenPortError(port, { cause: error }) : error;
 }
 
-function takenPortError(port: string, options?: ErrorOptions): LaunchError {
+export function takenPortError(port: string, options?: ErrorOptions): LaunchError {
   return new LaunchError(
-    `the port ${port}, which the compose file publishes, is in use, perhaps by a running project of the same file. If the scenario does not connect to that port by its number, give compose() the option { ports: 'free' }. Otherwise stop that project, or load it with external({...})`,
+    `the port ${port}, which the compose file publishes, is in use, perhaps by a running project of the same file. Give compose() the option { ports: 'free' }, stop that project, or load it with external({...})`,
     options,
   );
 }

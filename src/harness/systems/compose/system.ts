@@ -42,6 +42,8 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   readonly packetFaults?: PacketFaults | undefined;
   /** Present if the members get links. Has the networks of each member's link container. */
   readonly linkNetworks?: ReadonlyMap<string, readonly LinkNetwork[]> | undefined;
+  /** See `ContainerLinksOptions`. */
+  readonly relayAddresses?: Readonly<Record<string, string>>;
   /** See `ComposeMemberOptions`. */
   readonly isEngineWatched: boolean;
   /** Seed for the jitter of faults. Default 0. */
@@ -243,6 +245,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       engine: project.engine,
       owner: project.name,
       members: this.#reachable().map((member) => ({ ...member, networks: linkNetworks.get(member.id) ?? [] })),
+      relayAddresses: this.#options.relayAddresses,
       seed,
       logFolder,
       clock,

@@ -11,7 +11,7 @@ import { removeNetwork } from './engine-place.ts';
 /** Label on every Docker resource that the harness creates. Holds the id of the system. */
 const SYSTEM_LABEL = 'windtunnel.cluster';
 /** Label on every Docker resource that the harness creates. Names the process that owns it and will remove it. */
-const HARNESS_LABEL = 'windtunnel.harness';
+export const HARNESS_LABEL = 'windtunnel.harness';
 /** Label on every image that the Dockerfile builds, including its build stage. */
 const IMAGE_LABEL = 'windtunnel.image';
 
@@ -65,6 +65,10 @@ export async function dockerEngine(): Promise<ContainerRuntimeClient> {
 export async function controlGroupOf({ container: { dockerode } }: ContainerRuntimeClient): Promise<string | undefined> {
   const { CgroupDriver: driver } = (await dockerode.info()) as { CgroupDriver?: string };
   return driver === 'cgroupfs' ? '/' : undefined;
+}
+
+export async function isPodman({ container: { dockerode } }: ContainerRuntimeClient): Promise<boolean> {
+  return /podman/i.test(JSON.stringify((await dockerode.version()).Components ?? ''));
 }
 
 const chosenByUser = process.env['TESTCONTAINERS_RYUK_DISABLED'] !== undefined;

@@ -194,7 +194,7 @@ function whyNotCopyable(folder: string): string | undefined {
   }
 }
 
-function isData(path: string): boolean {
+export function isData(path: string): boolean {
   const facts = statSync(path);
   return !NOT_DATA.test(path) && (facts.isFile() || facts.isDirectory());
 }

@@ -11,7 +11,7 @@ type Bindings = Readonly<Record<string, readonly { readonly HostPort: string }[]
 export type MemberPort = Omit<PublishedPort, 'hosts'>;
 
 /** The addresses of host.docker.internal in Docker Desktop. */
-const DESKTOP_HOSTS = ['192.168.65.2', '192.168.65.254'];
+export const DESKTOP_HOSTS = ['192.168.65.2', '192.168.65.254'];
 
 /** @param bindings `NetworkSettings.Ports` of the member's container */
 export function publishedPortsOf(member: string, bindings: Bindings = {}): MemberPort[] {

@@ -8,6 +8,7 @@ import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from './container-handle.ts';
 import { BUILT_LABEL, controlGroupOf } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
+import { NOT_EXPOSED } from './hidden-settings.ts';
 import { type CopiedFile, programFiles, SWITCH_FOLDER, SWITCH_PROGRAM, toolFiles } from './switch-files.ts';
 
 export interface SwitchContainerPlan {
@@ -71,7 +72,7 @@ class SwitchContainer extends GenericContainer {
   ) {
     super(image);
     this.withName(name)
-      .withLabels({ ...labels, ...(tools !== undefined && { [BUILT_LABEL]: image }) })
+      .withLabels({ ...labels, ...NOT_EXPOSED, ...(tools !== undefined && { [BUILT_LABEL]: image }) })
       .withUser('0')
       .withEntrypoint(['/bin/sh', '-c', INSTALL_AND_RUN, SWITCH_PROGRAM])
       .withEnvironment(tools === undefined ? {} : { PATH: '/bin', LD_LIBRARY_PATH: '/lib' })

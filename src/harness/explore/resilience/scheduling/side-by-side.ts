@@ -1,6 +1,7 @@
 // Decides how many rows may run side by side, each on a system of its own.
 
 import { sum } from '../../../../runtime/sum.ts';
+import { folderOf } from '../../../scenario/valid-scenario.ts';
 import { systemKind } from '../../../systems/registry.ts';
 import type { Played } from '../player.ts';
 import type { ResilienceSession } from '../session.ts';
@@ -19,8 +20,8 @@ export async function chooseParallel(
   { result, details }: Played,
 ): Promise<{ readonly limit: number; readonly note?: string }> {
   if (parallel === 1) return { limit: 1 };
-  const { system } = target.valid;
-  const declared = systemKind(system).sharedBetweenRuns?.(system);
+  const { system, basedOn, module } = target.valid;
+  const declared = systemKind(system).sharedBetweenRuns?.(system, folderOf(basedOn ?? module));
   if (declared !== undefined) return { limit: 1, note: `The rows run one after another, because ${declared}.` };
   if (parallel !== undefined) return { limit: parallel };
   const observed = details.outside?.[0] ?? (await machine.findChangedFile().then((file) => file && `${file} was changed`));

@@ -16,11 +16,8 @@ import { LogFile } from '../../members/log-file.ts';
 import { readLines } from '../../members/output-lines.ts';
 import type { CallWitness, NetworkControl } from '../../parts.ts';
 import { LaunchError, type SystemEvent } from '../../running-system.ts';
-import { controlGroupOf, labelsOf } from '../docker-engine.ts';
-import { enginePlace } from '../engine-place.ts';
-import { timeBuild } from '../shared-images.ts';
-import { LinkContainer, type LinkNetwork, type LinkSetting } from './link-container.ts';
-import { makeLinkImage } from './link-image.ts';
+import { isPodman } from '../docker-engine.ts';
+import { LinkContainer, type LinkNetwork, type LinkSetting, prepareLinkSetting } from './link-container.ts';
 import { MemberWatch } from './member-watch.ts';
 import { mergeCalls, mergeCounters } from './merged-readings.ts';
 
@@ -39,6 +36,8 @@ export interface ContainerLinksOptions {
   /** The system ID that was passed to `labelsOf`. With these labels, `removeMadeFor` also removes the link containers. */
   readonly owner: string;
   readonly members: readonly LinkedMember[];
+  /** The member for each IP address of a container that connects on that member's behalf. */
+  readonly relayAddresses?: Readonly<Record<string, string>> | undefined;
   readonly seed: number;
   /** Present if the links must read HTTP and gRPC calls. */
   readonly callReading: CallReading | undefined;
@@ -138,15 +137,9 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   async #open(): Promise<void> {
     const { engine, owner, members, signal, clock } = this.#options;
     const { dockerode } = engine.container;
-    if (/podman/i.test(JSON.stringify((await dockerode.version()).Components ?? '')))
-      throw new LaunchError('Podman cannot lead a name to another container for only some callers');
-    const [image, place, controlGroup] = await Promise.all([
-      timeBuild(clock, () => makeLinkImage(engine, owner)),
-      enginePlace(engine),
-      controlGroupOf(engine),
-    ]);
+    if (await isPodman(engine)) throw new LaunchError('Podman cannot lead a name to another container for only some callers');
+    const setting = await prepareLinkSetting(engine, owner, clock, (line) => this.#log.write(line));
     signal?.throwIfAborted();
-    const setting = { engine, image, place, controlGroup, labels: labelsOf(owner), log: (line: string) => this.#log.write(line) };
     const linkable = members.filter(({ networks }) => networks.length > 0);
     // Wait for all starts, so that none creates a container after the cleanup.
     const started = await Promise.allSettled(linkable.map((member) => this.#link(member, setting)));
@@ -202,9 +195,10 @@ export class ContainerLinks implements NetworkControl, CallWitness {
 
   async #tellAddresses(): Promise<void> {
     const all = [...this.#linked.values()];
-    const byAddress = Object.fromEntries(
+    const ofMembers = Object.fromEntries(
       all.flatMap(({ member, watch }) => watch.addresses.map((address) => [address, member.id])),
     );
+    const byAddress = { ...this.#options.relayAddresses, ...ofMembers };
     await Promise.all(all.map(({ container }) => container.send('callers', { byAddress })));
   }
 

@@ -1,12 +1,16 @@
-// A container that runs the program of the links. It has no capabilities, and no access to the engine or its machine.
+// A container that runs the program of the links. By default it has no capabilities, and no access to the engine or its machine.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
-import { known } from '../../../../runtime/assert.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { RemoteNetwork } from '../../links/remote-links.ts';
 import { LastLines, readLines } from '../../members/output-lines.ts';
 import { endingOf } from '../../members/process-handle.ts';
 import { ContainerHandle } from '../container-handle.ts';
-import type { EnginePlace } from '../engine-place.ts';
+import { controlGroupOf, labelsOf } from '../docker-engine.ts';
+import { type EnginePlace, enginePlace } from '../engine-place.ts';
+import { NOT_EXPOSED } from '../hidden-settings.ts';
+import { timeBuild } from '../shared-images.ts';
+import { makeLinkImage } from './link-image.ts';
 import type { LinkContainerCommands } from './link-protocol.ts';
 
 /** The same for all link containers of a system. */
@@ -18,6 +22,21 @@ export interface LinkSetting {
   readonly controlGroup: string | undefined;
   /** Receives the lines of standard error. */
   readonly log: (line: string) => void;
+}
+
+/** Makes the image if it is missing. @param owner the system ID that was passed to `labelsOf` */
+export async function prepareLinkSetting(
+  engine: ContainerRuntimeClient,
+  owner: string,
+  clock: Clock,
+  log: LinkSetting['log'],
+): Promise<LinkSetting> {
+  const [image, place, controlGroup] = await Promise.all([
+    timeBuild(clock, () => makeLinkImage(engine, owner)),
+    enginePlace(engine),
+    controlGroupOf(engine),
+  ]);
+  return { engine, image, place, controlGroup, labels: { ...labelsOf(owner), ...NOT_EXPOSED }, log };
 }
 
 export interface LinkNetwork {
@@ -33,6 +52,7 @@ export interface LinkContainerPlan {
   readonly networks: readonly LinkNetwork[] | string;
   /** Ports to publish. The engine chooses the ports of its machine. */
   readonly ports: readonly number[];
+  readonly hostConfig?: Partial<Record<'Binds' | 'CapAdd' | 'ExtraHosts' | 'SecurityOpt', string[]>>;
 }
 
 export class LinkContainer extends RemoteNetwork<LinkContainerCommands> {
@@ -42,7 +62,7 @@ export class LinkContainer extends RemoteNetwork<LinkContainerCommands> {
   readonly #setting: LinkSetting;
 
   /** The cleanup by `labels` removes the container, also if this rejects. */
-  static async start(setting: LinkSetting, { name, networks, ports }: LinkContainerPlan): Promise<LinkContainer> {
+  static async start(setting: LinkSetting, { name, networks, ports, hostConfig }: LinkContainerPlan): Promise<LinkContainer> {
     const { engine, image, labels, place, controlGroup } = setting;
     const { dockerode } = engine.container;
     const [first, ...others] = typeof networks === 'string' ? [] : networks;
@@ -61,7 +81,8 @@ export class LinkContainer extends RemoteNetwork<LinkContainerCommands> {
       ExposedPorts: Object.fromEntries(ports.map((port) => [`${port}/tcp`, {}])),
       ...(first && { NetworkingConfig: { EndpointsConfig: { [first.name]: endpointIn(first) } } }),
       HostConfig: {
-        NetworkMode: typeof networks === 'string' ? `container:${networks}` : known(first, 'there is a network').name,
+        NetworkMode: typeof networks === 'string' ? `container:${networks}` : (first?.name ?? 'none'),
+        ...hostConfig,
         CapDrop: ['ALL'],
         ReadonlyRootfs: true,
         // A member may listen on a port below 1024. The setting holds only for the container's own network namespace.

@@ -8,6 +8,7 @@ import { endingOf } from '../../members/process-handle.ts';
 import { LaunchError } from '../../running-system.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from '../container-handle.ts';
 import { labelsOf } from '../docker-engine.ts';
+import { NOT_EXPOSED } from '../hidden-settings.ts';
 import { hasImage, sharedImages } from '../shared-images.ts';
 import { DEFAULT_IMAGE, makeEmptyImage } from '../switch-container.ts';
 import { placeOf, programFiles, SWITCH_FOLDER, toolFiles } from '../switch-files.ts';
@@ -29,7 +30,7 @@ export async function makeLinkImage(engine: ContainerRuntimeClient, owner: strin
   // The program runs once without input. That tests it, and fills Node's compile cache for all later starts.
   const container = new GenericContainer(base)
     .withName(`${owner}.link-image`)
-    .withLabels(labelsOf(owner))
+    .withLabels({ ...labelsOf(owner), ...NOT_EXPOSED })
     .withUser('0')
     .withNetworkMode('none')
     .withEntrypoint(['node', placeOf(LINK_PROGRAM)])

@@ -5,6 +5,8 @@ import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import type { NetworkCommands, RequestOf } from '../../links/protocol.ts';
 import { carryOut, serveRequests } from '../../links/serve-links.ts';
+import { EngineFilter } from './engine-filter.ts';
+import { relayPorts } from './host-relay.ts';
 import type { LinkContainerCommands } from './link-protocol.ts';
 import { readListeners } from './listeners.ts';
 import { MemberLinks } from './member-links.ts';
@@ -15,6 +17,8 @@ let started: MemberLinks | undefined;
 
 async function serve(request: RequestOf<AllCommands>): Promise<unknown> {
   if (request.command === 'listeners') return readListeners('/proc/self');
+  if (request.command === 'relay') return relayPorts(request.ports).then(() => null);
+  if (request.command === 'filterEngine') return new EngineFilter(request).listen().then(() => null);
   if (request.command === 'start') started = new MemberLinks(request, systemClock);
   const links = known(started, 'start is the first command');
   switch (request.command) {

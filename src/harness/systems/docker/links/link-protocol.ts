@@ -2,6 +2,8 @@
 
 import type { LinkCommands } from '../../links/protocol.ts';
 import type { End } from '../../sockets/socket-tables.ts';
+import type { EngineFilterPlan } from './engine-filter.ts';
+import type { RelayedPort } from './host-relay.ts';
 
 /** A port of the link container at which the load reaches a port of the member. */
 export interface LinkEntrance {
@@ -39,4 +41,7 @@ export interface LinkContainerCommands extends Pick<LinkCommands, 'readCalls' | 
   readonly stopping: { readonly ask: object; readonly answer: null };
   /** Reads the listeners of the container's own network namespace. */
   readonly listeners: { readonly ask: object; readonly answer: Listeners };
+  /** Each of these replaces `start`, in a container that has no links. */
+  readonly relay: { readonly ask: { readonly ports: readonly RelayedPort[] }; readonly answer: null };
+  readonly filterEngine: { readonly ask: EngineFilterPlan; readonly answer: null };
 }
