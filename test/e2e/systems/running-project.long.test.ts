@@ -58,7 +58,7 @@ async function startOwnProject() {
       extra_hosts: ['host.docker.internal:host-gateway'],
       volumes: [`${SOCKET}:/docker.sock:ro`],
       environment: {
-        STORE: `http://\${STORE_HOST:-host.docker.internal}:${store}`,
+        STORE: `http://\${STORE:-host.docker.internal:${store}}`,
         MAIL: `http://host.docker.internal:${port}/?key=marked-secret`,
         HERE: `http://localhost:${store}`,
         AWAY: `http://127.0.0.1:${port}/away`,
@@ -99,7 +99,13 @@ export default {
     expect(await read(store), "the user's rows").toBe('0');
     return { code, output: running.err() + running.out() };
   };
-  return { cwd, run, outside, note: `api has settings that point outside the project: MAIL (host.docker.internal:${port}).` };
+  return {
+    cwd,
+    run,
+    store,
+    outside,
+    note: `api has settings that point outside the project: MAIL (host.docker.internal:${port}).`,
+  };
 }
 
 describe.skipIf(problem !== undefined)("beside the user's own project", { timeout: 400_000 }, () => {
@@ -119,30 +125,28 @@ describe.skipIf(problem !== undefined)("beside the user's own project", { timeou
     );
 
   test("--once stays in the run, and the gateway's address is refused", { tags: 'nightly' }, async () => {
-    const { run } = await startOwnProject();
+    const { run, store } = await startOwnProject();
     const { code, output } = await run(['run', 'beside.ts', '--once']);
     expect(code, output).toBe(0);
-    const refused = await run(['run', 'beside.ts', '--results', 'results'], { STORE_HOST: '172.17.0.1' });
+    const refused = await run(['run', 'beside.ts', '--results', 'results'], { STORE: `172.17.0.1:${store}` });
     expect(refused.output.replaceAll(/\s+/g, ' ')).toContain('(STORE has 172.17.0.1), where it would reach the container');
   });
 
   test('resilience --openapi follows no redirect out of the system', { tags: 'nightly' }, async () => {
     const { cwd, run, outside, note } = await startOwnProject();
     const get = { responses: { 200: { description: 'ok' } } };
-    const document = { openapi: '3.0.0', info: { title: 'shop', version: '1' }, paths: { '/here': { get }, '/away': { get } } };
+    const document = {
+      openapi: '3.0.0',
+      info: { title: 'shop', version: '1' },
+      paths: { '/orders': { get }, '/here': { get }, '/away': { get } },
+    };
     writeFileSync(join(cwd, 'openapi.json'), JSON.stringify(document));
-    const { output } = await run([
-      'resilience',
-      'compose.yaml',
-      '--openapi',
-      'openapi.json',
-      '--only',
-      'slow',
-      '--results',
-      'results',
-    ]);
+    const { code, output } = await run(
+      ['resilience', 'compose.yaml', '--openapi', 'openapi.json', '--only', 'slow', '--results', 'results'],
+      { STORE: 'store:7000' },
+    );
     expect(output.split('finding the dependencies')[0]).toContain(note);
-    expect(output.replaceAll(/\s+/g, ' ')).toContain('leaves the system');
+    expect(code, output).toBe(0);
     expect(outside).toEqual([]);
   });
 });

@@ -178,7 +178,9 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
         chain ??= new RedirectChain(target, { maxRedirects: redirects, canResendBody, isSameSite, isInScope });
         try {
           target = chain.follow(hop.status, hop.location, answer.exchange ?? {});
-          continue;
+          const last = chain.endIfOutside(outgoing);
+          if (last === undefined) continue;
+          answer = last;
         } catch (error) {
           answer = chain.fail(error);
         }

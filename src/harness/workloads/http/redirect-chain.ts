@@ -72,10 +72,6 @@ export class RedirectChain {
     this.#mayHaveWritten ||= !onlyReads(method) && status < 307;
     if (this.#count >= policy.maxRedirects) throw new Error(`there were more than ${policy.maxRedirects} redirects`);
     const next = resolveLocation(location, url);
-    if (!policy.isInScope(this.#firstUrl, next))
-      throw new Error(
-        `a redirect to ${next.origin} leaves the system: expect the status ${status}, or add that origin to redirectOrigins`,
-      );
     const isGet = becomesGet(method, status);
     if (keepsBody && !isGet && !policy.canResendBody)
       throw new Error(
@@ -106,6 +102,17 @@ export class RedirectChain {
   finish(last: Answer): Answer {
     const exchange = addExchanges(this.#exchange, last.exchange ?? {});
     return last.outcome === 'fail' && this.#mayHaveWritten ? { ...last, outcome: 'info', exchange } : { ...last, exchange };
+  }
+
+  /**
+   * Returns the chain's outcome if `target` is outside the system, and must not be requested. Call this after `follow`. The
+   * system has done its part, so the outcome is a success unless the request expects certain statuses, or its write is still to do.
+   */
+  endIfOutside({ expectStatus }: JudgedRequest): Answer | undefined {
+    const { url, method } = this.#target;
+    if (this.#policy.isInScope(this.#firstUrl, url)) return undefined;
+    if (expectStatus === undefined && onlyReads(method)) return { outcome: 'ok', exchange: this.#exchange ?? {} };
+    return this.fail(`a redirect to ${url.origin} leaves the system: expect its status, or add that origin to redirectOrigins`);
   }
 
   /** Returns the outcome of a chain whose last redirect could not be followed. */

@@ -47,7 +47,10 @@ export class RedirectedOperation extends Timed implements HttpCaller {
       { maxRedirects: MAX_REDIRECTS, canResendBody: first.canResendBody, isSameSite: isSameOrigin, isInScope: this.#isInScope },
     ));
     try {
-      this.#exchange = this.#startExchange(first.redirectTo(chain.follow(status, location, exchange)), this, this.#deadlines);
+      const target = chain.follow(status, location, exchange);
+      const answer = chain.endIfOutside(first);
+      if (answer === undefined) this.#exchange = this.#startExchange(first.redirectTo(target), this, this.#deadlines);
+      else this.#end(answer);
     } catch (error) {
       this.#end(chain.fail(error));
     }

@@ -97,9 +97,34 @@ describe.each(['the http workload', 'a flow'])('redirectOrigins of %s', (sender)
     );
     onTestFinished(() => driver.close());
     const answer = await driver.invoke({ operation: 'GET', iteration: 0, user: 0 }, new AbortController().signal);
-    const refusal = { code: 'REDIRECT_FAILED', message: expect.stringContaining(`http://${other.address} leaves the system`) };
-    expect([received, answer]).toMatchObject(kind === 'outside' ? [0, refusal] : [1, { outcome: 'ok' }]);
+    expect([received, answer.outcome]).toEqual([kind === 'outside' ? 0 : 1, 'ok']);
   });
+});
+
+test('a redirect that leaves the system is reported, and judged by what the request expects', async () => {
+  const other = await httpServer((_, response) => response.writeHead(500).end());
+  const place = `http://${other.address}/login`;
+  const own = await httpServer((_, response) => response.writeHead(302, { location: place }).end());
+  onTestFinished(async () => void (await Promise.all([own.close(), other.close()])));
+  const { as, requests } = await flowOf(
+    async ({ http }) => {
+      for (const options of [{}, { expectRedirect: place }, { expect: 200 }]) await http.get(`http://${own.address}/`, options);
+    },
+    { clients: { http: { headers: {}, redirectOrigins: [] } } },
+  );
+  await as();
+  expect(requests.map(({ answer }) => answer)).toMatchObject([
+    { outcome: 'ok', exchange: { status: 302, redirected: { place } } },
+    { outcome: 'ok' },
+    { code: 'REDIRECT_FAILED', message: expect.stringContaining('leaves the system') },
+  ]);
+});
+
+test('a write that is sent on to an outside server fails', async () => {
+  const other = await httpServer((_, response) => response.end());
+  onTestFinished(() => other.close());
+  const answer = await against(`/to?http://${other.address}/`, { method: 'PUT', redirectOrigins: [] });
+  expect(answer).toMatchObject({ code: 'REDIRECT_FAILED' });
 });
 
 interface Request {

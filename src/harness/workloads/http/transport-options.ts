@@ -29,7 +29,8 @@ export interface HttpTransportOptions {
   readonly proxy?: string;
   /**
    * Origins outside the system to which redirects are followed, such as ['https://login.example.com']. A redirect to any other
-   * fails with REDIRECT_FAILED, so [] keeps the load within the system. Default: all origins.
+   * ends the request, so [] keeps the load within the system. That counts as a success, without a `check`, unless the request
+   * expects certain statuses or must repeat a write there. Default: all origins.
    */
   readonly redirectOrigins?: readonly string[];
 }
