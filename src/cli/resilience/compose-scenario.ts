@@ -94,7 +94,7 @@ function loadSource(traffic: Traffic, pathSource: (path: string) => string): Loa
     return { imports: ['k6Script'], declarations: '', options, variables: {} };
   }
   const { imports, declarations, workload } = traffic.openApi;
-  const options = `loads: { users: { ${EXECUTOR}, workload: ${workload.replaceAll('\n', '\n  ')} } }`;
+  const options = `clients: { http: { redirectOrigins: [] } },\n  loads: { users: { ${EXECUTOR}, workload: ${workload.replaceAll('\n', '\n  ')} } }`;
   return { imports, declarations: `${declarations}\n`, options, variables: {} };
 }
 
@@ -103,7 +103,8 @@ function requestsSource(requests: readonly HttpWorkload[]): LoadSource {
   const variables = new RequestVariables();
   const loads = requests.map((request, at) => {
     const name = `url${at + 1}`;
-    return `    ${name}: { ${EXECUTOR}, workload: ${variables.writeWorkload(request, name)} },`;
+    const workload = request.followRedirects === true ? { ...request, redirectOrigins: [] } : request;
+    return `    ${name}: { ${EXECUTOR}, workload: ${variables.writeWorkload(workload, name)} },`;
   });
   const options = `loads: {\n${loads.join('\n')}\n  }`;
   return { imports: [], declarations: variables.writeDeclarations(), options, variables: variables.values };

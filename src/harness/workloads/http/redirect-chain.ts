@@ -8,6 +8,7 @@ import { type Answer, countConnections, countTlsHandshakes, type Exchange, type 
 import { type JudgedRequest, shownPlace } from './answer.ts';
 import { onlyReads } from './options.ts';
 import { becomesGet, REDIRECT_FAILED, resolveLocation } from './redirect-rules.ts';
+import type { RedirectScope } from './redirect-scope.ts';
 
 /** One request of a chain. */
 export interface RequestTarget {
@@ -25,6 +26,7 @@ export interface RedirectPolicy {
   readonly canResendBody: boolean;
   /** Whether credentials for `from` may be sent to `to`. */
   isSameSite(from: URL, to: URL): boolean;
+  readonly isInScope: RedirectScope;
 }
 
 /** The redirects of one request. Create it at the first redirect, so that other requests do not pay for it. */
@@ -100,6 +102,17 @@ export class RedirectChain {
   finish(last: Answer): Answer {
     const exchange = addExchanges(this.#exchange, last.exchange ?? {});
     return last.outcome === 'fail' && this.#mayHaveWritten ? { ...last, outcome: 'info', exchange } : { ...last, exchange };
+  }
+
+  /**
+   * Returns the chain's outcome if `target` is outside the system, and must not be requested. Call this after `follow`. The
+   * system has done its part, so the outcome is a success unless the request expects certain statuses, or its write is still to do.
+   */
+  endIfOutside({ expectStatus }: JudgedRequest): Answer | undefined {
+    const { url, method } = this.#target;
+    if (this.#policy.isInScope(this.#firstUrl, url)) return undefined;
+    if (expectStatus === undefined && onlyReads(method)) return { outcome: 'ok', exchange: this.#exchange ?? {} };
+    return this.fail(`a redirect to ${url.origin} leaves the system: expect its status, or add that origin to redirectOrigins`);
   }
 
   /** Returns the outcome of a chain whose last redirect could not be followed. */

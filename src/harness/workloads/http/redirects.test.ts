@@ -76,6 +76,57 @@ test('all requests of an operation share one timeout', async () => {
   expect([answer.code, requests]).toEqual(['deadline-exceeded', 3]);
 });
 
+describe.each(['the http workload', 'a flow'])('redirectOrigins of %s', (sender) => {
+  test.each(['outside', 'listed', 'a member', 'a published port'])('a redirect to a server that is %s', async (kind) => {
+    let received = 0;
+    const other = await httpServer((_, response) => response.end(String(++received)));
+    const own = await httpServer(({ url }, response) =>
+      response.writeHead(307, { location: url === '/' ? '/next' : `http://${other.address}/?key=secret` }).end(),
+    );
+    onTestFinished(async () => void (await Promise.all([own.close(), other.close()])));
+    const [url, redirectOrigins] = [`http://${own.address}/`, kind === 'listed' ? [`http://${other.address}`] : []];
+    const driver = await driverOf(
+      sender === 'a flow'
+        ? { kind: 'function', run: ({ http }) => http.get(url) }
+        : { kind: 'http', url, followRedirects: true, redirectOrigins },
+      {
+        ...(sender === 'a flow' && { clients: { http: { headers: {}, redirectOrigins } } }),
+        ...(kind === 'a member' && { services: { other: [other.address] } }),
+        ...(kind === 'a published port' && { publishedPorts: { [other.address.replace(/.*:/, '')]: 'other' } }),
+      },
+    );
+    onTestFinished(() => driver.close());
+    const answer = await driver.invoke({ operation: 'GET', iteration: 0, user: 0 }, new AbortController().signal);
+    expect([received, answer.outcome]).toEqual([kind === 'outside' ? 0 : 1, 'ok']);
+  });
+});
+
+test('a redirect that leaves the system is reported, and judged by what the request expects', async () => {
+  const other = await httpServer((_, response) => response.writeHead(500).end());
+  const place = `http://${other.address}/login`;
+  const own = await httpServer((_, response) => response.writeHead(302, { location: place }).end());
+  onTestFinished(async () => void (await Promise.all([own.close(), other.close()])));
+  const { as, requests } = await flowOf(
+    async ({ http }) => {
+      for (const options of [{}, { expectRedirect: place }, { expect: 200 }]) await http.get(`http://${own.address}/`, options);
+    },
+    { clients: { http: { headers: {}, redirectOrigins: [] } } },
+  );
+  await as();
+  expect(requests.map(({ answer }) => answer)).toMatchObject([
+    { outcome: 'ok', exchange: { status: 302, redirected: { place } } },
+    { outcome: 'ok' },
+    { code: 'REDIRECT_FAILED', message: expect.stringContaining('leaves the system') },
+  ]);
+});
+
+test('a write that is sent on to an outside server fails', async () => {
+  const other = await httpServer((_, response) => response.end());
+  onTestFinished(() => other.close());
+  const answer = await against(`/to?http://${other.address}/`, { method: 'PUT', redirectOrigins: [] });
+  expect(answer).toMatchObject({ code: 'REDIRECT_FAILED' });
+});
+
 interface Request {
   readonly method: string;
   readonly headers?: Record<string, string>;
