@@ -11,7 +11,7 @@ export interface Installation {
   readonly program: string;
   /** The project's copy of the package's examples, with their dependencies. */
   readonly examples: string;
-  /** A file with one line for each command that has reached a verdict. */
+  /** A file with one line for each command that has done its work. */
   readonly commandLog: string;
 }
 

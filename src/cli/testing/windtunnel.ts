@@ -13,8 +13,8 @@ export function installed(): Installation {
   return known(inject('installation'), 'the test is a long one');
 }
 
-/** Exit codes that show that a command did its work. */
-const VERDICTS = new Set<number | null>([0, 94, 95, 99]);
+/** Exit codes that show that a command did its work, or worked until the test interrupted it. */
+const WORKED = new Set<number | null>([0, 94, 95, 99, 105]);
 
 /** Tests see the screen that users get, unless they pass `--verbose`. No test adds to the summary of the job that runs it. */
 const OUTPUT = { NO_COLOR: '1', WINDTUNNEL_VERBOSE: '', GITHUB_STEP_SUMMARY: '' };
@@ -61,7 +61,7 @@ export function start(
   child.stderr?.on('data', collect('err'));
   const ended = new Promise<{ code: number | null; signal: NodeJS.Signals | null }>((settle) => {
     child.on('close', (code, signal) => {
-      if (installation !== undefined && VERDICTS.has(code) && !args.includes('--help'))
+      if (installation !== undefined && WORKED.has(code) && !args.includes('--help'))
         appendFileSync(installation.commandLog, `${args[0]}\n`);
       settle({ code, signal });
     });

@@ -64,7 +64,7 @@ const sentencesOf = (result: ScenarioResult) => failuresOf(result).map((reason) 
 
 const DAILY_HABITS: readonly Habit[] = ['slow-to-show', 'dropping-sessions'];
 
-describe.concurrent('a sound server', () => {
+describe.concurrent('a sound server', { timeout: 300_000 }, () => {
   test.for([
     ...DAILY_HABITS.map((habit) => ({ habit, generators: 1 })),
     { habit: 'not-empty', generators: 2 } as const,

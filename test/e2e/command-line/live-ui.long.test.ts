@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { LiveEvent } from '../../../src/harness/report/page/client/chart-data.ts';
 import { type Running, start, windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { writeSuite } from '../testing/small-suite.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };
 
@@ -43,7 +44,7 @@ function scenarioFile(duration: string, faultAt = '2s'): string {
 const begin = (duration: string, faultAt?: string) => show('run', scenarioFile(duration, faultAt));
 
 async function show(...args: string[]): Promise<{ run: Running; address: string }> {
-  const run = start([...args, '--ui', '--results', results]);
+  const run = start([...args, '--ui', '--results', results], { cwd: folder });
   running.push(run);
   await run.printed(/live page: http:\S+\n/);
   return { run, address: /live page: (\S+)\n/.exec(run.err())?.[1] ?? '' };
@@ -98,16 +99,17 @@ test(
   'the page shows each microbenchmark as it ends, and the next one as it begins',
   { tags: 'nightly', timeout: 120_000 },
   async () => {
-    const { run, address } = await show('micro', 'breaker/', '--time', '500ms');
+    writeSuite(folder, 6);
+    const { run, address } = await show('micro', '--time', '500ms');
     const events = follow(address);
     expect((await run.ended).code, run.out() + run.err()).toBe(0);
     await waitUntilOver(events);
-    const counts = events.map(({ body }) => body.match(/>breaker\/[\w-]+<\/th>/g)?.length ?? 0);
+    const counts = events.map(({ body }) => body.match(/>text\/[\w-]+<\/th>/g)?.length ?? 0);
     expect(counts.at(-1)).toBeGreaterThan(3);
     // They came one by one.
     expect(new Set(counts).size).toBeGreaterThan(2);
     expect(counts).toEqual(counts.toSorted((a, b) => a - b));
-    const naming = /<span role="status">microbenchmark breaker\/[\w-]+ \(/;
+    const naming = /<span role="status">microbenchmark text\/[\w-]+ \(/;
     const running = events.filter(({ isOver }) => !isOver);
     const first = running.findIndex(({ body }) => naming.test(body));
     expect(first).toBeGreaterThanOrEqual(0);

@@ -7,6 +7,7 @@ import { LatencyHistogram } from '../../../src/harness/result/statistics/histogr
 import { isUnderLoad, LONG_TIMEOUT, scenarioFolder, waitUntilSaved } from '../../../src/cli/testing/scenario-folder.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
 import { windtunnel } from '../../../src/cli/testing/windtunnel.ts';
+import { writeSuite } from '../testing/small-suite.ts';
 
 const folder = scenarioFolder('measure');
 
@@ -112,9 +113,10 @@ describe('interrupted', () => {
     expect(run.out()).toContain('interrupted');
   }, 120_000);
 
-  test('Ctrl-C in the microbenchmarks keeps those that finished', { tags: 'nightly', timeout: 120_000 }, async () => {
+  test('Ctrl-C in the microbenchmarks keeps those that finished', async () => {
     const results = join(folder.path, 'results');
-    const bench = folder.start(['bench', '--results', results]);
+    writeSuite(folder.path, 300);
+    const bench = folder.start(['bench', '--results', results], { cwd: folder.path });
     await waitUntilSaved(results, ({ microbenchmarks }) => microbenchmarks.length > 0);
     bench.child.kill('SIGINT');
     expect(await bench.ended).toMatchObject({ code: 105 });
