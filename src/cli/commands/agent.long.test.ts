@@ -95,15 +95,11 @@ test('agents run their own copies of imported modules, and abortOnFail counts th
   expect(result.instrument.agents?.map(({ endpoint }) => endpoint)).toEqual([first.endpoint, second.endpoint]);
 });
 
-test(
-  "a shipped scenario, which imports Windtunnel's sources by their path, finds those of the agent",
-  { tags: 'nightly' },
-  async () => {
-    const result = await resultOf(runWithAgents('user-flow --duration 4s'));
-    expect(result.status, result.statusReason).toBe('complete');
-    expect(result.totals.ok).toBeGreaterThan(0);
-  },
-);
+test('a built-in scenario with functions runs on agents', { tags: 'nightly' }, async () => {
+  const result = await resultOf(runWithAgents('user-flow --duration 4s'));
+  expect(result.status, result.statusReason).toBe('complete');
+  expect(result.totals.ok).toBeGreaterThan(0);
+});
 
 test('one stands still for a while: the run goes on, is INVALID, and names it', { tags: 'nightly' }, async () => {
   // Only a threshold on a time makes a late generator an invalid run. The load is large enough for a p99 of its lag.

@@ -3,10 +3,10 @@
 
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { findPackageJSON } from 'node:module';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { attempt } from '../../../../runtime/attempt.ts';
-import { SOURCE_FOLDER } from '../../../../runtime/package-files.ts';
+import { IS_CHECKOUT, packageFolder, SOURCE_FOLDER } from '../../../../runtime/package-files.ts';
 import { usedAliases } from '../../../../runtime/user-modules.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { executors } from '../../../workloads/executors/registry.ts';
@@ -23,6 +23,8 @@ import { variablesForAgents } from '../../../scenario/k6/given-variables.ts';
 
 /** Prefix that marks a path as relative to the run's folder on the agent. Only the agent knows where that folder is. */
 const RUN_FOLDER = 'run-folder:';
+/** Prefix of the name of a scenario in the bundle. It cannot be sent without the bundle, so the agent loads its own copy. */
+const BUNDLED_SCENARIO = 'bundled-scenario:';
 
 /** Size limit for all files together. They go in one message, which also needs room for their paths. */
 const MAX_BYTES = MAX_MESSAGE_BYTES - 2 ** 20;
@@ -84,12 +86,17 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
     packages: packages.map((found) => shipped(found, below)),
     scenario: {
       ...scenario,
-      ...(scenario.module !== undefined && { module: there(asLoaded(scenario.module)) }),
+      ...(scenario.module !== undefined && { module: bundledName(scenario.module) ?? there(asLoaded(scenario.module)) }),
       ...(scenario.script && { script: { ...scenario.script, variables: variablesForAgents(process.env) } }),
       ...(scenario.clients && { clients: clientFiles.moved(scenario.clients, there) }),
       loads: Object.fromEntries(loads) as ValidScenario['loads'],
     },
   };
+}
+
+function bundledName(module: string): string | undefined {
+  const isBundled = !IS_CHECKOUT && dirname(module) === packageFolder('scenarios');
+  return isBundled ? BUNDLED_SCENARIO + basename(module, '.js') : undefined;
 }
 
 /** Resolves symbolic links, because Node identifies a module by its real path. */
@@ -146,12 +153,18 @@ function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
   return [{ path: SOURCE_FOLDER, content: 'windtunnel' }];
 }
 
-/** Returns `data` with each path that begins with RUN_FOLDER replaced by the real path below `folder`. */
+/** Returns `data` with each marked path replaced by the real one. @param folder the run's folder on the agent */
 export function located<T>(data: T, folder: string): T {
-  if (typeof data === 'string') return (data.startsWith(RUN_FOLDER) ? join(folder, data.slice(RUN_FOLDER.length)) : data) as T;
+  if (typeof data === 'string') return locatePath(data, folder) as T;
   if (Array.isArray(data)) return data.map((each: unknown) => located(each, folder)) as T;
   if (typeof data !== 'object' || data === null || Object.getPrototypeOf(data) !== Object.prototype) return data;
   return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, located(value, folder)])) as T;
+}
+
+function locatePath(text: string, folder: string): string {
+  if (text.startsWith(RUN_FOLDER)) return join(folder, text.slice(RUN_FOLDER.length));
+  if (!text.startsWith(BUNDLED_SCENARIO)) return text;
+  return join(packageFolder('scenarios'), basename(text.slice(BUNDLED_SCENARIO.length)) + (IS_CHECKOUT ? '.ts' : '.js'));
 }
 
 function commonFolder(paths: readonly string[]): string {
