@@ -3,7 +3,7 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { sourcePath, sourceUrl } from '../../runtime/package-files.ts';
+import { SOURCE_FOLDER, SOURCE_URL } from '../../runtime/package-files.ts';
 import { cut } from '../result/storage/text-limits.ts';
 
 export interface Failure {
@@ -61,7 +61,7 @@ export class StackTraces {
 }
 
 /** The folder of the harness, as a path and as a URL. */
-const OURS = [sourcePath('/'), sourceUrl('/').href];
+const OURS = [SOURCE_FOLDER, SOURCE_URL];
 const INTERNAL = ['node:', '/node_modules/@opentelemetry/', '(<anonymous>)', '(index '];
 
 /** Whether a frame belongs to Node or the harness. The harness's tests and test helpers count as users' code. */
