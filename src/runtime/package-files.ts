@@ -28,6 +28,11 @@ export function sourcePath(path: string): string {
   return fileURLToPath(sourceUrl(path));
 }
 
+/** Returns the URL of the simulation as separate modules, whose text a mutant can change. See tools/copy-simulation.js. */
+export function unbundledSimulation(): string {
+  return new URL(IS_CHECKOUT ? 'simulate/simulation.ts' : '../unbundled/src/simulate/simulation.js', SOURCE_URL).href;
+}
+
 /** Returns a folder that lies beside src/, both in a checkout and in dist/. */
 export function packageFolder(name: 'bench' | 'scenarios' | 'dashboards'): string {
   return join(SOURCE_FOLDER, '..', name);

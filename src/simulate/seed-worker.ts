@@ -2,9 +2,10 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { known } from '../runtime/assert.ts';
+import { unbundledSimulation } from '../runtime/package-files.ts';
 import { MUTANTS } from './mutants.ts';
 import { mutate, MutantError } from './mutate.ts';
-import type { Outcome } from './simulation.ts';
+import type * as Simulation from './simulation.ts';
 
 export interface SeedWorkerData {
   readonly mutant: string | undefined;
@@ -12,7 +13,7 @@ export interface SeedWorkerData {
   readonly printsEvents: boolean;
 }
 
-export type SeedWorkerMessage = { readonly event: string } | { readonly outcome: Outcome };
+export type SeedWorkerMessage = { readonly event: string } | { readonly outcome: Simulation.Outcome };
 
 const port = known(parentPort, 'this file is the entry point of a thread');
 const { mutant: name, nodes, printsEvents } = workerData as SeedWorkerData;
@@ -21,7 +22,7 @@ const say = (message: SeedWorkerMessage) => port.postMessage(message, []);
 const mutant = MUTANTS.find((each) => each.name === name);
 const isPlanted = mutant && mutate(mutant);
 // Must be loaded after the mutant was planted.
-const { simulate } = await import('./simulation.ts');
+const { simulate } = (await import(unbundledSimulation())) as typeof Simulation;
 if (isPlanted?.() === false)
   throw new MutantError(`mutant '${name}' has no effect, because the simulation does not load its file ${mutant?.file}`);
 

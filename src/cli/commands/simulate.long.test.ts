@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { nightly } from '../../runtime/testing/nightly.ts';
 import { MUTANTS } from '../../simulate/mutants.ts';
+import { changed } from '../../simulate/mutate.ts';
 import { search } from '../../simulate/search.ts';
-import { start } from '../testing/windtunnel.ts';
+import { installed, start } from '../testing/windtunnel.ts';
 
 /** The first seed that finds each mutant, where it is not 1. `simulate --mutant all` prints them. */
 const SEEDS: Readonly<Record<string, number>> = {
@@ -72,4 +75,11 @@ test('--mutant all takes one defect after the other, until Ctrl-C', async () => 
   for (const { name } of MUTANTS.slice(0, 2)) await running.printed(new RegExp(`^${name} +found after \\d+ seeds`, 'm'));
   running.child.kill('SIGINT');
   expect(await running.ended).toMatchObject({ code: 105 });
+});
+
+test('every mutant fits its module in the installed package', () => {
+  for (const { name, file, change } of MUTANTS) {
+    const source = readFileSync(join(installed().root, 'dist/unbundled/src', `${file}.js`), 'utf8');
+    expect(changed(name, source, ...change)).not.toBe(source);
+  }
 });
