@@ -10,6 +10,7 @@ import { ContainerHandle } from '../docker/container-handle.ts';
 import { type ProcessEnd, endOfExitCode } from '../members/process-handle.ts';
 import { LaunchError } from '../running-system.ts';
 import type { ComposeProject } from './project.ts';
+import { START_FAILURE } from './publishing.ts';
 
 export type ContainerFacts = Awaited<ReturnType<ContainerRuntimeClient['container']['inspect']>>;
 
@@ -20,7 +21,6 @@ interface Death {
 }
 
 const ASK_AGAIN_MS = 100;
-export const START_FAILURE = 'the Docker engine could not start the services';
 
 export class ServiceContainer {
   readonly #engine: ContainerRuntimeClient;

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { START_FAILURE } from './container.ts';
-import { explainTakenPort, listFixedPorts } from './publishing.ts';
+import { explainTakenPort, listFixedPorts, START_FAILURE } from './publishing.ts';
 
 const fixedPorts = listFixedPorts({ services: { api: { ports: ['8080', '127.0.0.1:5000:80', '9000-9010:90'] } } });
 const taken = (port: number) => new Error(`${START_FAILURE}: listen tcp4 0.0.0.0:${port}: bind: address already in use`);

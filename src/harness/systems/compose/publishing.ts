@@ -4,10 +4,11 @@
 import { known } from '../../../runtime/assert.ts';
 import { type EnginePlace, hostOfPublished } from '../docker/engine-place.ts';
 import { LaunchError } from '../running-system.ts';
-import { START_FAILURE } from './container.ts';
 import { networksOf } from './linking.ts';
 import type { ComposeModel, ModelService } from './model.ts';
 import { isFixed, type Publication, publicationOf, publishedTcp, shortForm } from './ports.ts';
+
+export const START_FAILURE = 'the Docker engine could not start the services';
 
 /**
  * Publishes the port `target` of a member in `model`, and returns the published port, which the harness reaches at `place.host`.
