@@ -7,9 +7,10 @@ import type { ScenarioData } from './valid-scenario.ts';
 const ONE = /(?:process\.env|\b__ENV)(?:\.(\w+)|\[\s*['"](\w+)['"]\s*\])/g;
 const SEVERAL = /\{([^{}]*)\}\s*=\s*(?:process\.env|__ENV)\b/g;
 
-/** Returns the environment variables that a scenario's file, or its base scenario's file, reads. */
-export function variablesOf({ module, basedOn }: Pick<ScenarioData, 'module' | 'basedOn'>): string[] {
-  return [...new Set([basedOn, module].flatMap((file) => (file === undefined ? [] : variablesReadBy(file, process.env))))];
+/** Returns the environment variables that a scenario's file, its base scenario's file or its k6 script reads. */
+export function variablesOf({ module, basedOn, script }: Pick<ScenarioData, 'module' | 'basedOn' | 'script'>): string[] {
+  const files = [basedOn, module, ...(script?.files ?? [])];
+  return [...new Set(files.flatMap((file) => (file === undefined ? [] : variablesReadBy(file, process.env))))];
 }
 
 /** Returns the names of the environment variables that `file` reads and that are set. Their values may be secret. */

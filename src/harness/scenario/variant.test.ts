@@ -72,3 +72,16 @@ test.for([
 test('a variant of itself is refused', async () => {
   await expect(load("basedOn: './circle.mjs'", 'circle.mjs')).rejects.toThrow('basedOn is circular');
 });
+
+test('a variant keeps the variables that the modules of its k6 script read', async () => {
+  vi.stubEnv('SCRIPT_THING', 'secret');
+  writeFileSync(join(folder, 'thing.js'), 'export const thing = __ENV.SCRIPT_THING;');
+  writeFileSync(join(folder, 'load.js'), "import 'k6'; import { thing } from './thing.js'; export default () => thing;");
+  writeFileSync(
+    join(folder, 'scripted.mjs'),
+    `import { external, k6Script } from '@windtunnel/harness/scenario';
+    export default { name: 'scripted', description: 'x', system: external(), loads: k6Script('./load.js') };`,
+  );
+  expect(variablesOf(await load("basedOn: '../scripted.mjs'"))).toEqual(['SCRIPT_THING']);
+  vi.unstubAllEnvs();
+});

@@ -52,7 +52,11 @@ export function scenarioOfScript(path: string): ScriptScenario {
     warmup: '0s',
     loads: {},
   };
-  return { exported: withScript(scenario, loaded), script: { ...loaded.valid, onlyThresholds: true }, loaded };
+  return {
+    exported: withScript(scenario, loaded),
+    script: { ...loaded.valid, files: [...loaded.files.paths], onlyThresholds: true },
+    loaded,
+  };
 }
 
 /** Replaces the result of `k6Script` among a scenario's loads. @param module the scenario's file @throws ScenarioError */
@@ -72,7 +76,7 @@ export function expandScript(scenario: Scenario, module: string, origin: string)
   const twice = loaded.loads.find(({ name }) => name in loads);
   if (twice !== undefined) throw new ScenarioError([`${origin}: loads.${twice.name} is also a scenario of ${file}; rename one`]);
   const exported = withScript({ warmup: '0s', ...scenario, loads }, loaded);
-  return { exported, script: { ...loaded.valid, onlyThresholds: false }, loaded };
+  return { exported, script: { ...loaded.valid, files: [...loaded.files.paths], onlyThresholds: false }, loaded };
 }
 
 /** Adds a script to a scenario. The scenario's own options take precedence. */

@@ -20,6 +20,8 @@ export interface ScriptThreshold {
 }
 
 export interface ValidScript {
+  /** The paths of the script and of the modules that it imports. */
+  readonly files?: readonly string[];
   /** The names of the script's loads. */
   readonly loads: readonly string[];
   /** The series that thresholds or `handleSummary` read. No others are recorded. */
