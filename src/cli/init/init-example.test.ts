@@ -44,3 +44,8 @@ test.each([['../src'], ['redis', 'etcd'], ['redis', '--reference']])('--example 
   expect(await init(...args)).toMatchObject({ code: 1, out: '', err: expect.stringMatching(/example/) });
   expect(readdirSync(folder)).toEqual([]);
 });
+
+test('an example whose server imports the package asks for a local installation', async () => {
+  expect((await init('fragile-shop')).out).toContain('install that in this project too');
+  expect((await init('fastify')).out).not.toContain('install that in this project too');
+});

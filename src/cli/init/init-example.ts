@@ -1,11 +1,12 @@
 // `windtunnel init --example`: copies one of the package's examples into the user's project.
 
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { PACKAGE_ROOT } from '../../runtime/package-files.ts';
 import { UsageError } from '../command.ts';
+import { isInstalledFor } from './scenario-file.ts';
 
 /** An entry of examples/needs.json. */
 interface Needs {
@@ -64,6 +65,9 @@ function copyExample(name: string, { programs = [], packages = [], other }: Need
     ...(install === undefined ? [] : [`it needs these packages: ${install}`]),
     ...(programs.length === 0 ? [] : [`it needs these programs, on Debian or Ubuntu: apt-get install ${programs.join(' ')}`]),
     ...(other === undefined ? [] : [`it needs ${other}`]),
+    ...(lacksWindtunnel(target)
+      ? ['its programs import Windtunnel, so install that in this project too: npm install --save-dev FILE_OR_GIT_URL']
+      : []),
     `run it: ${command}`,
   ];
 }
@@ -76,6 +80,12 @@ function findPackages(folder: string): string[] {
   return Object.entries(dependencies).flatMap(([name, version]) =>
     new RegExp(`(from |require\\(|import\\(|['"](?=@))['"]?${name}['"/]`).test(code) ? [`${name}@${version}`] : [],
   );
+}
+
+/** A global installation serves scenarios, but no servers or tests, which Windtunnel does not load itself. */
+function lacksWindtunnel(folder: string): boolean {
+  const programs = globSync('*.{js,test.ts}', { cwd: folder }).map((file) => resolve(folder, file));
+  return programs.some((file) => readFileSync(file, 'utf8').includes("from '@windtunnel/") && !isInstalledFor(file));
 }
 
 function readReadme(name: string): string {

@@ -54,7 +54,7 @@ export function moduleFor(file: string): string {
  * Whether Windtunnel is installed in a node_modules folder above this file. It looks for the folder instead of resolving the
  * import, because in modules that Windtunnel itself loads, the import works without an installation.
  */
-function isInstalledFor(path: string): boolean {
+export function isInstalledFor(path: string): boolean {
   const folders = createRequire(path).resolve.paths(PACKAGE) ?? [];
   return folders.some((folder) => existsSync(join(folder, dirname(PACKAGE), 'package.json')));
 }
