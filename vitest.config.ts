@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { isNightly } from './src/runtime/testing/nightly.ts';
 import { ALLOWED_SKIPS } from './tools/allowed-skips.ts';
+import { SlowFilesFirst } from './tools/test-order.ts';
 import { testSummary } from './tools/test-summary.ts';
 
 // Tests start many threads and processes. Without Node's cache, which bin/windtunnel.js uses too,
@@ -32,17 +33,21 @@ const ALONE = [
   'src/cli/kind-list.test.ts',
   'src/harness/workloads/registry.test.ts',
   'src/harness/scenario/validate.test.ts',
-  'src/harness/run/run.test.ts',
   'src/harness/workloads/http/decoding.test.ts',
 ];
 /** Long tests that compare times. They run last, when the others no longer disturb them. */
 const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/load/generators/http-load.long.test.ts'];
 /** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. The summary counts repeats. */
 const retry = { count: 2, condition: /^(?![^]*violated)[^]*(INVALID|invalid: the run cannot be judged)/ };
-const quick = {
+const native = {
   // Node loads the modules, as in the product. Vite would transform them, and slow down every import.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   setupFiles: ['tools/test-setup.ts'],
+};
+const quick = {
+  ...native,
+  // Property tests make much short-lived garbage, which a larger young generation collects less often.
+  execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
   // Many tests wait for processes, sockets and disks, so four keep two cores busy.
   maxWorkers: 4,
 };
@@ -59,6 +64,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
+          ...native,
           name: 'long',
           include: [LONG],
           globalSetup: [INSTALL],
@@ -105,6 +111,7 @@ export default defineConfig({
         },
       },
     ],
+    sequence: { sequencer: SlowFilesFirst },
     tags: [{ name: 'nightly', description: 'Runs only with NIGHTLY=1.' }],
     // The tag's own option `skip` would lose against `skipIf(false)`.
     ...(!isNightly && { tagsFilter: ['!nightly'] }),

@@ -1,4 +1,4 @@
-// Runs before each file of `npm test`.
+// Runs before each test file that Node loads itself.
 
 import { flushCompileCache, registerHooks } from 'node:module';
 

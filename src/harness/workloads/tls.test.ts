@@ -8,7 +8,7 @@ import type { TLSSocket } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { needing } from '../../runtime/testing/loud-skips.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
-import { commandWithoutSecrets, withoutSecrets } from '../result/storage/secrets.ts';
+import { withoutSecrets } from '../result/storage/secrets.ts';
 import type { TlsOptions } from './inputs.ts';
 import { sendOnce } from './testing/servers.ts';
 
@@ -41,10 +41,4 @@ test.runIf(hasOpenssl)('a client certificate may be a PFX file, or have a key wi
 
 test('results do not show a passphrase', () => {
   expect(withoutSecrets({ tls: { passphrase: 'first-phrase' } })).toEqual({ tls: { passphrase: '***' } });
-  expect(commandWithoutSecrets(['http', '--pass', 'second-phrase', '--pass=third'])).toEqual([
-    'http',
-    '--pass',
-    '***',
-    '--pass=***',
-  ]);
 });

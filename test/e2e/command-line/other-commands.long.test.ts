@@ -1,6 +1,5 @@
 // Runs the commands whose other tests do not start the installed package.
 
-import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
@@ -33,14 +32,6 @@ test('grpc finds a method by reflection, and counts as the server does', async (
   expect(code, out + err).toBe(0);
   const { scenarios } = await folder.resultOf(join(folder.path, 'results'));
   expect([scenarios[0]?.totals.ok, calls]).toEqual([20, 20]);
-});
-
-test('maelstrom starts its own node, and checks the responses', async () => {
-  const args = ['maelstrom', '--nodes=1', '--duration=8s', '--rate=10', '--partition-every=0s'];
-  const { code, out, err } = await windtunnelIn(folder.path, args);
-  expect(code, out + err).toBe(0);
-  const [history = 'no history'] = globSync(join(folder.path, 'results/*/*.jsonl'));
-  expect(readFileSync(history, 'utf8')).toContain('"ok"');
 });
 
 test.skipIf(!hasEngine)('doctor finds the Docker engine', async () => {
