@@ -56,6 +56,8 @@ const { output } = await build({
     chunkFileNames: ({ name }) => (name === PACKAGE_FILES ? '[name].js' : `${CHUNKS}/[name]-[hash].js`),
     codeSplitting: { groups: [{ name: PACKAGE_FILES, test: (id) => id === resolve(`${PACKAGE_FILES}.ts`) }] },
     keepNames: true,
+    // The modules of tools/copy-simulation.js import from the bundle by name.
+    minifyInternalExports: false,
     comments: false,
     sourcemap: true,
     sourcemapExcludeSources: true,
