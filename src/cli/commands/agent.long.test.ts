@@ -123,3 +123,9 @@ test('the run is killed: the agents end its load and delete its files', async ()
   await Promise.all([first, second].map((agent) => agent.printed(/broke off/)));
   await expect.poll(copies, { timeout: 60_000 }).toEqual([]);
 });
+
+test('an agent ends with 0 when it is told to stop', async () => {
+  const agent = await startAgent();
+  agent.child.kill('SIGTERM');
+  expect((await agent.ended).code, agent.err()).toBe(0);
+});

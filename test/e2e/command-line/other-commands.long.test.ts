@@ -1,4 +1,4 @@
-// Runs the commands whose other tests do not start the installed package.
+// Runs the commands whose other tests do not show them working in the installed package.
 
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,6 +11,7 @@ import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { needing } from '../../../src/runtime/testing/loud-skips.ts';
+import { writeSuite } from '../testing/small-suite.ts';
 
 const folder = scenarioFolder('commands');
 const hasEngine = needing('a Docker engine', (await baseImage()).problem === undefined, 'doctor');
@@ -32,6 +33,14 @@ test('grpc finds a method by reflection, and counts as the server does', async (
   expect(code, out + err).toBe(0);
   const { scenarios } = await folder.resultOf(join(folder.path, 'results'));
   expect([scenarios[0]?.totals.ok, calls]).toEqual([20, 20]);
+});
+
+test("micro measures the project's benchmarks", async () => {
+  writeSuite(folder.path, 2);
+  const { code, out, err } = await windtunnelIn(folder.path, ['micro', '--time', '20ms']);
+  expect(code, out + err).toBe(0);
+  const { microbenchmarks } = await folder.resultOf(join(folder.path, 'results'));
+  expect(microbenchmarks).toHaveLength(2);
 });
 
 test.skipIf(!hasEngine)('doctor finds the Docker engine', async () => {
