@@ -1,5 +1,6 @@
 // The images of a compose file: builds them, reads their ports, and removes what builds leave.
 
+import type Dockerode from 'dockerode';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { hasImage } from '../docker/shared-images.ts';
 import { composeFailure } from './compose-program.ts';
@@ -139,7 +140,10 @@ function runsTheImagesServer({ command, entrypoint }: ModelService, program: str
   return !entrypoint && (first === undefined || first.startsWith('-') || (first === program && isStorePort(port)));
 }
 
-export function imageFacts({ container: { dockerode } }: ContainerRuntimeClient, image: string) {
+export function imageFacts(
+  { container: { dockerode } }: ContainerRuntimeClient,
+  image: string,
+): Promise<Dockerode.ImageInspectInfo | undefined> {
   return dockerode
     .getImage(image)
     .inspect()
