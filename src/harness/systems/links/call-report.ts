@@ -1,0 +1,95 @@
+// The data that links report about the calls between members. It holds no literals, parameters, rows or passwords.
+// All instants are wall times in milliseconds, with fractions, on the clock of the run (`Clock.wallTime`).
+
+/** Two members. `from` opened the connection. */
+export interface Edge {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Identifies the calls that are counted together. */
+export interface CallName extends Edge {
+  /** 'http', 'grpc', or OpenTelemetry's `db.system.name`: 'postgresql', 'mysql' or 'redis'. */
+  readonly protocol: string;
+  /** A statement or command of a database, or a request to a service. */
+  readonly kind: 'statement' | 'call';
+  /** The normalised text: 'SELECT * FROM items WHERE id = ?', 'GET user:?' or 'POST /orders/{id}/pay'. */
+  readonly name: string;
+  /**
+   * `control` only manages a session or a transaction, as BEGIN, AUTH and PING do. `wait` waits for an event by design, as BLPOP
+   * and a stream do, so its duration says nothing about speed. Absent for ordinary work.
+   */
+  readonly role?: 'control' | 'wait' | undefined;
+}
+
+export interface ObservedCall extends CallName {
+  /** When the request arrived. For a pipelined call, when the call before it ended, if that is later. */
+  readonly startMs: number;
+  readonly endMs: number;
+  /** Whether the call was sent before the previous one of its connection had ended, so that it cost no round trip. */
+  readonly isPipelined?: boolean | undefined;
+  /** The code of a failure, without its message: '40001', 'WRONGTYPE', '503', or 'closed' if the connection ended first. */
+  readonly error?: string | undefined;
+  /** Rows or elements that the response returned. Absent if the protocol has none. */
+  readonly rows?: number | undefined;
+  readonly requestBytes: number;
+  readonly responseBytes: number;
+  /** Numbers the connections of one edge. */
+  readonly connection: number;
+  /** Numbers the explicit transactions of one connection, from BEGIN to COMMIT or ROLLBACK inclusive. */
+  readonly transaction?: number | undefined;
+  /** The W3C trace context of a header or an SQL comment. */
+  readonly traceId?: string | undefined;
+  readonly parentSpanId?: string | undefined;
+}
+
+/** Exact totals of the calls of one name. Names beyond the limit are counted as '(other)'. */
+export interface CallTotals extends CallName {
+  readonly calls: number;
+  readonly errors: number;
+  readonly totalMs: number;
+  readonly minMs: number;
+  readonly maxMs: number;
+  readonly rows?: number | undefined;
+  readonly requestBytes: number;
+  readonly responseBytes: number;
+}
+
+export interface EdgeTotals extends Edge {
+  readonly connectionsOpened: number;
+  /** Connections that are open at the time of the report. */
+  readonly connectionsOpen: number;
+  /** Connections that the link stopped reading, by the reason. `remedy` says how to make their calls visible. */
+  readonly unread: readonly {
+    readonly reason: 'tls' | 'unknown-protocol' | 'unreadable';
+    readonly connections: number;
+    readonly remedy?: string | undefined;
+  }[];
+}
+
+/** A connection that has become ready for calls. */
+export interface ObservedConnection extends Edge {
+  readonly connection: number;
+  readonly openedMs: number;
+  /** When the handshake and the login were complete. */
+  readonly readyMs: number;
+}
+
+/** Everything that has happened since the previous report. A call is reported when it has ended. */
+export interface CallReport {
+  readonly totals: readonly CallTotals[];
+  readonly edges: readonly EdgeTotals[];
+  /** The first single calls, up to a limit. */
+  readonly calls: readonly ObservedCall[];
+  /** The first new connections, up to a limit. */
+  readonly connections: readonly ObservedConnection[];
+  /** If a limit was reached: calls that ended from this time until the report are only in `totals`. */
+  readonly truncatedFromMs?: number | undefined;
+  /** The largest share of the time since the previous report in which one of the links' processes used the CPU, from 0 to 1. */
+  readonly busyShare: number;
+}
+
+/** The calls that the members of a system make to each other. */
+export interface CallSource {
+  take(): Promise<CallReport>;
+}
