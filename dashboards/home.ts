@@ -17,6 +17,7 @@ import {
   rate,
   stat,
 } from './dashboard.ts';
+import { dependencyRow } from './dependency-row.ts';
 import { errorTable, REQUEST_TIME as RESPONSE, REQUESTS, requestTable } from './request-tables.ts';
 
 const OPERATIONS = 'distributed_load_operations_total';
@@ -137,6 +138,7 @@ export const home = board({
         }),
       ],
     },
+    dependencyRow,
     { title: 'Phases and faults', panels: [phaseStates(), faultStates()] },
     {
       title: 'Members',

@@ -11,6 +11,14 @@ const NAMED = { load: LOAD, name: atMost(32) } as const;
 const PHASE = oneOf('warmup', 'baseline', 'fault', 'recovery', 'after');
 /** Ids of nodes. All clients count as one. */
 const DIRECTION = { from: atMost(16), to: atMost(16) } as const;
+/** Services, and the statement or route. The last two names follow OpenTelemetry, and are empty for HTTP and gRPC. */
+const CALL = {
+  from: atMost(16),
+  to: atMost(16),
+  route: atMost(64),
+  db_system_name: atMost(8),
+  db_query_text: atMost(128),
+} as const;
 
 export const GENERATOR_METRICS = {
   distributed_generator_cpu_seconds_total: {
@@ -209,6 +217,24 @@ export const HARNESS_METRICS = {
     labels: NAMED,
   },
 
+  distributed_dependency_calls_total: {
+    type: 'counter',
+    unit: 'count',
+    help: 'Statements and requests between services that have ended.',
+    labels: CALL,
+  },
+  distributed_dependency_errors_total: {
+    type: 'counter',
+    unit: 'count',
+    help: 'Statements and requests between services that have failed.',
+    labels: CALL,
+  },
+  distributed_dependency_call_seconds_total: {
+    type: 'counter',
+    unit: 'seconds',
+    help: 'Time of the calls between services, without those that wait for an event.',
+    labels: CALL,
+  },
   distributed_link_bytes_total: {
     type: 'counter',
     unit: 'bytes',

@@ -43,6 +43,7 @@ export {
   type FailedPath,
   type ScenarioTraces,
 } from './parts/traces.ts';
+import { scenarioCalls } from './parts/calls.ts';
 import { linkResult } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
 
@@ -158,6 +159,7 @@ const scenarioResult = z.strictObject({
     .describe(
       'The calls that each link carried until the end of the load; absent without a fault on requests or `recordDetails`',
     ),
+  calls: scenarioCalls.optional().describe('The statements and requests between the services; absent if no link has seen any'),
   faults: z.array(faultWindow),
   skippedFaults: z
     .array(skippedFault)

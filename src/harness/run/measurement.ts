@@ -32,6 +32,7 @@ import type { MetricsSource } from '../observe/metrics/metrics-server.ts';
 import type { ScraperOptions } from '../observe/metrics/scraper.ts';
 import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from '../observe/metrics/run-metrics.ts';
 import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from '../result/schema.ts';
+import type { RunCalls } from './run-calls.ts';
 import { type Measured, provisionalResult } from './scenario-result.ts';
 import { readLinkResults } from './link-results.ts';
 import { MemberDetails } from './member-details.ts';
@@ -89,6 +90,7 @@ export interface MeasuredParts {
   readonly random: Random;
   readonly traces: RunTraces | undefined;
   readonly members: RunMembers;
+  readonly calls?: RunCalls | undefined;
   readonly spanSources: readonly SpanSource[];
   readonly warmUp: WarmUp | undefined;
 }
@@ -99,6 +101,7 @@ const PROGRESS_EVERY_MS = 100;
 export async function measure(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts): Promise<Measured> {
   const metrics = await withFirstScrapes(parts.metrics, options.clock);
   parts.members.attach(parts.system, metrics);
+  await parts.calls?.read();
   const measurement = new Measurement(scenario, options, { ...parts, metrics });
   return measurement.run();
 }
@@ -174,6 +177,7 @@ class Measurement {
       requests,
       this.#details,
       this.#memberDetails,
+      parts.calls,
     ];
     this.#recorder = new Recorder(
       phaseAt,
@@ -210,6 +214,7 @@ class Measurement {
       startedWallMs: this.#startedWallMs,
       isWarmingUp: () => this.#tracker.phaseAt(this.#elapsedMs) === 'warmup',
     });
+    this.#parts.calls?.beginLoad(this.#startedWallMs);
     this.#metrics.start(this.#startedWallMs);
     onMetrics?.((accept) => this.#metrics.expose(accept));
     this.#report();
@@ -223,6 +228,7 @@ class Measurement {
     } finally {
       disks?.stop();
       endReports();
+      await this.#parts.calls?.endLoad();
       await this.#parts.members.end();
       await this.#metrics.stop();
     }
@@ -256,6 +262,7 @@ class Measurement {
       phaseAt: (ms) => this.#tracker.phaseAt(ms),
       elapsedMs: () => this.#elapsedMs,
       readLinks: network && (() => this.#details?.readTraffic() ?? network.counters()),
+      calls: () => this.#parts.calls?.totals() ?? [],
       generators: () => generators.metrics,
       users: (load) => this.#users.latest(load),
       members: () => this.#parts.members.families(),

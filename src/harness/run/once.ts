@@ -9,6 +9,7 @@ import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { connectDrivers, type Drivers } from '../load/generators/connect.ts';
 import { followMovedPorts, refuseEarlyConnections } from '../load/generators/moved-ports.ts';
 import { planOf } from '../load/users/plan.ts';
+import { routeLines } from '../report/text/causes/call-lines.ts';
 import { exchangeLines, shownText } from '../report/text/exchange-lines.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { secretOptions, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
@@ -20,8 +21,10 @@ import { type Answer, isRefusal, type PlannedOperation } from '../workloads/oper
 import { workloadKind } from '../workloads/registry.ts';
 import { frozen } from '../workloads/users/frozen.ts';
 import type { SetupResult } from '../workloads/users/load-users.ts';
+import { RunCalls } from './run-calls.ts';
 import { RunMembers } from './run-members.ts';
 import { type RunScenarioOptions, startSystem } from './run.ts';
+import { SingleRequests } from './single-requests.ts';
 import { countSuccesses, toChecks, verifyRules } from './verification.ts';
 import type { CheckResult } from '../result/schema.ts';
 import type { HookOutcome } from '../scenario/hooks.ts';
@@ -46,7 +49,9 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   const ofRun = { ...options, folder, onProgress: () => {} };
   const members = new RunMembers(scenario, ofRun);
   cleanup.defer(() => members.close());
-  const { addresses } = await startSystem(scenario, folder, ofRun, { traces: undefined, members }, cleanup);
+  const { addresses, system } = await startSystem(scenario, folder, ofRun, { traces: undefined, members }, cleanup);
+  const calls = system.calls && cleanup.use(new RunCalls(scenario, system.calls, clock));
+  const single = calls && new SingleRequests(calls, clock);
   let isGood = true;
   let failedChecks = 0;
   const ended: Parameters<typeof countSuccesses>[0][number][] = [];
@@ -56,7 +61,10 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
     return checks.every(({ verdict }) => verdict === 'valid');
   };
   const measures: Measures = {
-    request: (_load, operation, _startMs, _endMs, { outcome }) => ended.push({ operation, outcome, count: 1 }),
+    request: (load, operation, startMs, endMs, answer) => {
+      ended.push({ operation, outcome: answer.outcome, count: 1 });
+      single?.record(load, operation, startMs, endMs, answer);
+    },
     sample(_load, kind, name, value) {
       if (kind === 'check' && value !== 1) failedChecks++;
       if (kind === 'check') print(`  ${value === 1 ? '✓' : '✗'} check ${shownText(name)}`);
@@ -75,6 +83,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
     random: random.fork('client'),
     measures,
     setup,
+    awaitTurn: single?.awaitTurn,
     transcript: (request) => exchangeLines(request).forEach(print),
   });
   cleanup.defer(() => drivers.close());
@@ -95,13 +104,16 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
       isGood = false;
       printFailure(`load ${load} failed outside its operation`, failure, print);
     });
+  await single?.begin();
   for (const [at, [name, load]] of loads.entries())
     for (const operation of operationsOf(name, load, random, { index: at, of: loads.length })) {
       if (signal.aborted) break;
-      const isOk = await carryOut(operation, drivers, options);
+      const isOk = await carryOut(operation, drivers, options, single);
       ended.push({ operation: operation.operation, outcome: isOk ? 'ok' : 'fail', count: 1 });
       isGood &&= isOk;
     }
+  await single?.end(signal);
+  if (calls !== undefined) routeLines(calls.analyse(1).result?.routes ?? [], calls.notes).forEach(print);
   if (all.some(({ runsUserCode }) => runsUserCode === true)) await sleep(clock, LATE_FAILURE_WAIT_MS);
   for (const driver of all) driver.loadEnded?.();
   const { convergeWithinMs } = scenario.hooks ?? {};
@@ -127,7 +139,12 @@ function operationsOf(
   return choices?.map((operation) => ({ ...plan.next(), operation })) ?? [plan.next()];
 }
 
-async function carryOut(operation: PlannedOperation, drivers: Drivers, { clock, signal, print }: OnceOptions): Promise<boolean> {
+async function carryOut(
+  operation: PlannedOperation,
+  drivers: Drivers,
+  { clock, signal, print }: OnceOptions,
+  single: SingleRequests | undefined,
+): Promise<boolean> {
   print(`load ${operation.load}`);
   const startMs = clock.now();
   const interrupted = Promise.withResolvers<Answer>();
@@ -136,7 +153,8 @@ async function carryOut(operation: PlannedOperation, drivers: Drivers, { clock, 
     interrupted.resolve({ outcome: 'info', code: 'interrupted' });
   };
   signal.addEventListener('abort', interrupt);
-  const answer = await Promise.race([drivers.invoke(operation, signal), interrupted.promise]);
+  const invoke = (): Promise<Answer> => Promise.race([drivers.invoke(operation, signal), interrupted.promise]);
+  const answer = await (single?.run(operation, invoke) ?? invoke());
   signal.removeEventListener('abort', interrupt);
   const what = shownText(operation.operation === 'function' ? 'the flow' : operation.operation);
   const time = formatDuration(Math.max(0, clock.now() - startMs - (answer.pausedMs ?? 0)));

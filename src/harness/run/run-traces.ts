@@ -19,6 +19,7 @@ import { droppedDatagrams, SPANS_IN_DATAGRAM } from '../../telemetry/udp-drops.t
 import type { OperationTrace } from '../load/generators/generators.ts';
 import type { GeneratorTracing } from '../load/generators/protocol.ts';
 import type { OperationIds } from '../load/users/operation-ids.ts';
+import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
 import type { ListenAddress } from '../observe/metrics/metrics-server.ts';
 import { askedFor } from '../scenario/asked-for.ts';
 import type { Ended } from '../load/statistics/ended.ts';
@@ -32,7 +33,7 @@ import { type CollectionOptions, type FinishOptions, TraceCollection } from '../
 import { FetchSchedule, TICK_MS } from '../observe/traces/fetch-schedule.ts';
 import { JaegerReader } from '../observe/traces/jaeger-reader.ts';
 import { outgoingSpans } from '../observe/traces/otlp-json.ts';
-import { type ReceivedSpan, receivedSpans, withoutSecrets } from '../observe/traces/received-span.ts';
+import { LINK_SCOPE, type ReceivedSpan, receivedSpans, withoutSecrets } from '../observe/traces/received-span.ts';
 import { RoundTrips } from '../observe/traces/round-trips.ts';
 import type { EndedOperation } from '../observe/traces/selection.ts';
 import { isForeign } from '../observe/traces/span-names.ts';
@@ -241,15 +242,17 @@ export class RunTraces {
   }
 
   /** Stores and exports the traces that `gather` chose. Call it when the system has stopped. */
-  async finish(faults: FinishOptions['faults']): Promise<ScenarioTraces> {
+  async finish(faults: FinishOptions['faults'], calls?: CallAnalysis): Promise<ScenarioTraces> {
     const { folder, scenario, destination } = this.#options;
     const jaeger = this.#jaeger;
     const traces = await this.#collection.finish({
       faults,
       folder,
       scenario: scenario.name,
+      complete: calls?.completeTrace,
       onKept: (spans) => this.#exportKept(spans),
     });
+    this.#export?.addOutgoing(outgoingSpans(withoutSecrets(calls?.passSpans() ?? [])));
     // Stop forwarding sampled spans: any that arrive from now on could not be exported any more.
     this.#ids = [];
     const page = this.#options.page ?? (jaeger && `${jaeger.origin}/trace/{traceId}`);
@@ -309,11 +312,13 @@ export class RunTraces {
   /** Exports a kept trace's spans, except those that the destination already has. */
   #exportKept(spans: readonly ReceivedSpan[]): void {
     const jaeger = this.#jaeger;
-    this.#hasForeignSpans ||= spans.some(isForeign);
+    this.#hasForeignSpans ||= spans.some((span) => isForeign(span) && span.scope !== LINK_SCOPE);
     const isSent = this.#isSampled(spans[0]?.traceId ?? '');
     const hasRead =
       jaeger !== undefined && hostOf(this.#options.destination) === sameForLoopback(new URL(jaeger.origin).hostname);
-    this.#export?.addOutgoing(outgoingSpans(spans.filter((span) => (jaeger?.has(span) === true ? !hasRead : !isSent))));
+    this.#export?.addOutgoing(
+      outgoingSpans(spans.filter((span) => (jaeger?.has(span) === true ? !hasRead : !isSent || span.scope === LINK_SCOPE))),
+    );
   }
 
   #isSampled(traceId: string): boolean {

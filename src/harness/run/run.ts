@@ -10,6 +10,7 @@ import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/output/violation-files.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
+import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
 import type { Part } from '../systems/parts.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';
 import { faultKind } from '../faults/kinds/registry.ts';
@@ -19,10 +20,12 @@ import { Generators, type Histories } from '../load/generators/generators.ts';
 import { withDiagnosis } from '../observe/findings/diagnose.ts';
 import { SpanLog } from '../observe/findings/span-log.ts';
 import { checkClientSources } from './client-check.ts';
+import { countCalls } from './count-calls.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
 import { unexcusedMemberFailures } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf, withoutTokens } from '../result/storage/secrets.ts';
+import { RunCalls } from './run-calls.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunMembers } from './run-members.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
@@ -139,14 +142,18 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   await options.beforeLoad?.();
   onStep('load', 'loading');
   const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
-  const parts = { system, metrics, folder, watch, generators, random, traces, members, spanSources, warmUp };
+  const calls = system.calls || scenario.countCalls ? cleanup.use(new RunCalls(scenario, system.calls, clock)) : undefined;
+  const parts = { system, metrics, folder, watch, generators, random, traces, members, calls, spanSources, warmUp };
   const measured = await measure(scenario, options, parts);
 
   if (traces) onStep('collecting traces', 'collecting-traces');
   const notes: string[] = [];
   // Gather the traces now, while every process that holds spans is still running.
   const notKept = (error: unknown): undefined => void notes.push(`the traces could not be kept: ${errorMessage(error)}`);
-  await traces?.gather({ statistics: measured.recorder.statistics(), isAborted: signal.aborted }).catch(notKept);
+  await Promise.all([
+    traces?.gather({ statistics: measured.recorder.statistics(), isAborted: signal.aborted }).catch(notKept),
+    calls?.watchIdle(signal),
+  ]);
   // Ctrl-C skips the final reads. The final reads still run if a threshold ended the load.
   if (!signal.aborted && generators.failures.length === 0) {
     onStep('reading everything back', 'reading-back');
@@ -159,6 +166,12 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
       (lost.some(({ member }) => watch.fallen.includes(member)) ? notes : measured.invalid).push(problem);
   }
   const ruleChecks = await verify(scenario, options, generators, measured);
+  if (calls && scenario.countCalls && !signal.aborted && generators.failures.length === 0) {
+    onStep('counting the calls of single requests', 'verifying');
+    const firstIteration = measured.recorder.snapshot().scheduled * generators.names.length;
+    const pass = { ...options, ...launched, calls, firstIteration, setupResult: generators.hooks.setupResult };
+    await countCalls(scenario, pass).catch((error: unknown) => notes.push(`the calls were not counted: ${errorMessage(error)}`));
+  }
   if (scenario.hooks?.teardown === true) onStep('teardown', 'tearing-down');
   const teardown = await generators.hooks.tearDown();
   // After Ctrl-C or a failed generator, the load has not done what an assertion may expect.
@@ -176,7 +189,9 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   await members.profiles();
   if (facts.isLaunched) onStep('stopping the system', 'stopping');
   await system.stop();
-  const kept = await traces?.finish(measured.faults).catch(notKept);
+  const analysis = calls?.analyse();
+  notes.push(...(calls?.notes ?? []));
+  const kept = await traces?.finish(measured.faults, analysis).catch(notKept);
   if (traces && kept) notes.push(...traces.notesOn(kept));
 
   onStep('checking the history', 'checking');
@@ -187,13 +202,14 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     traces,
     members,
     kept,
+    calls: analysis,
     histories,
     measured,
     notes,
     teardownProblem,
     ruleChecks,
   });
-  return withDiagnosis(result, spanLog, options.folder);
+  return withDiagnosis(result, spanLog, options.folder, analysis);
 }
 
 /** Runs the scenario's `verify`, when the system has had its time to recover from the last fault. */
@@ -228,6 +244,7 @@ interface EndedRun extends StartedSystem {
   readonly traces: RunTraces | undefined;
   readonly members: RunMembers;
   readonly kept: Awaited<ReturnType<RunTraces['finish']>> | undefined;
+  readonly calls: CallAnalysis | undefined;
   /** `problem` says why there are no files. */
   readonly histories: Histories & { readonly problem?: string };
   readonly measured: Measured;
@@ -257,6 +274,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   const judged = resultOf(scenario, {
     ...measured,
     ...seen,
+    calls: run.calls,
     seed: options.seed,
     members: system.members.map(({ id }) => id),
     watch,

@@ -7,6 +7,8 @@ import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-his
 import type { FaultRecord } from '../faults/scheduling/schedule.ts';
 import { withUnseenLoad } from '../faults/proofs/unseen-load.ts';
 import type { LoadSummary } from '../load/users/running-load.ts';
+import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
+import { observeCalls } from '../observe/calls/call-threshold.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../load/statistics/fault-figures.ts';
 import { headlineOf } from '../load/statistics/headline.ts';
@@ -108,6 +110,7 @@ export interface ResultParts extends Measured {
   readonly historyFiles: readonly string[];
   /** Path relative to the folder of run.json. */
   readonly metricsFile: string;
+  readonly calls?: CallAnalysis | undefined;
   readonly memberSeries: readonly MemberSeries[];
   readonly resources: readonly MemberResources[];
 }
@@ -152,6 +155,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
     ...(parts.casualties.length > 0 && { casualties: [...parts.casualties] }),
     ...(parts.links !== undefined && parts.links.length > 0 && { links: parts.links }),
+    ...(parts.calls?.result && { calls: parts.calls.result }),
     ...(parts.simulatedDisks && { simulatedDisks: parts.simulatedDisks }),
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),
@@ -249,6 +253,7 @@ function judgeThresholds(
   const findings = {
     faults: parts.figures,
     operationsLost: operationsLost(checks),
+    calls: observeCalls.bind(undefined, parts.calls?.counted),
     knee: saturation && kneeOf(saturation),
     members: figuresOf(parts.memberSeries, phases),
     resources: resourceFiguresOf(parts.resources, phases),

@@ -176,6 +176,11 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly thresholds?: Readonly<Record<string, readonly ThresholdInput[]>>;
   /** Further checks of the histories, by name: functions of all operations, or sequential models. */
   readonly checks?: Readonly<Record<string, Check>>;
+  /**
+   * Whether to send up to ten more iterations after the load, one request at a time, to count the statements and calls of each
+   * request. No other figure includes them. Default false.
+   */
+  readonly countCalls?: boolean;
   /** Optional dependencies, accepted weaknesses and further rows, for `windtunnel resilience`. See docs/guides/resilience.md. */
   readonly resilience?: ResilienceOptions<Kind>;
   /**

@@ -133,6 +133,8 @@ export const METRICS = {
    * have their growth, in total and per second.
    */
   metric: { aggregations: ['max', 'min', 'avg', 'med', 'count', 'rate'], tags: ['name', 'member', 'phase'] },
+  /** Statements and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. */
+  calls: { aggregations: ['max', 'min', 'avg', 'med'], tags: ['operation', 'load', 'member'] },
   /** Cores that a member uses in each second. */
   cpu: OF_RESOURCES,
   /** Bytes of a member's resident memory, and their growth per second. */
@@ -235,7 +237,7 @@ function parseTags(body: string, metric: string, name: MetricName): ThresholdTag
     }
     if (Object.hasOwn(tags, tag) || userTags.has(tag))
       throw new ThresholdError(`the metric '${metric}' has the tag '${tag}' twice: remove one`);
-    if (allowed.includes('load') && !BUILT_IN_TAGS.includes(tag)) {
+    if (allowed.includes('load') && name !== 'calls' && !BUILT_IN_TAGS.includes(tag)) {
       userTags.set(tag, value);
       continue;
     }
@@ -319,6 +321,7 @@ export function percentileWarning({ aggregation }: ThresholdExpression): string 
 /** Returns a reason if a threshold cannot have `abortOnFail` because it can be evaluated only after the run. */
 export function liveProblem({ name }: MetricSelector, { aggregation, operator }: ThresholdExpression): string | undefined {
   if (name === 'operations_lost') return 'what was lost is known only when the run is over';
+  if (name === 'calls') return 'the calls of a request are counted only after the run';
   if (name === 'metric' || isResourceMetric(name)) return 'the metrics of members are judged only after the run';
   if (!isFaultMetric(name) || (aggregation.kind === 'max' && (operator === '<' || operator === '<='))) return undefined;
   return `for fault metrics, only an upper limit on the maximum, such as 'max<3000', can be crossed before the run is over`;

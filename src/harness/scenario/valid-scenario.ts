@@ -143,6 +143,7 @@ export interface ScenarioData {
   readonly script?: ValidScript | undefined;
   /** The scenario's own checks, without those of its workloads. */
   readonly checks: Readonly<Record<string, ValidCheck>>;
+  readonly countCalls?: boolean | undefined;
   readonly resilience?: ValidResilience | undefined;
   readonly recordDetails?: boolean | undefined;
   readonly preferLinks?: boolean | undefined;

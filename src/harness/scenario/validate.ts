@@ -115,6 +115,7 @@ export const scenario = options(
     thresholds: thresholds.default([]),
     checks: checks.default({}),
     resilience: resilienceOptions.optional(),
+    countCalls: trueOrFalse().optional(),
     recordDetails: trueOrFalse().optional(),
     preferLinks: trueOrFalse().optional(),
   },

@@ -34,6 +34,8 @@ export interface SharedContext extends SystemAddresses {
   readonly acknowledge?: ((name: string, value: unknown) => void) | undefined;
   /** Receives every request and its response, to print them for `run --once`. Default: none is shown. */
   readonly transcript?: Transcript | undefined;
+  /** Awaited before each request of a flow, while calls are counted. Default: requests are sent at once. */
+  readonly awaitTurn?: (() => Promise<void>) | undefined;
 }
 
 export interface Closable {

@@ -23,7 +23,7 @@ export interface RunAddresses extends Omit<SystemAddresses, 'names'> {
 }
 
 export interface ConnectOptions
-  extends RunAddresses, Pick<SharedContext, 'clock' | 'random' | 'tracer' | 'metrics' | 'measures' | 'transcript'> {
+  extends RunAddresses, Pick<SharedContext, 'clock' | 'random' | 'tracer' | 'metrics' | 'measures' | 'transcript' | 'awaitTurn'> {
   readonly scenario: ValidScenario;
   /** Random numbers for users' functions; see DriverContext. Default: `random`. */
   readonly functionRandom?: Random;

@@ -51,6 +51,8 @@ export interface Findings {
   readonly operationsLost?: number | undefined;
   /** Metrics of members; undefined if there are none, and before the end. */
   readonly members?: MemberFigures | undefined;
+  /** The calls of single requests. Undefined before the end. */
+  readonly calls?: ((tags: ThresholdTags, aggregation: Aggregation) => Observation) | undefined;
   /** The members' use of resources. Undefined before the end. */
   readonly resources?: ResourceFigures | undefined;
   /**
@@ -272,6 +274,8 @@ function figureOf(threshold: Threshold, evidence: Evidence): Observation | numbe
       return droppedFigure(measurements, tags, expression.aggregation, runningTime);
     case 'metric':
       return findings.members?.(tags, expression.aggregation, expression);
+    case 'calls':
+      return findings.calls?.(tags, expression.aggregation);
     case 'operations_lost':
       return findings.operationsLost;
     case 'knee':

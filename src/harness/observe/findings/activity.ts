@@ -1,8 +1,9 @@
-// Queries on all spans of a run, which show what each service did at any time.
+// Queries on all spans of a run, or on all calls that its links have read, which show what each service did at any time.
 
 import type { PartKind } from '../../result/parts/path-details.ts';
+import type { Call } from '../calls/call.ts';
 import { extentOf, firstAfter, holesOf, type Interval, largestOf, lengthOf, gapsOf, overlapMs } from './intervals.ts';
-import type { Execution, SpanLog } from './span-log.ts';
+import type { Execution, ExecutionLog } from './span-log.ts';
 
 /** Selects spans (executions) from the span log. An omitted field matches every span. */
 export interface Which {
@@ -21,13 +22,14 @@ export interface Visit extends Interval {
 }
 
 export class Activity {
-  readonly #log: SpanLog;
+  readonly #log: ExecutionLog;
   readonly #originMs: number;
   readonly #executions = new Map<string, Execution[]>();
   readonly #instants = new Map<string, Float64Array>();
+  #calls: Call[] | undefined;
 
   /** @param originMs wall time of the start of the scenario */
-  constructor(log: SpanLog, originMs: number) {
+  constructor(log: ExecutionLog, originMs: number) {
     this.#log = log;
     this.#originMs = originMs;
   }
@@ -35,6 +37,11 @@ export class Activity {
   /** Names of the services that sent spans. */
   get services(): string[] {
     return this.#log.services;
+  }
+
+  /** All calls that links have read, also those of timers and workers. The calls of a service are sorted by start. */
+  get calls(): readonly Call[] {
+    return (this.#calls ??= this.services.flatMap((service) => this.executions({ service }).flatMap(({ call }) => call ?? [])));
   }
 
   /** Whether the log still has all spans of this interval. */

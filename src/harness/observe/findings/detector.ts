@@ -3,10 +3,11 @@
 import type { FindingLink } from '../../result/parts/findings.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import type { Call } from '../calls/call.ts';
 import type { Activity } from './activity.ts';
-import { type Interval, largestOf, lengthOf, totalMs } from './intervals.ts';
+import { type Interval, largestOf, lengthOf, quantileOf, totalMs } from './intervals.ts';
 import type { Sample, Step } from './samples.ts';
-import { isStrained, membersOf, readingsOf } from './usage.ts';
+import { busyShareOf, isStrained, membersOf, readingsOf } from './usage.ts';
 
 export interface Detector {
   /** The name of the cause in run.json. */
@@ -15,6 +16,8 @@ export interface Detector {
    * Whether the detector also runs for the phases `fault` and `recovery`. Most do not, because the fault explains slowness there.
    */
   readonly duringFaults?: true;
+  /** Where the calls of its samples may come from. Default: only from the system's spans. */
+  readonly sources?: readonly ('spans' | 'links')[];
   /** Returns nothing when in doubt: a wrong finding is worse than none. */
   detect(evidence: Evidence): Detection[];
 }
@@ -33,11 +36,19 @@ export interface Detection {
   readonly service: string;
   /** Identifier that distinguishes findings of the same kind in one service, such as the text of a statement. */
   readonly subject?: string;
+  /** Further subjects that this cause accounts for, such as the statements that wait behind it. */
+  readonly covers?: readonly string[];
+  /** The called service, if a link has shown it. */
+  readonly peer?: string | undefined;
+  /** Whether the evidence is of a kind that spans do not have, such as transactions. */
+  readonly needsLinks?: boolean;
   /** The conclusion, without a full stop. The share of `steps` is appended to it. */
   readonly sentence: string;
   readonly evidence: readonly string[];
   /** The steps whose time this cause accounts for. */
   readonly steps: readonly Step[];
+  /** The time that this cause takes in all requests of the sample, where `steps` do not have all of it. */
+  readonly totalMs?: number;
   /** Description of the time in `steps` that `sentence` does not mention. It is appended as ', including ...'. */
   readonly including?: string | undefined;
   /** Whether the sentence names two causes that the evidence cannot tell apart. */
@@ -61,8 +72,18 @@ export const MIN_MS = 30;
 export const MIN_SHARE = 0.3;
 
 /** Returns the mean time of these steps per request of the sample, in milliseconds. */
-export function costOf(steps: readonly Step[], { requests }: Sample): number {
-  return totalMs(steps) / (requests.length || 1);
+export function costOf(steps: readonly Step[], sample: Sample): number {
+  return totalMs(steps) / sizeOf(sample);
+}
+
+/** Returns the number of the sample's requests, and at least 1. */
+export function sizeOf({ requests, links }: Sample): number {
+  return (links?.sent ?? requests).length || 1;
+}
+
+export function stepsOfCalls(calls: readonly Call[], { steps }: Evidence): Step[] {
+  const wanted = new Set<Call | undefined>(calls);
+  return steps.filter(({ call }) => wanted.has(call));
 }
 
 export function shareOf(steps: readonly Step[], sample: Sample): number {
@@ -133,7 +154,17 @@ export function silentSteps(steps: readonly Step[], { activity }: Evidence): Ste
  * stall of the process itself looks like a slow statement or call.
  */
 export function isTrusted({ service, worst, steps }: Group, evidence: Evidence): boolean {
+  if (worst.call !== undefined) return standsOut(worst.call, evidence);
   if (membersOf(evidence.result, service).some((member) => isStrained(member, steps))) return false;
   const language = worst.span.resource['telemetry.sdk.language'] ?? 'nodejs';
   return language !== 'nodejs' || totalMs(silentSteps(steps, evidence)) < totalMs(steps) / 2;
+}
+
+/** A link measures outside the service. Its times hold if the machine had a free core, or if other calls stayed fast. */
+function standsOut(slow: Call, { result, sample, activity }: Evidence): boolean {
+  if (busyShareOf(result, sample.during) < 0.8) return true;
+  const others = activity.calls.filter(
+    ({ to, name, kind, role }) => to === slow.to && name !== slow.name && kind === slow.kind && role === undefined,
+  );
+  return others.length >= 20 && lengthOf(slow) >= Math.max(5 * MIN_MS, 10 * quantileOf(others.map(lengthOf), 0.99));
 }

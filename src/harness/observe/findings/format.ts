@@ -7,7 +7,7 @@ import type { MemberProfile } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { Evidence } from './detector.ts';
+import type { Detection, Evidence } from './detector.ts';
 import type { Sample } from './samples.ts';
 
 const MAX_NAME = 140;
@@ -74,6 +74,31 @@ export function hotFunction(
 
 /** Names a sample's load and phase, such as ' (load `orders`, phase recovery)'. Empty for the baseline of a run with one load. */
 export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResult): string {
-  const words = [...(loads.length > 1 ? [`load ${named(load)}`] : []), ...(phase === 'baseline' ? [] : [`phase ${phase}`])];
+  const words = [
+    ...(loads.length > 1 && load !== '' ? [`load ${named(load)}`] : []),
+    ...(phase === 'baseline' ? [] : [`phase ${phase}`]),
+  ];
   return words.length === 0 ? '' : ` (${words.join(', ')})`;
+}
+
+const MAX_ROUTES = 3;
+
+/**
+ * Names the requests that make the call of a finding, or says how to find them.
+ * @param mentioned the route that the finding has named already
+ */
+export function routeWords({ service, subject }: Detection, result: ScenarioResult, mentioned: string | undefined): string[] {
+  const { byName = [], routes = [] } = result.calls ?? {};
+  const isSubject = ({ from, name }: { readonly from: string; readonly name: string }): boolean =>
+    from === service && name === subject;
+  if (!byName.some(isSubject)) return [];
+  const names = new Set(
+    routes.filter((route) => route.name !== mentioned && route.byName.some(isSubject)).map(({ name }) => name),
+  );
+  const shown = [...names].slice(0, MAX_ROUTES).map(named).join(', ');
+  const more = names.size > MAX_ROUTES ? ` and ${names.size - MAX_ROUTES} more` : '';
+  if (names.size > 0) return [`It is ${mentioned === undefined ? '' : 'also '}a part of ${shown}${more}.`];
+  return mentioned === undefined && result.configuration['countCalls'] !== true
+    ? ['--count-calls shows which requests cause it.']
+    : [];
 }

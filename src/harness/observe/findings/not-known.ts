@@ -95,7 +95,10 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
   const [kind, service, name] = [steps[0]?.kind, steps[0]?.service ?? '', steps[0]?.name ?? ''];
   const took = time(costOf(steps, left.sample));
   if (kind === undefined)
-    return { sentence: `where ${took} go, because the system sends no spans for them`, wouldTell: NEEDS_SPANS };
+    return {
+      sentence: `where ${took} go, because the system sends no spans for them`,
+      wouldTell: `${callWords(left)}${NEEDS_SPANS}`,
+    };
   const members = membersOf(left.result, service);
   const isIdle = members.length > 0 && members.every((member) => meanOf(member, 'cpu', steps) < 0.25);
   if (kind === 'own')
@@ -116,4 +119,12 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
         ? `The service was stalled meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. Its runtime metrics and a ${profileWords(service, left)} would tell why.`
         : 'The time may be in a proxy, a backlog or the network. Spans from there would tell.',
   };
+}
+
+/** Says what the links have ruled out, or what they could still show. */
+function callWords({ result: { calls, configuration } }: Evidence): string {
+  if (calls === undefined || calls.byName.length === 0) return '';
+  return configuration['countCalls'] === true
+    ? 'No call between the services accounts for it. '
+    : '--count-calls would show the calls of each request. ';
 }

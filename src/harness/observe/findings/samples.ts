@@ -2,6 +2,7 @@
 
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { KeptTrace, Phase, ScenarioResult, Statistic } from '../../result/schema.ts';
+import type { Call, SentRequest } from '../calls/call.ts';
 import { assemble, type AssembledTrace } from '../traces/assembly.ts';
 import { type PathStep, responseSteps } from '../traces/critical-path.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
@@ -13,6 +14,8 @@ export interface Step extends Interval, Omit<PathStep, 'fromUs' | 'toUs'> {
   readonly traceId: string;
   /** The process in which this time was spent. For a wait in a queue, the process that the request waited for. */
   readonly process: string;
+  /** The call, if a link has read it. */
+  readonly call?: Call | undefined;
 }
 
 export interface Request extends Interval {
@@ -27,6 +30,7 @@ export interface Sample {
   readonly words: string;
   /** The word for what was sampled. A trace of a flow covers a whole iteration. */
   readonly noun: 'request' | 'iteration';
+  /** Empty if the sample has the requests of all loads. */
   readonly load: string;
   readonly phase: Phase;
   /** Start and end of the phase. */
@@ -38,13 +42,22 @@ export interface Sample {
   readonly meanMs: number;
   /** Slow requests that were left out, because they were sent before the system was warm. */
   readonly cold: readonly Request[];
+  /** Present if the steps come from the calls that links have read, and not from the system's spans. */
+  readonly links?: {
+    /** Present if the requests were alone. Otherwise `requests` is empty, because nobody knows which request made which call. */
+    readonly route?: string;
+    /** The sample has only the requests and calls that took at least this long. */
+    readonly minMs: number;
+    readonly sent: readonly SentRequest[];
+    readonly calls: readonly Call[];
+  };
 }
 
 /**
  * Requests that start within this time after the scenario begins are left out. The system compiles code, loads modules and opens
  * connections for them, which is not a lasting cause of slowness.
  */
-const COLD_MS = 1_000;
+export const COLD_MS = 1_000;
 
 type Bucket = 'p99' | 'slowest' | 'p90' | 'p50';
 
@@ -119,7 +132,7 @@ function sampled(requests: readonly Request[]): Pick<Sample, 'requests' | 'meanM
   return { requests, meanMs: totalMs(requests.flatMap(({ steps }) => steps)) / (requests.length || 1) };
 }
 
-function requestOf(kept: KeptTrace, spans: readonly ReceivedSpan[], originMs: number): Request {
+export function requestOf(kept: KeptTrace, spans: readonly ReceivedSpan[], originMs: number): Request {
   const trace = assemble(kept.traceId, spans);
   const rootMs = (trace.root?.startMs ?? 0) - originMs;
   const steps = responseSteps(trace).map(({ fromUs, toUs, ...step }): Step => {

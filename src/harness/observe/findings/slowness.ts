@@ -1,6 +1,7 @@
 // Decides whether a statement, call or span is slow by itself.
 
 import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberResources } from '../../result/parts/members.ts';
 import {
   costOf,
@@ -14,10 +15,10 @@ import {
   silentSteps,
   windowsOf,
 } from './detector.ts';
-import { type Interval, lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs } from './intervals.ts';
+import { type Interval, lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs, unionOf } from './intervals.ts';
 import type { Step } from './samples.ts';
-import { isStarved, isStrained, othersShareOf } from './usage.ts';
-import { time } from './format.ts';
+import { isStarved, isStrained, meanOf, membersOf, othersShareOf } from './usage.ts';
+import { named, time } from './format.ts';
 
 export interface Slowness {
   /** The duration in words, such as '152ms' or 'up to 400ms at times'. */
@@ -29,6 +30,9 @@ export interface Slowness {
 const VERY_SLOW_MS = 250;
 /** If even the fastest execution takes this long, the work itself is slow. A busy machine alone does not explain that. */
 const UNMISTAKABLE_MS = 100;
+
+/** CPU time of a database that no look-up by an index needs. */
+const HEAVY_CALL_MS = 4;
 
 /**
  * Describes how slow the group's work is. Returns undefined unless the work is slow every time, or slow at times by more than
@@ -58,6 +62,12 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
       evidence: [`That is the median of ${plural(lengths.length, 'time')}, which range ${range}.`],
     };
   }
+  const cpuMs = cpuOfCallMs(group, evidence);
+  if (cpuMs >= HEAVY_CALL_MS && medianMs >= MIN_MS / 2 && fastestMs >= HEAVY_CALL_MS / 2)
+    return {
+      takes: `${time(fastestMs)} at best, and ${time(medianMs)} under this load`,
+      evidence: [`Each costs ${named(worst.peer ?? '')} about ${time(cpuMs)} of CPU time.`],
+    };
   if (!matters(steps, sample) || !isBeyondNoise(steps, evidence) || !isTrusted(group, evidence)) return undefined;
   const slowMs = lengthOf(worst) / 2;
   if (lengths.length === 0) return { takes: `up to ${time(lengthOf(worst))}`, evidence: [] };
@@ -70,6 +80,20 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
       `It took over ${time(slowMs)} in ${slow.length} of ${plural(lengths.length, 'time')}. Its median is ${time(medianMs)}.`,
     ],
   };
+}
+
+/**
+ * Returns the CPU time that the called service spends on one of these calls, which a busy machine does not change. Returns 0
+ * unless they take most of the time in which that service is called.
+ */
+function cpuOfCallMs({ name, worst: { call }, steps }: Group, { result, activity, sample }: Evidence): number {
+  if (call === undefined || sample.links?.route !== undefined || !matters(steps, sample)) return 0;
+  const all = activity.calls.filter((each) => each.to === call.to && each.role !== 'wait' && overlapMs(each, sample.during) > 0);
+  const own = all.filter((each) => each.name === name);
+  const share = totalMs(own) / totalMs(all);
+  const busy = unionOf(all);
+  const cores = sum(membersOf(result, call.to), (member) => meanOf(member, 'cpu', [sample.during]));
+  return share < 0.5 || call.kind !== 'statement' ? 0 : (share * cores * totalMs(busy)) / own.length;
 }
 
 function isCalm(service: string, { result, sample: { during } }: Evidence): boolean {
@@ -86,10 +110,11 @@ function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   const starved = (result.memberResources ?? [])
     .filter((member) => isStarved(member, windowsOf(sample)))
     .map(({ service }) => service);
+  const own = new Set(group.steps);
   const isStarvedStep = ({ service = '', caller = '', kind }: Step): boolean =>
     kind === 'generator' || starved.includes(service) || (kind === 'answer' && starved.includes(caller));
   return costOf(
-    steps.filter((step) => isStarvedStep(step) && !group.steps.includes(step)),
+    steps.filter((step) => isStarvedStep(step) && !own.has(step)),
     sample,
   );
 }

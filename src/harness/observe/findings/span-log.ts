@@ -2,6 +2,7 @@
 // other requests at that moment show what the request waited for.
 
 import type { PartKind } from '../../result/parts/path-details.ts';
+import type { Call } from '../calls/call.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
 import { hasFailed, isForeign, layerOf } from '../traces/span-names.ts';
 import type { Interval } from './intervals.ts';
@@ -22,7 +23,11 @@ export interface Execution extends Interval {
   /** The last 32 bits of the trace's id. */
   readonly trace: number;
   readonly hasFailed: boolean;
+  /** The call, if a link has read it. */
+  readonly call?: Call;
 }
+
+export type ExecutionLog = Pick<SpanLog, 'wholeSinceMs' | 'services' | 'executionsOf'>;
 
 /** Capacity of the log. Later spans replace the oldest. Each takes 21 bytes. */
 const MAX_SPANS = 250_000;

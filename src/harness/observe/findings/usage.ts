@@ -42,11 +42,16 @@ export function isStarved(member: MemberResources, windows: readonly Interval[])
  * Returns the share of the machine's cores that was used by neither the members nor the harness.
  * Returns 0 if unknown.
  */
-export function othersShareOf({ machineUse, memberResources = [], instrument }: ScenarioResult, during: Interval): number {
-  const busy = machineUse?.busyCores.filter((_, at) => isWithin(machineUse.at[at] ?? -1, during)) ?? [];
-  if (machineUse === undefined || busy.length === 0) return 0;
+export function othersShareOf(result: ScenarioResult, during: Interval): number {
+  const { machineUse, memberResources = [], instrument } = result;
   const ours = instrument.cpu + sum(memberResources.map((member) => meanOf(member, 'cpu', [during])));
-  return Math.max(0, sum(busy) / busy.length - ours) / machineUse.cores;
+  return Math.max(0, busyShareOf(result, during) - ours / (machineUse?.cores ?? 1));
+}
+
+/** Returns the share of the machine's cores that was in use. Returns 0 if unknown. */
+export function busyShareOf({ machineUse }: ScenarioResult, during: Interval): number {
+  const busy = machineUse?.busyCores.filter((_, at) => isWithin(machineUse.at[at] ?? -1, during)) ?? [];
+  return machineUse === undefined || busy.length === 0 ? 0 : sum(busy) / busy.length / machineUse.cores;
 }
 
 function isWithin(ms: number, { fromMs, toMs }: Interval): boolean {

@@ -8,12 +8,14 @@ import { HARNESS_METRICS } from '../../../telemetry/harness-metrics.ts';
 import type { Series } from '../../../telemetry/histogram.ts';
 import type { Exposition } from '../../../telemetry/metrics.ts';
 import { prefersOpenMetrics } from '../../../telemetry/negotiation.ts';
+import type { CallFigures } from '../../result/parts/calls.ts';
 import { directionKey, type DirectionCounters } from '../../systems/links/rule.ts';
 import type { Ended } from '../../load/statistics/ended.ts';
 import type { Listener } from '../../load/statistics/recorder.ts';
 import { RequestFilter } from '../../load/statistics/request-filter.ts';
 import type { Sample } from '../../load/statistics/sample-recorder.ts';
 import type { Outcome, Phase } from '../../result/schema.ts';
+import { CallMetrics } from './call-metrics.ts';
 import { ExpositionReader, type Family, formatFamilies, mergeFamilies } from './exposition.ts';
 import { FlowMetrics } from './flow-metrics.ts';
 import { RequestMetrics } from './request-metrics.ts';
@@ -32,6 +34,8 @@ export interface HarnessMetricsOptions {
   readonly generators: () => readonly string[];
   /** Returns the number of active users of a load. Default: users are not exposed. */
   readonly users?: (load: string) => number;
+  /** Returns the totals of the calls between services. Default: none. */
+  readonly calls?: () => readonly CallFigures[];
   /** Returns the members' resource use. Default: nothing. */
   readonly members?: () => readonly Family[];
 }
@@ -56,6 +60,7 @@ export class HarnessMetrics implements Listener {
   readonly #serviceTime = this.#registry.histogram('distributed_load_service_time_seconds');
   readonly #lag = this.#registry.histogram('distributed_load_lag_seconds').series({});
   readonly #requests = new RequestMetrics(this.#registry);
+  readonly #calls = new CallMetrics(this.#registry);
   readonly #filter = new RequestFilter();
   /** Metrics of flows. They are created on first use, because most runs have no flows. */
   #flows: FlowMetrics | undefined;
@@ -149,6 +154,7 @@ export class HarnessMetrics implements Listener {
   /** Returns the current metric families. A family is repeated for each thread that reports it. */
   async families(): Promise<readonly Family[]> {
     if (!this.#isClosed) await this.#readLinks();
+    this.#calls.update(this.#options.calls?.() ?? []);
     const readerOf = (at: number) => (this.#generatorReaders[at] ??= new ExpositionReader('generator', String(at + 1)));
     return [
       ...this.#registry.families(),

@@ -57,6 +57,8 @@ export interface FinishOptions {
   readonly scenario: string;
   /** Faults that may explain missing spans. */
   readonly faults: readonly Pick<FaultWindow, 'kind' | 'nodes' | 'startMs'>[];
+  /** Returns further spans for a kept trace, such as the calls that links have read. */
+  readonly complete?: ((spans: readonly ReceivedSpan[]) => readonly ReceivedSpan[]) | undefined;
   readonly onKept?: (spans: readonly ReceivedSpan[]) => void;
 }
 
@@ -175,7 +177,10 @@ export class TraceCollection {
    * many members send their last spans as they stop. If the file cannot be written, its spans count as lost.
    */
   async finish(options: FinishOptions): Promise<ScenarioTraces> {
-    const all = this.#assembled((traceId) => withoutSecrets(this.#store.spansOf(traceId)));
+    const all = this.#assembled((traceId) => {
+      const spans = this.#store.spansOf(traceId);
+      return withoutSecrets([...spans, ...(options.complete?.(spans) ?? [])]);
+    });
     const kept = all.filter(({ trace }) => trace.spans.length > 0);
     const loss = await writeKept(
       join(options.folder, options.scenario, TRACES_FILE),

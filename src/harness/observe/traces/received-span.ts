@@ -5,6 +5,9 @@ import { OWN_SCOPE, type ResourceAttributes } from '../../../telemetry/readable-
 import { attributesWithoutSecrets, spanWithoutSecrets } from '../../../telemetry/span-secrets.ts';
 import type { Span } from '../../../telemetry/span.ts';
 
+/** The scope of the spans that stand for calls which a link has read. */
+export const LINK_SCOPE = 'windtunnel.link';
+
 export interface ReceivedSpan extends Span {
   /** Resource attribute `service.name`, or 'unknown_service'. */
   readonly service: string;

@@ -6,7 +6,7 @@ import { OWN_SCOPE } from '../../../telemetry/readable-span.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { PathShare } from '../../result/schema.ts';
 import { commandWithoutLiterals, nameWithoutLiterals, pathWithoutLiterals, sqlWithoutLiterals } from './literals.ts';
-import type { ReceivedSpan } from './received-span.ts';
+import { LINK_SCOPE, type ReceivedSpan } from './received-span.ts';
 
 /** Identifies one part (row) of the response time breakdown: its name, kind and service. */
 export type PartLabel = Pick<PathShare, 'part' | 'kind' | 'service' | 'name' | 'caller' | 'peer'>;
@@ -36,6 +36,9 @@ function labelOf(span: ReceivedSpan): PartLabel {
   });
   if (span.kind === 'server') return label('own', routeOf(span));
   const database = databaseOf(span);
+  // A link has removed the values already.
+  if (span.scope === LINK_SCOPE)
+    return label(database ? 'statement' : methodOf(span) ? 'call' : 'connect', span.name, hostOf(span));
   const wait = queryOf(span) === undefined && methodOf(span) === undefined ? waitOf(span) : undefined;
   if (wait !== undefined) return label(wait, nameWithoutLiterals(span.name), database);
   const statement = statementOf(span);

@@ -7,6 +7,7 @@ const link = z.discriminatedUnion('to', [
   z.strictObject({ to: z.literal('chart'), chart: z.enum(['cpu', 'memory', 'gc']), member: z.string() }),
   z.strictObject({ to: z.literal('profile'), member: z.string() }),
   z.strictObject({ to: z.literal('log'), member: z.string() }),
+  z.strictObject({ to: z.literal('calls'), member: z.string() }),
 ]);
 /** The place that shows a finding's evidence. */
 export type FindingLink = z.infer<typeof link>;

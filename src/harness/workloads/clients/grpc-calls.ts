@@ -64,6 +64,7 @@ export class GrpcCalls {
     const metadata = { ...clients?.grpc?.metadata, ...options.metadata };
     const headers = usable(() => encodeMetadata(metadata));
     use.hints?.addMissingValue(name, findMissingValue('', metadata));
+    if (this.#context.awaitTurn !== undefined) await this.#context.awaitTurn();
     const trace = RequestTrace.begin(tracer, grpc.requestSpan as RequestSpan, name);
     const traceparent = sentTraceparent(trace?.context);
     if (traceparent !== undefined) headers['traceparent'] = traceparent;

@@ -140,7 +140,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
     reply: (received: Received) => T,
   ): Promise<T> {
     const use = this.#use;
-    const { clock, clients } = this.#shared.context;
+    const { clock, clients, awaitTurn } = this.#shared.context;
     let target = this.#firstTarget(method, given, options, isStream);
     const first = target;
     const measures = withTags(this.#shared.context.measures, options.tags);
@@ -151,6 +151,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
       options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined),
       clients?.http?.timeoutMs,
     );
+    if (awaitTurn !== undefined) await awaitTurn();
     const times = isStream ? new StreamTimes(measures, use.load, name ?? target.method, clock) : undefined;
     const stream = times && new EventStream(options, times, maxAnswerBytes);
     const hopOptions = { name, timeout, maxAnswerBytes, follows: redirects > 0, stream };

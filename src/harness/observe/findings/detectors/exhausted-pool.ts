@@ -5,6 +5,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
 import type { RecordedException } from '../../../result/parts/path-details.ts';
 import { exceptionsOf } from '../../traces/exceptions.ts';
+import { findBusyConnections } from '../busy-connections.ts';
 import {
   costOf,
   type Detection,
@@ -15,6 +16,9 @@ import {
   isBeyondNoise,
   isTrusted,
   matters,
+  MIN_MS,
+  MIN_SHARE,
+  sizeOf,
   windowsOf,
 } from '../detector.ts';
 import { type Interval, largestOf, lengthOf, meanAtOnce, mostAtOnce } from '../intervals.ts';
@@ -28,8 +32,10 @@ const GAVE_UP =
 
 export const exhaustedPool: Detector = {
   kind: 'exhausted-pool',
+  sources: ['spans', 'links'],
   duringFaults: true,
   detect(evidence) {
+    if (evidence.sample.links !== undefined) return busyPools(evidence);
     const timeouts = exceptionsOf(evidence.sample.requests.map(({ trace }) => trace)).filter(({ type = '', message }) =>
       GAVE_UP.test(`${type} ${message}`),
     );
@@ -105,6 +111,31 @@ function hiddenPool(group: Group, evidence: Evidence): Detection[] {
       steps,
     },
   ];
+}
+
+/** Detects exhausted pools from the use of their connections. */
+function busyPools({ sample, activity }: Evidence): Detection[] {
+  const { links } = sample;
+  if (links?.minMs !== 0 || links.route !== undefined) return [];
+  return [...Map.groupBy(links.calls, ({ from, to }) => `${from}\n${to}`).values()].flatMap((calls) => {
+    const [first, pool] = [calls[0], findBusyConnections(calls, links.sent)];
+    if (first === undefined || pool === undefined) return [];
+    const [{ from: service, to }, { size, crowded, waitedMs, idleShare }] = [first, pool];
+    const waitMs = waitedMs / sizeOf(sample);
+    if (waitMs < Math.max(MIN_MS, MIN_SHARE * sample.meanMs)) return [];
+    const holder = holderOf(activity, { service }, crowded);
+    return {
+      service,
+      sentence: `${named(service)} has ${size === 1 ? 'its only connection' : `all its ${size} connections`} to ${named(to)} in use, and requests wait ${time(waitMs)} for their turn`,
+      evidence: [
+        `${Math.round(meanAtOnce(links.sent, crowded))} requests were in flight meanwhile. The limit is the size of its pool, or the number of its workers.`,
+        ...(idleShare > 0.5 ? ['The connections were mostly idle in open transactions.'] : holderWords(holder, size)),
+      ],
+      filledBy: holder?.name,
+      steps: [],
+      totalMs: waitedMs,
+    };
+  });
 }
 
 /** Detects an exhausted pool from the pool's metrics, for services that send no spans for their pool. */

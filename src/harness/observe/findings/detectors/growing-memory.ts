@@ -3,6 +3,7 @@
 import { formatBytes } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
 import { type Detection, type Detector, type Evidence, languageOf } from '../detector.ts';
 import { type Interval, largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { isStore } from '../service-names.ts';
@@ -17,6 +18,8 @@ const MIB = 2 ** 20;
 const SHORT = { leastBytes: 80 * MIB, leastShare: 0.5 };
 const LONG = { leastBytes: 20 * MIB, leastShare: 0.2 };
 const LONG_MS = 120_000;
+/** A runtime that handles this much data in each request enlarges its heap for a long time, without any leak. */
+const LARGE_BYTES = MIB / 8;
 /** Runtimes that fill a large heap before they first collect it. */
 const LAZY_COLLECTORS = ['java', 'dotnet'];
 
@@ -26,10 +29,12 @@ export const growingMemory: Detector = {
     const { result, activity, sample } = evidence;
     // Leave out databases, which are meant to grow with their data. A service has spans, or at
     // least serves HTTP or gRPC.
+    const isQueried = (service: string): boolean =>
+      result.calls?.byName.some(({ to, kind }) => to === service && kind === 'statement') === true;
     const isService = ({ service }: MemberResources): boolean =>
       activity.services.length > 0
         ? activity.services.includes(service)
-        : result.network !== undefined && result.checks.length === 0 && !isStore(service);
+        : result.network !== undefined && result.checks.length === 0 && !isStore(service) && !isQueried(service);
     return sample.group === 'tail'
       ? (result.memberResources ?? []).filter(isService).flatMap((each) => growthOf(each, evidence))
       : [];
@@ -45,6 +50,7 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
   const growth = steadyGrowthOf(readings);
   const { leastBytes, leastShare } = lengthOf(during) >= LONG_MS ? LONG : SHORT;
   if (growth === undefined || growth.bytes < Math.max(leastBytes, leastShare * growth.first.value)) return [];
+  if (lengthOf(during) < LONG_MS && bytesPerRequest(service, result) >= LARGE_BYTES) return [];
   const language = languageOf(service, sample);
   const heap = within(member, 'heapBytes', during);
   const heapGrowth = steadyGrowthOf(heap);
@@ -79,6 +85,12 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
       link: { to: 'chart', chart: 'memory', member: member.member },
     },
   ];
+}
+
+/** Returns the bytes that the service gets from its dependencies, and that the load gets, for each request. */
+function bytesPerRequest(service: string, { calls, network = [], requests = [], totals }: ScenarioResult): number {
+  const fetched = sum(calls?.byName ?? [], ({ from, responseBytes }) => (from === service ? responseBytes : 0));
+  return (fetched + sum(network, ({ bytesReceived }) => bytesReceived)) / (requests[0]?.count ?? totals.started);
 }
 
 function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', during: Interval): UsageReading[] {

@@ -1,5 +1,6 @@
 // Detects requests that wait for a lock in the database, or pass through a part of a service one at a time.
 
+import { plural } from '../../../../runtime/numbers.ts';
 import {
   costOf,
   type Detection,
@@ -12,10 +13,11 @@ import {
   MIN_MS,
   matters,
 } from '../detector.ts';
-import { lengthOf, meanAtOnce, quantileOf } from '../intervals.ts';
+import { lengthOf, meanAtOnce, quantileOf, totalMs } from '../intervals.ts';
 import { hiddenQueueOf, hiddenQueueWords, holderOf, turnMs } from '../queues.ts';
 import type { Step } from '../samples.ts';
 import type { Execution } from '../span-log.ts';
+import { findHolds } from '../transactions.ts';
 import { meanOf } from '../usage.ts';
 import { named, time } from '../format.ts';
 
@@ -25,9 +27,12 @@ const WRITES = /\b(UPDATE|DELETE|INSERT|MERGE|REPLACE|findAndModify)\b/i;
 
 export const lock: Detector = {
   kind: 'lock',
+  sources: ['spans', 'links'],
   detect: (evidence) => [
     ...groupsOf(evidence.steps, ['lock']).flatMap((group) => namedLock(group, evidence)),
-    ...groupsOf(evidence.steps, ['statement']).flatMap((group) => databaseLock(group, evidence)),
+    ...groupsOf(evidence.steps, ['statement']).flatMap(
+      (group) => openTransaction(group, evidence) ?? databaseLock(group, evidence),
+    ),
     ...groupsOf(evidence.steps, ['own', 'internal']).flatMap((group) => serialSection(group, evidence)),
   ],
 };
@@ -45,6 +50,32 @@ function namedLock(group: Group, evidence: Evidence): Detection[] {
       steps,
     },
   ];
+}
+
+/** Names the transaction that holds the lock, which only links can see. */
+function openTransaction({ service, name, steps }: Group, { activity, sample }: Evidence): Detection | undefined {
+  const waits = steps.flatMap(({ call }) => call ?? []);
+  // The share does not matter, because waiting statements fill the pool, where requests then spend most of their time.
+  const holds = waits.length > 0 && costOf(steps, sample) >= MIN_MS ? findHolds(waits, activity.calls) : [];
+  const typical = holds.toSorted((a, b) => lengthOf(a) - lengthOf(b))[holds.length >> 1];
+  if (typical === undefined) return undefined;
+  const { lockedBy, transaction } = typical;
+  const later = transaction.calls.filter(({ fromMs }) => fromMs >= lockedBy.toMs);
+  const [longest = lockedBy] = later.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+  const heldMs = transaction.toMs - lockedBy.toMs;
+  const meanwhile = totalMs(later) < heldMs / 2 ? 'in which it is mostly idle' : `in which it runs ${named(longest.name)}`;
+  return {
+    service,
+    subject: name,
+    covers: transaction.calls.map((call) => call.name),
+    needsLinks: true,
+    sentence: `${named(service)} waits in ${named(name)} behind another connection's open transaction`,
+    evidence: [
+      `${named(lockedBy.from)} takes the lock with ${lockedBy.name === name ? 'the same statement' : named(lockedBy.name)}, and holds it for ${time(heldMs)}, ${meanwhile}.`,
+      `${holds.length} of ${plural(waits.length, 'wait')} ended together with such a transaction. The longest took ${time(quantileOf(waits.map(lengthOf), 1))}.`,
+    ],
+    steps,
+  };
 }
 
 function databaseLock(group: Group, evidence: Evidence): Detection[] {

@@ -1,8 +1,23 @@
 // Detects a request that repeats one statement or call for each item, instead of fetching all items at once.
 
+import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { callKey } from '../../../result/parts/calls.ts';
+import type { PartKind } from '../../../result/parts/path-details.ts';
+import { isCounted, type Call } from '../../calls/call.ts';
+import { LINK_SCOPE } from '../../traces/received-span.ts';
 import { hasFailed, isBookkeeping } from '../../traces/span-names.ts';
-import { costOf, type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE, shareOf } from '../detector.ts';
+import {
+  costOf,
+  type Detection,
+  type Detector,
+  type Evidence,
+  MIN_MS,
+  MIN_SHARE,
+  shareOf,
+  sizeOf,
+  stepsOfCalls,
+} from '../detector.ts';
 import { extentOf, type Interval, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
@@ -15,7 +30,7 @@ const MIN_MS_OF_MANY = 5;
 /** Smallest share of the loop's time that is reported as time outside the calls. */
 const NOTABLE_SHARE = 0.05;
 /** Statements that only control a transaction or a session. Repeating them is not an N+1. */
-const FRAMING = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|START TRANSACTION|SET)\b/i;
+const FRAMING = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|START TRANSACTION|SET(?! \S*\?$))\b/i;
 
 interface Repetition extends Label {
   readonly lengthsMs: readonly number[];
@@ -30,7 +45,10 @@ interface Loop extends Repetition {
 
 export const nPlusOne: Detector = {
   kind: 'n-plus-one',
+  sources: ['spans', 'links'],
   detect(evidence) {
+    const { links } = evidence.sample;
+    if (links !== undefined && links.route === undefined) return links.minMs === 0 ? withoutRoute(links.calls, evidence) : [];
     const byRequest = evidence.sample.requests.map((request) => repetitionsOf(request, evidence));
     // Rank over all requests, so that the same statement stands for a loop in each of them.
     const timeOf = new Map<string, number>();
@@ -45,13 +63,21 @@ export const nPlusOne: Detector = {
 function repetitionsOf({ trace, kept }: Request, { steps, result, activity }: Evidence): Repetition[] {
   const originMs = Date.parse(result.startedAt);
   const { services } = activity;
-  const calls = trace.spans.filter((span) => services.includes(span.service) && !hasFailed(span) && !isBookkeeping(span));
+  const calls = trace.spans.filter(
+    (span) =>
+      services.includes(span.service) &&
+      !hasFailed(span) &&
+      !isBookkeeping(span) &&
+      span.attributes['windtunnel.pipelined'] !== true,
+  );
   return [...Map.groupBy(calls, (span) => labelOf(span).part).values()].flatMap((spans) => {
     const described = spans[0] && labelOf(spans[0]);
     if (described === undefined || spans.length < MIN_CALLS || FRAMING.test(described.name)) return [];
     if (described.kind !== 'statement' && described.kind !== 'call') return [];
     // If the service is called many times and runs the statement once per call, the loop is in its caller.
     if (trace.spans.filter((span) => span.kind === 'server' && span.service === described.service).length > spans.length / 2)
+      return [];
+    if (spans[0]?.scope === LINK_SCOPE && new Set(spans.map(({ parentSpanId }) => parentSpanId)).size > spans.length / 2)
       return [];
     const intervals = spans.map(({ startMs, endMs }) => ({ fromMs: startMs - originMs, toMs: endMs - originMs }));
     const loop = extentOf(intervals);
@@ -107,9 +133,11 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
     {
       service,
       subject: name,
+      covers: first.others,
+      peer: steps.find((step) => step.name === name)?.call?.to,
       sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${calls} times ${whose}`,
       evidence: [
-        `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${ofWhich && `, of which ${ofWhich}`}. This is an N+1 ${kind === 'statement' ? 'query. Fetch all rows with one query' : 'call. Fetch all items with one call'}.`,
+        `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${ofWhich && `, of which ${ofWhich}`}. ${advise(kind)}`,
         ...(besides.length > 0 && kind === 'statement' ? [`The statement alone has ${itself} of ${sample.words}.`] : []),
         ...(first.others.length > 0 ? [`The same loop also repeats ${first.others.map(named).join(' and ')}.`] : []),
       ],
@@ -119,9 +147,56 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
   ];
 }
 
+function advise(kind: PartKind): string {
+  return `This is an N+1 ${kind === 'statement' ? 'query. Fetch all rows with one query' : 'call. Fetch all items with one call'}.`;
+}
+
+/** Finds a repetition that counts prove without its request: in the average request, in a transaction, or in a trace context. */
+function withoutRoute(calls: readonly Call[], evidence: Evidence): Detection[] {
+  const { sample } = evidence;
+  const roundTrips = calls.filter((call) => isCounted(call) && call.isPipelined !== true && call.error === undefined);
+  const repeated = [...Map.groupBy(roundTrips, callKey).values()].filter((own) => own.length >= MIN_CALLS);
+  return repeated.flatMap((own): Detection[] => {
+    const { from: service, to, name, kind } = own[0] as Call;
+    const served = Math.max(sizeOf(sample), roundTrips.filter((call) => call.to === service).length);
+    const average = Math.round(own.length / served);
+    const series = [...Map.groupBy(own, seriesOf)].filter(([key, each]) => key !== undefined && each.length >= MANY_CALLS);
+    const inSeries =
+      series.length >= Math.max(3, served / 100)
+        ? quantileOf(
+            series.map(([, each]) => each.length),
+            0.5,
+          )
+        : 0;
+    const isCostly = totalMs(own) / sizeOf(sample) >= Math.max(MIN_MS, MIN_SHARE * sample.meanMs);
+    if (inSeries === 0 && average < (isCostly ? MIN_CALLS : MANY_CALLS)) return [];
+    const unit = own.some(({ traceId }) => traceId !== undefined) ? 'request' : 'transaction';
+    const often = inSeries > 0 ? `${inSeries} times in one ${unit}` : `${average} times for each request, on average`;
+    return [
+      {
+        service,
+        subject: name,
+        peer: to,
+        sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${often}`,
+        evidence: [
+          `${named(to)} got it ${plural(own.length, 'time')} during ${plural(sizeOf(sample), 'request')}. One takes ${time(totalMs(own) / own.length)} there, and the service needs time between them too. ${advise(kind)}`,
+        ],
+        steps: stepsOfCalls(own, evidence),
+        totalMs: totalMs(own),
+      },
+    ];
+  });
+}
+
+function seriesOf({ traceId, parentSpanId, connection, transaction }: Call): string | undefined {
+  if (traceId !== undefined) return `${traceId} ${parentSpanId}`;
+  return transaction === undefined ? undefined : `${connection} ${transaction}`;
+}
+
 /** Returns the notable parts of a loop's time that the response time breakdown shows in other rows than that of the calls. */
 function besidesCalls(steps: readonly Step[], { part, service, kind }: Label): { ms: number; words: string }[] {
   const wordsOf = (step: Step): string => {
+    if (step.part === 'other') return 'own time between the calls';
     if (step.service !== service) return kind === 'call' ? 'time in the called service' : 'time in other spans';
     if (step.kind === 'own') return 'own time between the calls';
     return step.kind === 'pool' || step.kind === 'connect' ? 'waiting for a connection' : 'time in other spans';

@@ -2,14 +2,19 @@
 
 import type { Detector } from '../detector.ts';
 import { blockedThread } from './blocked-thread.ts';
+import { blockingCommand } from './blocking-command.ts';
+import { connectionPerRequest } from './connection-per-request.ts';
 import { exception } from './exception.ts';
 import { exhaustedPool } from './exhausted-pool.ts';
 import { gcPauses } from './gc-pauses.ts';
 import { growingMemory } from './growing-memory.ts';
+import { idleTransaction } from './idle-transaction.ts';
+import { largeResult } from './large-result.ts';
 import { lock } from './lock.ts';
 import { nPlusOne } from './n-plus-one.ts';
 import { retryStorm } from './retry-storm.ts';
 import { saturatedCpu } from './saturated-cpu.ts';
+import { serialCalls } from './serial-calls.ts';
 import { slowDownstream } from './slow-downstream.ts';
 import { slowStatement } from './slow-statement.ts';
 import { slowStep } from './slow-step.ts';
@@ -21,13 +26,18 @@ import { tooFewWorkers } from './too-few-workers.ts';
  */
 export const DETECTORS: readonly Detector[] = [
   retryStorm,
+  blockingCommand,
   nPlusOne,
+  largeResult,
   gcPauses,
   saturatedCpu,
   blockedThread,
   lock,
+  idleTransaction,
+  connectionPerRequest,
   exhaustedPool,
   tooFewWorkers,
+  serialCalls,
   slowStatement,
   slowDownstream,
   slowStep,

@@ -6,6 +6,7 @@ import { named } from '../format.ts';
 
 export const slowDownstream: Detector = {
   kind: 'slow-downstream',
+  sources: ['spans', 'links'],
   detect(evidence) {
     const called = evidence.steps.filter(({ kind, caller }) => kind === 'own' && caller !== undefined);
     return [
@@ -32,13 +33,15 @@ function traced(group: Group, evidence: Evidence): Detection[] {
 
 function untraced(group: Group, evidence: Evidence): Detection[] {
   const { service, name, steps } = group;
+  const peer = group.worst.call?.to;
   const slow = slownessOf(group, evidence);
   if (slow === undefined) return [];
   return [
     {
       service,
       subject: name,
-      sentence: `${named(service)} waits for its call ${named(name)}, which takes ${slow.takes}`,
+      peer,
+      sentence: `${named(service)} waits for its call ${named(name)}${peer === undefined ? '' : ` to ${named(peer)}`}, which takes ${slow.takes}`,
       evidence: [...slow.evidence, 'The other side sends no spans, so this includes the network round trip.'],
       steps,
     },

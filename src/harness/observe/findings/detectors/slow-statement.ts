@@ -6,12 +6,13 @@ import { named } from '../format.ts';
 
 export const slowStatement: Detector = {
   kind: 'slow-statement',
+  sources: ['spans', 'links'],
   detect: (evidence) =>
     groupsOf(evidence.steps, ['statement']).flatMap((group) => {
       const { service, name, steps } = group;
       const slow = slownessOf(group, evidence);
       if (slow === undefined) return [];
       const sentence = `${named(service)} runs ${named(name)}, which takes ${slow.takes}`;
-      return [{ service, subject: name, sentence, evidence: slow.evidence, steps }];
+      return [{ service, subject: name, peer: group.worst.call?.to, sentence, evidence: slow.evidence, steps }];
     }),
 };

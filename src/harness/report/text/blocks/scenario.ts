@@ -7,6 +7,7 @@ import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts
 import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
+import { callSentences } from '../causes/call-lines.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { shortFigures } from '../figures/figures.ts';
 import { findingList, openQuestionList } from '../causes/finding-lines.ts';
@@ -53,6 +54,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     sentences('·', briefReasonsOf(scenario), { rank: RANK.figure, keep: 1 }),
     sentences('·', [...otherNamesHint(scenario), ...repeatedRequests(scenario)], { rank: RANK.cause, keep: 1 }),
     ...findings(scenario),
+    sentences('·', callSentences(scenario), { rank: scenario.configuration['countCalls'] === true ? RANK.figure : RANK.aside }),
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
     sentences('!', [...unsteady, ...(scenario.notes ?? []), ...skipped], notes),
     drawing((_, width) => quotations(scenario, width, folder)),

@@ -30,6 +30,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
   const { script } = user;
   const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? DEFAULT_TIMEOUT_MS, option: TIMEOUT_OPTION };
   for (let request = first, redirects = 0; ; redirects++) {
+    if (shared.context.awaitTurn !== undefined) await shared.context.awaitTurn();
     if (script.options.rps > 0) await user.pause(script.takeRequestSlot());
     if (user.hasEnded) return user.abandon();
     const url = /^https?:\/\//i.test(request.url) ? shared.parseUrl(request.url) : null;

@@ -1,0 +1,48 @@
+// Recognises the calls of timers and workers, from what the system does while no request is in flight.
+
+import { callKey } from '../../result/parts/calls.ts';
+import { firstAfter, holesOf, type Interval, totalMs, unionOf } from '../findings/intervals.ts';
+import { CLOCK_SLACK_MS, type SentRequest, type Traffic } from './call.ts';
+
+/** A service may still make calls for a request during this time after its response, such as a COMMIT. */
+export const TRAILING_MS = 40;
+/** The system is taken to work this long on a request that got no response. */
+const ABANDONED_MS = 30_000;
+const MIN_IDLE_CALLS = 3;
+
+/** Returns the time until which the system may have prepared the response. */
+export function workEndMs({ toMs, outcome }: SentRequest): number {
+  return outcome === 'abandoned' ? toMs + ABANDONED_MS : toMs;
+}
+
+export class Background {
+  readonly #idleMs: number;
+  /** Share of the time in which a request was in flight. */
+  readonly busyShare: number;
+  readonly #idleCalls = new Map<string, number>();
+
+  constructor({ requests, calls, complete }: Traffic) {
+    const busy = unionOf(
+      requests.map((each): Interval => ({ fromMs: each.fromMs - CLOCK_SLACK_MS, toMs: workEndMs(each) + TRAILING_MS })),
+    );
+    const idle = complete.flatMap((window) => holesOf(window, busy));
+    const starts = idle.map(({ fromMs }) => fromMs);
+    this.#idleMs = totalMs(idle);
+    this.busyShare = 1 - this.#idleMs / (totalMs(complete) || 1);
+    for (const call of calls) {
+      if (call.fromMs > (idle[firstAfter(starts, call.fromMs) - 1]?.toMs ?? -Infinity)) continue;
+      this.#idleCalls.set(callKey(call), (this.#idleCalls.get(callKey(call)) ?? 0) + 1);
+    }
+  }
+
+  /** Whether such a call began while no request was in flight. */
+  has(key: string): boolean {
+    return this.#idleCalls.has(key);
+  }
+
+  /** Whether the system would have made at least half of these calls in that time without any request. */
+  explains(key: string, calls: number, durationMs: number): boolean {
+    const idleCalls = this.#idleCalls.get(key) ?? 0;
+    return idleCalls >= MIN_IDLE_CALLS && (idleCalls * durationMs) / this.#idleMs >= calls / 2;
+  }
+}

@@ -1,0 +1,47 @@
+// Computes the value of a threshold on the calls of one request.
+
+import { sum } from '../../../runtime/sum.ts';
+import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
+import type { Dependency } from '../../result/parts/calls.ts';
+import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
+import { quantileOf } from '../findings/intervals.ts';
+import type { SingleRequest } from './attribution.ts';
+import { isCounted, routeKey, type SentRequest } from './call.ts';
+
+export interface CountedCalls {
+  readonly single: readonly SingleRequest[];
+  /** All routes that have had a success. */
+  readonly routes: readonly Pick<SentRequest, 'load' | 'name'>[];
+  readonly dependencies: readonly Dependency[];
+  /** Whether the run has made a pass of single requests. */
+  readonly hasPass: boolean;
+}
+
+/** Returns no value, but a note, if any of the selected calls or requests could not be counted. */
+export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdTags, { kind }: Aggregation): Observation {
+  if (counted === undefined) return { note: 'no link reads calls in this run: it must start the service and its dependencies' };
+  const isChosen = ({ load, name }: Pick<SentRequest, 'load' | 'name'>): boolean =>
+    (tags.load ?? load) === load && (tags.operation ?? name) === name;
+  const isCalled = ({ to }: { readonly to: string }): boolean => (tags.member ?? to) === to;
+  const dependencies = counted.dependencies.filter(isCalled);
+  if (dependencies.length === 0) {
+    const called = [...new Set(counted.dependencies.map(({ to }) => to))].join(', ');
+    return { note: called === '' ? 'no link has seen a call' : `no call went to ${tags.member}, only to ${called}` };
+  }
+  const unread = dependencies.find((each) => each.unread !== undefined && each.from !== each.to);
+  if (unread !== undefined) return { note: `the calls from ${unread.from} to ${unread.to} were not seen` };
+  const requests = counted.single.filter(isChosen);
+  const seen = new Set(requests.map(routeKey));
+  const missing = counted.routes.find((route) => isChosen(route) && !seen.has(routeKey(route)));
+  if (missing !== undefined)
+    return {
+      note: counted.hasPass
+        ? `${missing.name} succeeded too rarely among the single requests`
+        : `${missing.name} was too rarely alone to count its calls; add --count-calls`,
+    };
+  if (requests.length === 0) return { note: 'no such request has succeeded' };
+  const counts = requests.map(({ calls }) => calls.filter((call) => isCounted(call) && isCalled(call)).length);
+  if (kind === 'avg') return { observed: sum(counts) / counts.length };
+  const observed = quantileOf(counts, kind === 'min' ? 0 : kind === 'med' ? 0.5 : 1);
+  return { observed, ...(kind === 'max' && seen.size > 1 && { note: `in ${requests[counts.indexOf(observed)]?.name}` }) };
+}

@@ -1,0 +1,116 @@
+// Adds up the reports of the links, for each pair of services and for each statement or route.
+
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { type CallFigures, callKey, type Dependency } from '../../result/parts/calls.ts';
+import type { CallReport, CallTotals, Edge, EdgeTotals } from '../../systems/links/call-report.ts';
+
+const MAX_NAMES = 1_000;
+export const OTHER_CALLS = '(other)';
+
+type UnreadReason = EdgeTotals['unread'][number]['reason'];
+
+interface EdgeSums extends Edge {
+  connectionsOpened: number;
+  /** The remedy for each reason why a connection was not read. */
+  readonly unread: Map<UnreadReason, string | undefined>;
+}
+
+const UNREAD: Readonly<Record<UnreadReason, string>> = {
+  tls: 'they use TLS',
+  'unknown-protocol': 'links do not know their protocol',
+  unreadable: 'the link could not follow their bytes',
+};
+
+export class CallSums {
+  readonly #serviceOf: (member: string) => string;
+  readonly #byName = new Map<string, CallFigures>();
+  readonly #edges = new Map<string, EdgeSums>();
+
+  constructor(serviceOf: (member: string) => string) {
+    this.#serviceOf = serviceOf;
+  }
+
+  add({ totals, edges }: Pick<CallReport, 'totals' | 'edges'>): void {
+    for (const each of totals) this.#addTotals(each);
+    for (const each of edges) if (each.connectionsOpened > 0) this.#edgeOf(each).connectionsOpened += each.connectionsOpened;
+    this.addUnread(edges);
+  }
+
+  /** Remembers the connections that are not read. Pools open theirs before the load, so earlier reports matter too. */
+  addUnread(edges: readonly EdgeTotals[]): void {
+    for (const each of edges) for (const { reason, remedy } of each.unread) this.#edgeOf(each).unread.set(reason, remedy);
+  }
+
+  /** Returns the totals of each name, the largest total time first. Calls that wait for an event come last. */
+  byName(): CallFigures[] {
+    const weight = ({ role, totalMs }: CallFigures): number => (role === 'wait' ? -1 : totalMs);
+    return [...this.#byName.values()]
+      .map((each) => ({ ...each, name: hideSecrets(each.name) }))
+      .sort((a, b) => weight(b) - weight(a));
+  }
+
+  dependencies(): Dependency[] {
+    return [...this.#edges.values()].map(({ from, to, connectionsOpened, unread }) => {
+      const own = [...this.#byName.values()].filter((each) => each.from === from && each.to === to);
+      const timed = own.filter(({ role }) => role !== 'wait');
+      return {
+        from,
+        to,
+        protocols: [...new Set(own.map(({ protocol }) => protocol))],
+        calls: sum(own, ({ calls }) => calls),
+        errors: sum(own, ({ errors }) => errors),
+        ...(timed.length > 0 && { meanMs: sum(timed, ({ totalMs }) => totalMs) / sum(timed, ({ calls }) => calls) }),
+        connectionsOpened,
+        ...(unread.size > 0 && { unread: [...unread.keys()] }),
+      };
+    });
+  }
+
+  /** Says which calls were not seen, and how to show them. The traffic within one service is its own affair. */
+  notes(): string[] {
+    return [...this.#edges.values()]
+      .filter(({ from, to }) => from !== to)
+      .flatMap(({ from, to, unread }) =>
+        [...unread].map(
+          ([reason, remedy = `spans of ${from} would show them`]) =>
+            `calls from ${from} to ${to} were not seen, because ${UNREAD[reason]}; ${remedy}`,
+        ),
+      );
+  }
+
+  #edgeOf(members: Edge): EdgeSums {
+    const [from, to] = [this.#serviceOf(members.from), this.#serviceOf(members.to)];
+    const key = `${from}\n${to}`;
+    const sums = this.#edges.get(key) ?? { from, to, connectionsOpened: 0, unread: new Map() };
+    this.#edges.set(key, sums);
+    return sums;
+  }
+
+  #addTotals(totals: CallTotals): void {
+    if (totals.calls === 0) return;
+    const { from, to } = this.#edgeOf(totals);
+    const hasRoom = this.#byName.size < MAX_NAMES || this.#byName.has(callKey({ from, to, name: totals.name }));
+    const { protocol, kind, name, role } = hasRoom ? totals : { ...totals, name: OTHER_CALLS, role: undefined };
+    const key = callKey({ from, to, name });
+    const before = this.#byName.get(key);
+    const added = (field: 'calls' | 'errors' | 'totalMs' | 'rows' | 'requestBytes' | 'responseBytes'): number =>
+      (before?.[field] ?? 0) + (totals[field] ?? 0);
+    this.#byName.set(key, {
+      from,
+      to,
+      protocol,
+      kind,
+      name,
+      ...(role !== undefined && { role }),
+      calls: added('calls'),
+      errors: added('errors'),
+      totalMs: added('totalMs'),
+      minMs: Math.min(before?.minMs ?? Infinity, totals.minMs),
+      maxMs: Math.max(before?.maxMs ?? 0, totals.maxMs),
+      ...((totals.rows ?? before?.rows) !== undefined && { rows: added('rows') }),
+      requestBytes: added('requestBytes'),
+      responseBytes: added('responseBytes'),
+    });
+  }
+}

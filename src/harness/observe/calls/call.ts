@@ -1,0 +1,48 @@
+// Single calls and requests, on the time axis of their scenario.
+
+import type { ObservedCall } from '../../systems/links/call-report.ts';
+import type { Interval } from '../findings/intervals.ts';
+
+/** A call between two services, which `from` and `to` name. Opening a connection counts as a call of the kind 'connect'. */
+export interface Call extends Interval, Omit<ObservedCall, 'startMs' | 'endMs' | 'kind' | 'connection'> {
+  readonly kind: ObservedCall['kind'] | 'connect';
+  /** The calling member. */
+  readonly member: string;
+  /** The called member. */
+  readonly server: string;
+  /** Identifies the connection among all of the run. */
+  readonly connection: string;
+}
+
+/** A request of the load, from its sending to its response. */
+export interface SentRequest extends Interval {
+  readonly load: string;
+  readonly name: string;
+  /** `abandoned` means that no response came, so the system may have gone on working. */
+  readonly outcome: 'ok' | 'failed' | 'abandoned';
+  readonly responseBytes?: number | undefined;
+}
+
+/** The requests and the calls of one stretch of time. Both lists are sorted by start. */
+export interface Traffic {
+  readonly requests: readonly SentRequest[];
+  readonly calls: readonly Call[];
+  /** The times for which both lists are complete. */
+  readonly complete: readonly Interval[];
+}
+
+/** The clocks of two processes on one machine differ by less than this. */
+export const CLOCK_SLACK_MS = 1;
+
+export function liesWithin(inner: Interval, outer: Interval): boolean {
+  return inner.fromMs >= outer.fromMs - CLOCK_SLACK_MS && inner.toMs <= outer.toMs + CLOCK_SLACK_MS;
+}
+
+/** Whether a call counts as a query or request. Opening a connection and controlling a transaction do not. */
+export function isCounted({ kind, role }: Pick<Call, 'kind' | 'role'>): boolean {
+  return kind !== 'connect' && role !== 'control';
+}
+
+export function routeKey({ load, name }: Pick<SentRequest, 'load' | 'name'>): string {
+  return `${load}\n${name}`;
+}

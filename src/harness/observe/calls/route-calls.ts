@@ -1,0 +1,63 @@
+// Sums up the calls of a route's single requests for run.json.
+
+import { known } from '../../../runtime/assert.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { callKey, type PerRequest, type RouteCalls } from '../../result/parts/calls.ts';
+import { lengthOf, quantileOf } from '../findings/intervals.ts';
+import type { SingleRequest } from './attribution.ts';
+import { type Call, isCounted } from './call.ts';
+
+const MAX_NAMES = 100;
+const MAX_EXAMPLE_CALLS = 200;
+
+/** Returns the request with the median duration. */
+export function typicalRequest(requests: readonly SingleRequest[]): SingleRequest {
+  return known(requests.toSorted((a, b) => lengthOf(a) - lengthOf(b))[requests.length >> 1], 'a route has requests');
+}
+
+export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
+  const example = typicalRequest(requests);
+  const grouped = requests.map(({ calls }) => Map.groupBy(calls.filter(isOnConnection), callKey));
+  const all = [example, ...requests].flatMap(({ calls }) => calls.filter(isOnConnection));
+  const names = [...Map.groupBy(all, callKey)].slice(0, MAX_NAMES);
+  const indexes = new Map(names.map(([key], index) => [key, index]));
+  const shown = example.calls.flatMap((call) => {
+    const index = indexes.get(callKey(call));
+    return index === undefined ? [] : [{ index, startMs: call.fromMs - example.fromMs, durationMs: lengthOf(call) }];
+  });
+  const omitted = example.calls.filter(isOnConnection).length - Math.min(shown.length, MAX_EXAMPLE_CALLS);
+  const responseBytes = requests.flatMap((each) => each.responseBytes ?? []);
+  return {
+    load: example.load,
+    name: hideSecrets(example.name),
+    requests: requests.length,
+    ...(responseBytes.length > 0 && { responseBytes: rangeOf(responseBytes) }),
+    calls: rangeOf(requests.map(({ calls }) => calls.filter(isCounted).length)),
+    byName: names.map(([key, calls]) => {
+      const { from, to, protocol, kind, name, role } = known(calls[0], 'a name has calls');
+      const perRequest = (value: (call: Call) => number): PerRequest =>
+        rangeOf(grouped.map((byKey) => sum(byKey.get(key) ?? [], value)));
+      return {
+        from,
+        to,
+        protocol,
+        kind,
+        name: hideSecrets(name),
+        ...(role !== undefined && { role }),
+        calls: perRequest(() => 1),
+        ...(calls.some(({ rows }) => rows !== undefined) && { rows: perRequest(({ rows = 0 }) => rows) }),
+        responseBytes: perRequest((call) => call.responseBytes),
+      };
+    }),
+    example: { durationMs: lengthOf(example), calls: shown.slice(0, MAX_EXAMPLE_CALLS), ...(omitted > 0 && { omitted }) },
+  };
+}
+
+function isOnConnection(call: Call): call is Call & { readonly kind: 'statement' | 'call' } {
+  return call.kind !== 'connect';
+}
+
+function rangeOf(values: readonly number[]): PerRequest {
+  return { min: quantileOf(values, 0), median: quantileOf(values, 0.5), max: quantileOf(values, 1) };
+}

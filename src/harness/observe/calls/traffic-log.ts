@@ -1,0 +1,79 @@
+// Keeps the latest single calls and requests of a run, in limited memory.
+
+import type { CallReport, ObservedCall, ObservedConnection } from '../../systems/links/call-report.ts';
+import { holesOf, type Interval } from '../findings/intervals.ts';
+import type { Call, SentRequest, Traffic } from './call.ts';
+
+/** Limit for calls, and for requests. The older half is dropped when a list reaches it. */
+const MAX_ENTRIES = 60_000;
+
+export interface TrafficLogOptions {
+  readonly serviceOf: (member: string) => string;
+  /** The wall time to which all times are relative. */
+  readonly originWallMs: number;
+  /** When the log begins. */
+  readonly fromMs: number;
+  readonly maxEntries?: number;
+}
+
+export class TrafficLog {
+  readonly #options: TrafficLogOptions;
+  readonly #calls: Call[] = [];
+  readonly #requests: SentRequest[] = [];
+  /** The times for which the links sent only totals. */
+  #truncated: Interval[] = [];
+  #fromMs: number;
+  #toMs: number;
+
+  constructor(options: TrafficLogOptions) {
+    this.#options = options;
+    this.#fromMs = this.#toMs = options.fromMs;
+  }
+
+  /** @param wallMs when the report was taken */
+  addReport({ calls, connections, truncatedFromMs }: CallReport, wallMs: number): void {
+    const { originWallMs } = this.#options;
+    this.#toMs = wallMs - originWallMs;
+    if (truncatedFromMs !== undefined) this.#truncated.push({ fromMs: truncatedFromMs - originWallMs, toMs: this.#toMs });
+    for (const each of connections) this.#calls.push(this.#toOpening(each));
+    for (const each of calls) this.#calls.push(this.#toCall(each));
+    this.#trim(this.#calls);
+  }
+
+  addRequest(request: SentRequest): void {
+    this.#requests.push(request);
+    this.#trim(this.#requests);
+  }
+
+  traffic(): Traffic {
+    const sorted = <T extends Interval>(all: readonly T[]): T[] => all.toSorted((a, b) => a.fromMs - b.fromMs);
+    const complete = holesOf({ fromMs: this.#fromMs, toMs: this.#toMs }, this.#truncated);
+    return { requests: sorted(this.#requests), calls: sorted(this.#calls), complete };
+  }
+
+  #trim(entries: Interval[]): void {
+    const { maxEntries = MAX_ENTRIES } = this.#options;
+    if (entries.length < maxEntries) return;
+    for (const { toMs } of entries.splice(0, entries.length - maxEntries / 2)) this.#fromMs = Math.max(this.#fromMs, toMs);
+    this.#truncated = this.#truncated.filter(({ toMs }) => toMs > this.#fromMs);
+  }
+
+  #toCall(call: ObservedCall): Call {
+    const { serviceOf, originWallMs } = this.#options;
+    return {
+      ...call,
+      from: serviceOf(call.from),
+      to: serviceOf(call.to),
+      member: call.from,
+      server: call.to,
+      connection: `${call.from}\n${call.to}\n${call.connection}`,
+      fromMs: call.startMs - originWallMs,
+      toMs: call.endMs - originWallMs,
+    };
+  }
+
+  #toOpening({ openedMs: startMs, readyMs: endMs, ...connection }: ObservedConnection): Call {
+    const empty = { protocol: '', kind: 'call', name: 'connect', requestBytes: 0, responseBytes: 0 } as const;
+    return { ...this.#toCall({ ...connection, ...empty, startMs, endMs }), kind: 'connect' };
+  }
+}

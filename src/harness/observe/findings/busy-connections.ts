@@ -1,0 +1,60 @@
+// Recognises a pool from outside: a fixed number of connections that are all in use while more requests are in flight.
+
+import { sum } from '../../../runtime/sum.ts';
+import type { Call } from '../calls/call.ts';
+import { type Interval, lengthOf, mostAtOnce, overlapWith, quantileOf, totalMs } from './intervals.ts';
+import { limitOf } from './queues.ts';
+import { transactionsOf } from './transactions.ts';
+
+/** Connections that are used more briefly look busy only while the machine or the database is saturated. */
+const MIN_USE_MS = 10;
+
+export interface BusyConnections {
+  readonly size: number;
+  /** The times in which more requests were in flight than the pool has connections. */
+  readonly crowded: readonly Interval[];
+  /** The time that all requests together spent without a connection then. */
+  readonly waitedMs: number;
+  /** Share of the connections' busy time in which no statement ran. */
+  readonly idleShare: number;
+}
+
+/** @param calls those from one service to one dependency */
+export function findBusyConnections(calls: readonly Call[], requests: readonly Interval[]): BusyConnections | undefined {
+  const single = calls.filter(({ transaction }) => transaction === undefined);
+  // A client that pipelines needs no free connection.
+  if (single.filter(({ isPipelined }) => isPipelined === true).length > calls.length / 10) return undefined;
+  const transactions = transactionsOf(calls);
+  const uses = [...single, ...transactions];
+  const kinds = [
+    ...Map.groupBy(single, ({ name }) => name).values(),
+    ...Map.groupBy(transactions, (each) => each.calls[1]?.name).values(),
+  ];
+  const long = kinds.filter((own: readonly Interval[]) => quantileOf(own.map(lengthOf), 0.05) >= MIN_USE_MS);
+  if (sum(long, totalMs) < totalMs(uses) / 2) return undefined;
+  const size = mostAtOnce(uses);
+  const firstMs = calls[0]?.fromMs ?? 0;
+  const crowded = timesAbove(requests, size).map(({ fromMs, toMs }) => ({
+    fromMs: Math.min(toMs, Math.max(fromMs, firstMs)),
+    toMs,
+  }));
+  if (limitOf(uses, crowded) === undefined) return undefined;
+  const waitedMs = sum(requests, overlapWith(crowded)) - size * totalMs(crowded);
+  return { size, crowded, waitedMs, idleShare: 1 - totalMs(calls) / totalMs(uses) };
+}
+
+/** Returns the times in which more than `limit` of the intervals overlap. */
+function timesAbove(intervals: readonly Interval[], limit: number): Interval[] {
+  const changes = intervals.flatMap(({ fromMs, toMs }) => [
+    { atMs: fromMs, by: 1 },
+    { atMs: toMs, by: -1 },
+  ]);
+  const found: Interval[] = [];
+  let [open, fromMs] = [0, 0];
+  for (const { atMs, by } of changes.sort((a, b) => a.atMs - b.atMs)) {
+    open += by;
+    if (by === 1 && open === limit + 1) fromMs = atMs;
+    if (by === -1 && open === limit) found.push({ fromMs, toMs: atMs });
+  }
+  return found;
+}

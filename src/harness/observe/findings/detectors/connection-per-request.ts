@@ -1,0 +1,51 @@
+// Detects a service that opens a connection to a dependency for its requests, instead of keeping some.
+
+import { plural } from '../../../../runtime/numbers.ts';
+import { callKey } from '../../../result/parts/calls.ts';
+import type { Call } from '../../calls/call.ts';
+import { type Detection, type Detector, type Evidence, matters, stepsOfCalls } from '../detector.ts';
+import { named, time } from '../format.ts';
+import { extentOf, lengthOf, mostAtOnce, quantileOf, totalMs } from '../intervals.ts';
+
+const MIN_CONNECTIONS = 8;
+const MIN_PER_REQUEST = 0.3;
+/** A pool that only grows has opened about as many connections as it has used at once. */
+const MIN_TURNOVER = 3;
+
+export const connectionPerRequest: Detector = {
+  kind: 'connection-per-request',
+  sources: ['links'],
+  detect(evidence) {
+    const { links } = evidence.sample;
+    const opened = links?.minMs === 0 ? links.calls.filter(({ kind }) => kind === 'connect') : [];
+    return [...Map.groupBy(opened, callKey).values()].flatMap((own) => detectionOf(own, evidence));
+  },
+};
+
+function detectionOf(opened: readonly Call[], evidence: Evidence): Detection[] {
+  const { from: service, to } = opened[0] as Call;
+  const requests = evidence.sample.links?.sent.length ?? 0;
+  if (opened.length < Math.max(MIN_CONNECTIONS, MIN_PER_REQUEST * requests)) return [];
+  const all = evidence.activity.calls.filter((call) => call.from === service && call.to === to);
+  const lifetimes = [...Map.groupBy(all, ({ connection }) => connection).values()].map(extentOf);
+  if (lifetimes.length < MIN_TURNOVER * mostAtOnce(lifetimes)) return [];
+  const steps = stepsOfCalls(opened, evidence);
+  // A new connection for an HTTP request is cheap, and the default of many proxies.
+  if (!all.some(({ kind }) => kind === 'statement') && !matters(steps, evidence.sample)) return [];
+  const perRequest = opened.length / requests;
+  const often = perRequest >= 0.9 ? 'for each request' : `for ${Math.round(10 * perRequest)} in 10 requests`;
+  return [
+    {
+      service,
+      subject: `connections to ${to}`,
+      peer: to,
+      sentence: `${named(service)} opens ${perRequest >= 1.5 ? `${Math.round(perRequest)} new connections` : 'a new connection'} to ${named(to)} ${often}`,
+      evidence: [
+        `It opened ${plural(opened.length, 'connection')} for ${plural(requests, 'request')}. The handshake of one takes ${time(quantileOf(opened.map(lengthOf), 0.5))} here, and longer across a network.`,
+        'Share one pool among the requests, and let it keep its idle connections.',
+      ],
+      steps,
+      totalMs: totalMs(opened),
+    },
+  ];
+}

@@ -1,0 +1,43 @@
+// Detects a statement that returns far more than a request can use.
+
+import { formatBytes, plural } from '../../../../runtime/numbers.ts';
+import { callKey } from '../../../result/parts/calls.ts';
+import type { Call } from '../../calls/call.ts';
+import { type Detection, type Detector, type Evidence, stepsOfCalls } from '../detector.ts';
+import { named, time } from '../format.ts';
+import { lengthOf, quantileOf } from '../intervals.ts';
+
+const MIN_ROWS = 5_000;
+const MIN_BYTES = 2 ** 20;
+const MIN_CALLS = 3;
+
+export const largeResult: Detector = {
+  kind: 'large-result',
+  sources: ['links'],
+  detect(evidence) {
+    const { calls = [], sent = [] } = evidence.sample.links ?? {};
+    const large = calls.filter(
+      ({ kind, rows = 0, responseBytes }) => kind === 'statement' && (rows >= MIN_ROWS || responseBytes >= MIN_BYTES),
+    );
+    return [...Map.groupBy(large, callKey).values()]
+      .filter((own) => own.length >= Math.max(MIN_CALLS, sent.length / 100))
+      .map((own) => detectionOf(own, evidence));
+  },
+};
+
+function detectionOf(own: readonly Call[], evidence: Evidence): Detection {
+  const { from: service, to, name } = own[0] as Call;
+  const median = (value: (call: Call) => number): number => quantileOf(own.map(value), 0.5);
+  const [rows, bytes] = [median((call) => call.rows ?? 0), formatBytes(median((call) => call.responseBytes))];
+  return {
+    service,
+    subject: name,
+    peer: to,
+    sentence: `${named(service)} fetches ${rows > 1 ? `${plural(rows, 'row')} (${bytes})` : bytes} with ${named(name)}`,
+    evidence: [
+      `That is the median of ${plural(own.length, 'result')}. One takes ${time(median(lengthOf))} to arrive, and the service then has to decode it.`,
+      `Let ${named(to)} filter or aggregate the data, or fetch one page of it.`,
+    ],
+    steps: stepsOfCalls(own, evidence),
+  };
+}

@@ -1,0 +1,123 @@
+// Makes samples of the calls that links have read, so that the detectors can examine them as they examine traces.
+
+import { known } from '../../../runtime/assert.ts';
+import { callKey } from '../../result/parts/calls.ts';
+import type { Phase, ScenarioResult } from '../../result/schema.ts';
+import type { SingleRequest } from '../calls/attribution.ts';
+import { Background, workEndMs } from '../calls/background.ts';
+import type { CallAnalysis } from '../calls/call-analysis.ts';
+import { OTHER_CALLS } from '../calls/call-totals.ts';
+import { type Call, CLOCK_SLACK_MS, liesWithin, type SentRequest, type Traffic } from '../calls/call.ts';
+import { LinkSpans } from '../calls/link-spans.ts';
+import { describeSpan } from '../traces/span-names.ts';
+import { named, time } from './format.ts';
+import { extentOf, firstAfter, type Interval, lengthOf, totalMs, unionOf } from './intervals.ts';
+import { COLD_MS, type Request, requestOf, type Sample, type Step } from './samples.ts';
+
+/**
+ * A call that takes this long belongs to a request that takes at least as long. So its share of those requests' time is known
+ * without knowing its route, and one slow route is not hidden by many fast ones.
+ */
+const CUTOFFS_MS = [0, 30, 100, 300, 1_000];
+/** Shorter calls are not slow by themselves, and get no step. */
+const MIN_STEP_MS = 5;
+const MIN_REQUESTS = 3;
+/** Slow requests that are rarer than this lie beyond p99. */
+const MIN_SHARE_OF_REQUESTS = 0.01;
+const MAX_REQUESTS_OF_ROUTE = 9;
+
+export interface LinkSample {
+  readonly sample: Sample;
+  readonly steps: readonly Step[];
+}
+
+/** Returns a sample for each route whose requests were alone, and samples of all requests together. */
+export function linkSamplesOf(result: ScenarioResult, { load, pass, byRoute }: CallAnalysis): LinkSample[] {
+  const originMs = Date.parse(result.startedAt);
+  const spans = new LinkSpans(originMs);
+  return (['baseline', 'after'] as const).flatMap((phase) => {
+    const windows = result.phases
+      .filter((each) => each.phase === phase)
+      .map(({ startMs, endMs }) => ({ fromMs: endMs >= 3 * COLD_MS ? Math.max(startMs, COLD_MS) : startMs, toMs: endMs }));
+    if (windows.length === 0 || load === undefined) return [];
+    const withPass = phase === 'baseline' ? [...windows, ...(pass?.complete ?? [])] : windows;
+    const routes = byRoute
+      .map((requests) => requests.filter((request) => withPass.some((window) => liesWithin(request, window))))
+      .filter((requests) => requests.length >= MIN_REQUESTS);
+    return [
+      ...routes.map((requests) => sampleRoute(requests, { phase, during: extentOf(withPass) }, spans, originMs)),
+      ...sampleAll(load, phase, windows, spans),
+    ];
+  });
+}
+
+function sampleRoute(
+  all: readonly SingleRequest[],
+  where: Pick<Sample, 'phase' | 'during'>,
+  spans: LinkSpans,
+  originMs: number,
+): LinkSample {
+  const from = Math.max(0, (all.length - MAX_REQUESTS_OF_ROUTE) >> 1);
+  const sent = all.toSorted((a, b) => lengthOf(a) - lengthOf(b)).slice(from, from + MAX_REQUESTS_OF_ROUTE);
+  const { load, name } = known(sent[0], 'a route has requests');
+  const requests = sent.map((single): Request => {
+    const trace = spans.traceOf({ ...single, calls: single.calls.filter(isExamined) });
+    const times = { startMs: single.fromMs, responseMs: lengthOf(single), serviceMs: lengthOf(single) };
+    const { traceId } = known(trace[0], 'a trace has a root');
+    const kept = { ...times, traceId, load, operation: name, phase: where.phase };
+    const request = requestOf({ ...kept, keptFor: [], outcome: 'ok' }, trace, originMs);
+    return { ...request, steps: request.steps.map((step) => ({ ...step, call: spans.callOf(step.span) })) };
+  });
+  const links = { route: name, minMs: 0, sent, calls: sent.flatMap(({ calls }) => calls.filter(isExamined)) };
+  return {
+    sample: { ...describe(sent, `the time of ${named(name)}`), ...where, load, requests, links },
+    steps: requests.flatMap(({ steps }) => steps),
+  };
+}
+
+function sampleAll(traffic: Traffic, phase: Phase, windows: readonly Interval[], spans: LinkSpans): LinkSample[] {
+  const endsIn = ({ toMs }: Interval, all: readonly Interval[]): boolean =>
+    all.some((window) => toMs >= window.fromMs && toMs <= window.toMs + CLOCK_SLACK_MS);
+  const isIncluded = (each: Interval): boolean => endsIn(each, windows) && endsIn(each, traffic.complete);
+  const requests = traffic.requests.filter(isIncluded);
+  const awaited = findAwaited(traffic).filter(isIncluded);
+  const steps = awaited.filter((call) => lengthOf(call) >= MIN_STEP_MS).map((call) => stepOf(call, spans));
+  let before = Infinity;
+  return CUTOFFS_MS.flatMap((minMs): LinkSample[] => {
+    const isLong = (each: Interval): boolean => lengthOf(each) >= minMs;
+    const sent = requests.filter(isLong);
+    if (sent.length === before || sent.length < Math.max(MIN_REQUESTS, MIN_SHARE_OF_REQUESTS * requests.length)) return [];
+    before = sent.length;
+    const words = minMs === 0 ? "the requests' time" : `the time of requests over ${time(minMs)}`;
+    const links = { minMs, sent, calls: awaited.filter(isLong) };
+    const sample = { ...describe(sent, words), phase, during: extentOf(windows), load: '', requests: [], links };
+    return [{ sample, steps: steps.filter(isLong) }];
+  });
+}
+
+/** Returns the calls for which some request can have waited: those within a request, unless they also happen without any. */
+function findAwaited(traffic: Traffic): Call[] {
+  const { requests, calls } = traffic;
+  const starts = requests.map(({ fromMs }) => fromMs);
+  let latestMs = -Infinity;
+  const latestEnds = requests.map((request) => (latestMs = Math.max(latestMs, workEndMs(request))));
+  const isWithin = ({ fromMs, toMs }: Call): boolean =>
+    toMs - CLOCK_SLACK_MS <= (latestEnds[firstAfter(starts, fromMs + CLOCK_SLACK_MS) - 1] ?? -Infinity);
+  const [background, busyMs] = [new Background(traffic), totalMs(unionOf(requests))];
+  return [...Map.groupBy(calls.filter(isExamined).filter(isWithin), callKey)]
+    .flatMap(([key, own]) => (background.explains(key, own.length, busyMs) ? [] : own))
+    .sort((a, b) => a.fromMs - b.fromMs);
+}
+
+function isExamined({ role, name }: Call): boolean {
+  return role !== 'wait' && name !== OTHER_CALLS;
+}
+
+function stepOf(call: Call, spans: LinkSpans): Step {
+  const span = spans.spanOf(call, { traceId: '', spanId: '' });
+  return { ...describeSpan(span), span, call, traceId: '', process: call.member, fromMs: call.fromMs, toMs: call.toMs };
+}
+
+function describe(sent: readonly SentRequest[], words: string): Pick<Sample, 'group' | 'words' | 'noun' | 'meanMs' | 'cold'> {
+  return { group: 'tail', words, noun: 'request', meanMs: totalMs(sent) / sent.length, cold: [] };
+}

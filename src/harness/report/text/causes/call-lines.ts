@@ -1,0 +1,50 @@
+// Describes the calls between services in the terminal.
+
+import { formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import type { PerRequest, RouteCalls } from '../../../result/parts/calls.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { shownText } from '../exchange-lines.ts';
+
+const MAX_ROUTES = 5;
+
+/** Formats a count that may differ between requests: '3', or '1 to 21'. */
+export function formatPerRequest({ min, max }: PerRequest): string {
+  return min === max ? formatCount(min) : `${formatCount(min)} to ${formatCount(max)}`;
+}
+
+export function describeCallCount({ calls }: RouteCalls): string {
+  return `${formatPerRequest(calls)} ${calls.max === 1 ? 'call' : 'calls'}`;
+}
+
+/** Returns one sentence on the requests with the most calls, and one for each dependency. */
+export function callSentences({ calls }: Pick<ScenarioResult, 'calls'>): string[] {
+  const dependencies = calls?.dependencies.filter((each) => each.calls > 0) ?? [];
+  if (calls === undefined || dependencies.length === 0) return [];
+  const routes = calls.routes.toSorted((a, b) => b.calls.max - a.calls.max);
+  const counts = routes.slice(0, MAX_ROUTES).map((route) => `${route.name} makes ${describeCallCount(route)}`);
+  if (routes.length > MAX_ROUTES) counts.push(`the page has ${routes.length - MAX_ROUTES} more`);
+  return [
+    ...(counts.length > 0 ? [counts.join('; ')] : []),
+    ...dependencies.map(({ from, to, calls: count, errors, meanMs }) => {
+      const [mean, failed] = [
+        meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`,
+        `, ${formatCount(errors)} failed`,
+      ];
+      return `${from} → ${to}: ${plural(count, 'call')}${mean}${errors > 0 ? failed : ''}`;
+    }),
+  ];
+}
+
+/** Lists the calls of each request, and what was not seen, for `run --once`. */
+export function routeLines(routes: readonly RouteCalls[], notes: readonly string[]): string[] {
+  const lines = routes
+    .filter(({ byName }) => byName.length > 0)
+    .flatMap((route) => [
+      `${describeCallCount(route)} during ${shownText(route.name)}`,
+      ...route.byName.map(({ from, to, name, calls, rows }) => {
+        const returned = rows === undefined || rows.median === 0 ? '' : `  (${plural(rows.median, 'row')})`;
+        return `  ${formatPerRequest(calls).padStart(4)} × ${shownText(`${from} → ${to}  ${name}`)}${returned}`;
+      }),
+    ]);
+  return [...lines, ...notes.map((note) => `! ${shownText(note)}`)];
+}

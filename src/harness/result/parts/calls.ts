@@ -1,0 +1,77 @@
+// The calls between services in run.json, as the links have read them.
+
+import { z } from 'zod';
+import { count, ms } from '../fields.ts';
+
+const edge = { from: z.string().describe('The calling service'), to: z.string().describe('The called service') };
+
+const callName = {
+  ...edge,
+  protocol: z.string().describe("'http', 'grpc', 'postgresql', 'mysql' or 'redis'"),
+  kind: z.enum(['statement', 'call']).describe('A statement or command of a database, or a request to a service'),
+  name: z.string().describe("The statement or route without its values, or '(other)' beyond the limit of names"),
+  role: z
+    .enum(['control', 'wait'])
+    .optional()
+    .describe('`control` manages a session or transaction, as BEGIN does. `wait` waits for an event, as BLPOP does'),
+};
+
+const dependency = z.strictObject({
+  ...edge,
+  protocols: z.array(z.string()),
+  calls: count,
+  errors: count,
+  meanMs: ms.optional().describe('Mean duration, without the calls that wait for an event'),
+  connectionsOpened: count,
+  unread: z
+    .array(z.enum(['tls', 'unknown-protocol', 'unreadable']))
+    .optional()
+    .describe('Why some connections were not read. Their calls are missing from all counts'),
+});
+export type Dependency = z.infer<typeof dependency>;
+
+const callFigures = z.strictObject({
+  ...callName,
+  calls: count,
+  errors: count,
+  totalMs: ms,
+  minMs: ms,
+  maxMs: ms,
+  rows: count.optional().describe('Rows or elements of all responses'),
+  requestBytes: count,
+  responseBytes: count,
+});
+export type CallFigures = z.infer<typeof callFigures>;
+
+const perRequest = z.strictObject({ min: count, median: count, max: count });
+/** The lowest, the middle and the highest value among the requests of a route. */
+export type PerRequest = z.infer<typeof perRequest>;
+
+const routeCalls = z.strictObject({
+  load: z.string(),
+  name: z.string().describe('The name of the request'),
+  requests: count.describe('Successful requests that were alone in the system. The other figures are for one of them'),
+  responseBytes: perRequest.optional(),
+  calls: perRequest.describe('Calls to all dependencies, without those whose role is `control`'),
+  byName: z.array(z.strictObject({ ...callName, calls: perRequest, rows: perRequest.optional(), responseBytes: perRequest })),
+  example: z
+    .strictObject({
+      durationMs: ms,
+      calls: z.array(z.strictObject({ index: count.describe('Position in `byName`'), startMs: ms, durationMs: ms })),
+      omitted: count.optional().describe('Further calls of this request'),
+    })
+    .describe('The request with the median duration'),
+});
+export type RouteCalls = z.infer<typeof routeCalls>;
+
+export const scenarioCalls = z.strictObject({
+  dependencies: z.array(dependency).describe('Totals of each pair of services during the load, with its warm-up'),
+  byName: z.array(callFigures).describe('Totals of each statement or route in the same time, the largest total time first'),
+  routes: z.array(routeCalls).describe('The calls of one request, for each request that was alone at times'),
+});
+export type ScenarioCalls = z.infer<typeof scenarioCalls>;
+
+/** Identifies the calls that are counted together. */
+export function callKey({ from, to, name }: Pick<CallFigures, 'from' | 'to' | 'name'>): string {
+  return `${from}\n${to}\n${name}`;
+}

@@ -1,0 +1,171 @@
+// Collects the calls that the links read during one scenario, and the requests that may have caused them.
+
+import { type Cancel, type Clock, every, sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { formatPercent } from '../../runtime/numbers.ts';
+import type { Ended } from '../load/statistics/ended.ts';
+import type { Listener } from '../load/statistics/recorder.ts';
+import { RequestFilter } from '../load/statistics/request-filter.ts';
+import { type CallAnalysis, analyseCalls } from '../observe/calls/call-analysis.ts';
+import { CallSums } from '../observe/calls/call-totals.ts';
+import { routeKey, type SentRequest } from '../observe/calls/call.ts';
+import { TrafficLog } from '../observe/calls/traffic-log.ts';
+import type { CallFigures } from '../result/parts/calls.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import type { CallReport, CallSource } from '../systems/links/call-report.ts';
+import { factsOf } from '../systems/registry.ts';
+
+const POLL_INTERVAL_MS = 1_000;
+/** Time without requests in which the calls of timers and workers show. */
+const IDLE_MS = 300;
+/** Links that use this share of a core delay the traffic. */
+const MAX_BUSY_SHARE = 0.8;
+const MIN_BUSY_REPORTS = 2;
+const NO_CALLS: CallReport = { totals: [], edges: [], calls: [], connections: [], busyShare: 0 };
+
+/** A request that has ended. Its times are relative to the start of the scenario. */
+export type EndedRequest = Pick<Ended, 'load' | 'operation' | 'outcome' | 'sentMs' | 'atMs' | 'exchange' | 'pausedMs'>;
+
+export class RunCalls implements Listener {
+  readonly #source: CallSource | undefined;
+  readonly #clock: Clock;
+  readonly #serviceOf: (member: string) => string;
+  readonly #sums: CallSums;
+  readonly #filter = new RequestFilter();
+  readonly #routes = new Map<string, SentRequest>();
+  #startedWallMs: number;
+  #load: TrafficLog | undefined;
+  #pass: TrafficLog | undefined;
+  /** The log that receives calls and requests now. */
+  #active: TrafficLog | undefined;
+  #isLoading = false;
+  #busyReports = 0;
+  #problem: string | undefined;
+  #lastRead: Promise<void> = Promise.resolve();
+  #cancel: Cancel = () => {};
+
+  /** @param source undefined if no link reads calls. A pass of single requests then gives only the sizes of responses */
+  constructor({ system }: ValidScenario, source: CallSource | undefined, clock: Clock) {
+    const services = new Map(factsOf(system).members.map(({ id, service }) => [id, service || id]));
+    this.#source = source;
+    this.#clock = clock;
+    this.#serviceOf = (member) => services.get(member) ?? member;
+    this.#sums = new CallSums(this.#serviceOf);
+    this.#startedWallMs = clock.wallTime();
+  }
+
+  /** Takes the links' report. Calls outside the load and the pass are discarded. Never rejects. */
+  read(): Promise<void> {
+    return (this.#lastRead = this.#lastRead.then(async () => {
+      const report = await this.#source?.take().catch((error: unknown) => void (this.#problem ??= errorMessage(error)));
+      if (this.#problem === undefined) this.#add(report ?? NO_CALLS);
+    }));
+  }
+
+  /** Call `read` first, so that the calls of the set-up are not counted. */
+  beginLoad(startedWallMs: number): void {
+    this.#startedWallMs = startedWallMs;
+    this.#isLoading = true;
+    this.#load = this.#startLog();
+  }
+
+  async endLoad(): Promise<void> {
+    this.#cancel();
+    await this.read();
+    this.#isLoading = false;
+  }
+
+  /** Watches the system for a moment without requests, and ends the log of the load or the pass. */
+  async watchIdle(signal: AbortSignal): Promise<void> {
+    this.#cancel();
+    if (this.#pass !== undefined || this.totals().length > 0) await sleep(this.#clock, IDLE_MS, signal).catch(() => {});
+    await this.read();
+    this.#active = undefined;
+  }
+
+  /** Begins a pass of single requests. Returns the reading of the clock to which their times must be relative. */
+  async beginPass(): Promise<number> {
+    await this.read();
+    this.#pass = this.#startLog();
+    return this.#startedWallMs - (this.#clock.wallTime() - this.#clock.now());
+  }
+
+  ended(event: Ended): void {
+    if (this.#filter.isRequest(event)) this.addRequest(event);
+  }
+
+  requestEnded(request: Ended): void {
+    this.#filter.requestEnded(request);
+    this.addRequest(request);
+  }
+
+  dropped(): void {}
+
+  addRequest({ load, operation: name, outcome, sentMs, atMs, exchange, pausedMs = 0 }: EndedRequest): void {
+    const offsetMs = this.#startedWallMs - this.#originWallMs;
+    const isAbandoned = outcome === 'info' && exchange?.status === undefined;
+    const request: SentRequest = {
+      load,
+      name,
+      // Think time shifts the start of an iteration, whose own clients may have sent requests before it.
+      fromMs: offsetMs + sentMs - (exchange === undefined ? pausedMs : 0),
+      toMs: offsetMs + atMs,
+      outcome: outcome === 'ok' ? 'ok' : isAbandoned ? 'abandoned' : 'failed',
+      responseBytes: exchange?.bytesReceived,
+    };
+    this.#active?.addRequest(request);
+    if (outcome === 'ok') this.#routes.set(routeKey(request), request);
+  }
+
+  /** Returns the totals of the load so far. */
+  totals(): CallFigures[] {
+    return this.#sums.byName();
+  }
+
+  /** @param minRequests the number of single requests from which a route is reported */
+  analyse(minRequests?: number): CallAnalysis {
+    return analyseCalls({
+      sums: this.#sums,
+      load: this.#load?.traffic(),
+      pass: this.#pass?.traffic(),
+      routes: [...this.#routes.values()],
+      originWallMs: this.#originWallMs,
+      minRequests,
+    });
+  }
+
+  get notes(): string[] {
+    return [
+      ...(this.#busyReports < MIN_BUSY_REPORTS
+        ? []
+        : [
+            `the links between the services were the limit: they used over ${formatPercent(MAX_BUSY_SHARE)} of a core for ${this.#busyReports} s; --no-read-calls measures without them`,
+          ]),
+      ...(this.#problem === undefined ? [] : [`the counts of calls are incomplete: ${this.#problem}`]),
+      ...this.#sums.notes(),
+    ];
+  }
+
+  [Symbol.dispose](): void {
+    this.#cancel();
+  }
+
+  /** The start as run.json has it, in whole milliseconds. */
+  get #originWallMs(): number {
+    return Math.floor(this.#startedWallMs);
+  }
+
+  #startLog(): TrafficLog {
+    const originWallMs = this.#originWallMs;
+    this.#active = new TrafficLog({ serviceOf: this.#serviceOf, originWallMs, fromMs: this.#clock.wallTime() - originWallMs });
+    this.#cancel = every(this.#clock, POLL_INTERVAL_MS, () => void this.read());
+    return this.#active;
+  }
+
+  #add(report: CallReport): void {
+    this.#active?.addReport(report, this.#clock.wallTime());
+    if (!this.#isLoading) return this.#sums.addUnread(report.edges);
+    this.#sums.add(report);
+    if (report.busyShare >= MAX_BUSY_SHARE) this.#busyReports++;
+  }
+}
