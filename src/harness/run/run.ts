@@ -312,6 +312,7 @@ export async function startSystem(
     packetFaults: packetFaultsOf(faults, nemesis?.mix ?? []) ?? (scenario.recordDetails === true ? COUNTING_ONLY : undefined),
     needsLinks: isNeeded('proxies') || isNeeded('requests'),
     callReading: callReading.includesLoad || callReading.keepsCalls ? callReading : undefined,
+    observesCalls: scenario.readCalls !== false,
     prefersLinks: scenario.preferLinks === true,
     dataFolder,
     logFolder: folder,

@@ -188,6 +188,11 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    * `windtunnel resilience` sets it for its runs. Default false.
    */
   readonly preferLinks?: boolean;
+  /**
+   * Whether links read the statements and requests that services send to each other. With false, the services of a compose file
+   * connect directly, unless a fault needs links. Default true.
+   */
+  readonly readCalls?: boolean;
 }
 
 /** A fault that copies its options from a fault of the base scenario, with new times. */

@@ -145,6 +145,7 @@ export interface ScenarioData {
   readonly checks: Readonly<Record<string, ValidCheck>>;
   readonly resilience?: ValidResilience | undefined;
   readonly recordDetails?: boolean | undefined;
+  readonly readCalls?: boolean | undefined;
   readonly preferLinks?: boolean | undefined;
   /** Latest end of the last load, without its graceful stop. */
   readonly totalDurationMs: number;

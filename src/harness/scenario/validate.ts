@@ -116,6 +116,7 @@ export const scenario = options(
     checks: checks.default({}),
     resilience: resilienceOptions.optional(),
     recordDetails: trueOrFalse().optional(),
+    readCalls: trueOrFalse().optional(),
     preferLinks: trueOrFalse().optional(),
   },
   'a scenario, made with defineScenario',

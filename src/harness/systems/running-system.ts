@@ -2,6 +2,7 @@
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
+import type { CallSource } from './links/call-report.ts';
 import type { SeenMember } from './members/seen-member.ts';
 import type { Part, Parts } from './parts.ts';
 
@@ -100,6 +101,8 @@ export interface RunningSystem extends Parts {
   readonly notes?: readonly string[] | undefined;
   /** The member that a fault is waiting for now, such as 'api-1 (CrashLoopBackOff)'. */
   readonly awaited?: string | undefined;
+  /** Present if links read the calls between the system's services. Take its last report before `stop`. */
+  readonly calls?: CallSource | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports against the system's invariants. Call it after `stop`. `operations` is the number of reports. */

@@ -129,6 +129,8 @@ export interface LaunchContext {
   readonly needsLinks?: boolean;
   /** Present if the system's links, if it has any, must read HTTP and gRPC calls. */
   readonly callReading?: CallReading | undefined;
+  /** Whether the system should offer `calls`, if links can stand between its services. Default false. */
+  readonly observesCalls?: boolean | undefined;
   /** Whether containers get links in place of the switch, unless their system asks for packets. Default false. */
   readonly prefersLinks?: boolean;
   /** Returns extra environment variables for a Windtunnel node. Used to start deliberately faulty variants. */

@@ -2,7 +2,7 @@
 
 import type { RecordedException } from '../../result/parts/path-details.ts';
 import type { AssembledTrace } from './assembly.ts';
-import { nameWithoutLiterals } from './literals.ts';
+import { nameWithoutLiterals } from '../../../telemetry/literals.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import { describeSpan, isForeign, layerOf } from './span-names.ts';
 

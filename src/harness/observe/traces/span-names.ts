@@ -5,7 +5,12 @@ import { isIP } from 'node:net';
 import { OWN_SCOPE } from '../../../telemetry/readable-span.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { PathShare } from '../../result/schema.ts';
-import { commandWithoutLiterals, nameWithoutLiterals, pathWithoutLiterals, sqlWithoutLiterals } from './literals.ts';
+import {
+  commandWithoutLiterals,
+  nameWithoutLiterals,
+  pathWithoutLiterals,
+  sqlWithoutLiterals,
+} from '../../../telemetry/literals.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
 /** Identifies one part (row) of the response time breakdown: its name, kind and service. */

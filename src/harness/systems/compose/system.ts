@@ -65,8 +65,6 @@ const REASON_WITHIN_MS = 3_000;
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
   readonly disconnecting: DisconnectControl;
-  /** Notes on members that have ended, or have not become ready, without failing the launch. */
-  readonly notes: string[] = [];
   readonly #options: ComposeSystemOptions;
   readonly #created: readonly Created[];
   readonly #jobs: readonly Job[];

@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../../../runtime/clock.ts';
+import type { ConnectionTap } from './calls/call-observer.ts';
 import type { DirectionState, MutableCounters, MutableDeadCounters, Resettable } from './direction-state.ts';
 import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
 import { ProtocolDetector } from './requests/protocol-detector.ts';
@@ -23,6 +24,8 @@ export interface Route {
   readonly backward: Way;
   /** Called if the member refuses a connection. */
   readonly onRefusal?: () => void;
+  /** Returns the tap for a new connection, if its calls are observed. */
+  readonly openTap?: () => ConnectionTap | undefined;
 }
 
 export interface ConnectionOptions extends Route {
@@ -55,7 +58,8 @@ export class Connection implements Resettable {
     this.#options = options;
     const { dialler, forward, backward, clock } = options;
     this.#dialler = dialler;
-    const near = endOf(() => dialler);
+    const tap = options.openTap?.();
+    const near = tap === undefined ? endOf(() => dialler) : tapEnd(dialler, tap);
     const far = endOf(() => this.#upstream);
     this.#forward = new Pipe({
       direction: forward.state,
@@ -213,6 +217,22 @@ function createDeadEnd(dead: MutableDeadCounters, traffic: MutableCounters): Inl
 export function resetSocket(socket: Socket): void {
   if (socket.writableEnded || socket.destroyed) socket.destroy();
   else socket.resetAndDestroy();
+}
+
+/** Like `endOf`, for a client's socket. Call it first, so that the tap gets a request before a fault can respond to it. */
+function tapEnd(dialler: Socket, tap: ConnectionTap): PipeSource & PipeSink {
+  dialler.on('data', (bytes: Buffer) => tap.add('caller', bytes)).on('close', () => tap.close());
+  return {
+    ...endOf(() => dialler),
+    write(bytes) {
+      tap.add('member', bytes as Buffer);
+      return dialler.write(bytes);
+    },
+    end() {
+      tap.close();
+      dialler.end();
+    },
+  };
 }
 
 /** Adapts a socket as the source or sink of a pipe. The methods do nothing while the socket does not exist yet. */

@@ -1,9 +1,12 @@
 import { isIP } from 'node:net';
+import { known } from '../../../runtime/assert.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
+import { CallObserver, type ObservationPlan } from './calls/call-observer.ts';
+import type { PackedReport } from './calls/packed-report.ts';
 import type { Address, Route, Way } from './connection.ts';
 import { DirectionState } from './direction-state.ts';
 import { Link, type LinkOptions } from './link.ts';
@@ -71,6 +74,7 @@ export class LinkTable {
   readonly #destinations = new Map<string, Destination>();
   readonly #callLog = new CallLog();
   #reading: CallReading | undefined;
+  #observer: CallObserver | undefined;
 
   constructor(clock: Clock, random: Random) {
     this.#clock = clock;
@@ -90,6 +94,15 @@ export class LinkTable {
 
   calls(): RecordedCalls {
     return { nowMs: this.#clock.now(), calls: this.#callLog.calls };
+  }
+
+  /** Makes the links report the calls on the connections that are opened from now on. Unlike `readCalls`, it serves no fault. */
+  observeCalls(plan: ObservationPlan): void {
+    this.#observer = new CallObserver(plan, this.#clock);
+  }
+
+  takeReport(): PackedReport {
+    return known(this.#observer, 'observeCalls comes first').take();
   }
 
   /** Returns the route of a connection that another listener has accepted. Rules and counters then know its two directions. */
@@ -210,6 +223,7 @@ export class LinkTable {
       upstream: addressOf(upstream),
       forward: this.#way({ from, to }),
       backward: this.#way({ from: to, to: from }),
+      openTap: () => this.#observer?.tap({ from, to }),
     };
   }
 

@@ -1,5 +1,7 @@
 // The protocol that controls links from another process or host: one JSON object per line, with responses in any order.
 
+import type { ObservationPlan } from './calls/call-observer.ts';
+import type { PackedReport } from './calls/packed-report.ts';
 import type { LinkPlan, SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
 import type { CallReading, RecordedCalls } from './requests/calls.ts';
@@ -13,6 +15,8 @@ export interface LinkCommands extends NetworkCommands {
   readonly follow: { readonly ask: { readonly member: string; readonly change: MemberChange }; readonly answer: null };
   readonly readCalls: { readonly ask: CallReading; readonly answer: null };
   readonly calls: { readonly ask: object; readonly answer: RecordedCalls };
+  readonly observeCalls: { readonly ask: ObservationPlan; readonly answer: null };
+  readonly takeReport: { readonly ask: object; readonly answer: PackedReport };
 }
 
 /**

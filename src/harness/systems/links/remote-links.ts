@@ -1,5 +1,9 @@
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { CallSource } from './call-report.ts';
+import type { ObservationPlan } from './calls/call-observer.ts';
+import { createCallSource } from './calls/call-source.ts';
 import { LinkError, type LinkPlan, type SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
 import type { Commands, LinkCommands, LinkResponse, NetworkCommands } from './protocol.ts';
@@ -111,6 +115,12 @@ export class RemoteLinks extends RemoteNetwork<LinkCommands> {
 
   calls(): Promise<RecordedCalls> {
     return this.ask('calls', {});
+  }
+
+  /** Makes the links report the calls between services. Call this before any member starts. */
+  async observeCalls(plan: ObservationPlan, clock: Clock): Promise<CallSource> {
+    await this.ask('observeCalls', plan);
+    return createCallSource(clock, [() => this.ask('takeReport', {})]);
   }
 
   /** Tells the links to a member what happens to it. Resolves when they accept or refuse connections as the member does. */

@@ -47,6 +47,11 @@ export function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): un
       return null;
     case 'calls':
       return table.calls();
+    case 'observeCalls':
+      table.observeCalls(request);
+      return null;
+    case 'takeReport':
+      return table.takeReport();
     case 'apply':
       table.apply(request.name, request.rules);
       return null;

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
+import type { CallSource } from '../links/call-report.ts';
+import type { ObservationPlan } from '../links/calls/call-observer.ts';
 import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
 import type { MemberChange } from '../links/member-port.ts';
 import type { CallReading } from '../links/requests/calls.ts';
@@ -30,6 +32,8 @@ export interface LocalSystemOptions {
   readonly links?: { readonly seed: number } | undefined;
   /** Present if the links must read HTTP and gRPC calls. */
   readonly callReading?: CallReading | undefined;
+  /** See `LaunchContext`. */
+  readonly observesCalls?: boolean | undefined;
 }
 
 /** Listen address of a link. Port 0 picks a free port, which the link keeps as long as it runs. */
@@ -63,6 +67,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   network: NetworkControl | undefined;
   proxies: true | undefined;
   requests: CallWitness | undefined;
+  calls: CallSource | undefined;
   sockets: Sockets | undefined;
   processes: ProcessControl = {
     crash: (member) => {
@@ -111,6 +116,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     plans: readonly (LinkPlan | SocksPlan)[],
     seed: number,
     { systemId, logFolder, clock, callReading }: Pick<LocalSystemOptions, 'systemId' | 'logFolder' | 'clock' | 'callReading'>,
+    observation?: ObservationPlan,
   ): Promise<readonly string[]> {
     this.#links = new LinkProcess({
       // `--cluster` only helps people to recognise the process in a process list.
@@ -126,6 +132,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
       await this.#links.control.readCalls(callReading);
       this.requests = this.#links.control;
     }
+    this.calls = observation && (await this.#links.control.observeCalls(observation, clock));
     const addresses = await this.#links.control.open(plans);
     this.#linkPorts = plans.flatMap((plan, at) => {
       const port = Number(addresses[at]?.split(':').at(-1));

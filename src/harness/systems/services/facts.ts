@@ -38,7 +38,8 @@ export function withoutLinks<System extends ValidSystem>(system: System): System
   return { ...system, links: false };
 }
 
-export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolder, clock, onStep, callReading }: LaunchContext) {
+export function commonOptions({ links }: ValidSystem, context: LaunchContext) {
+  const { systemId, seed, logFolder, clock, onStep, callReading, observesCalls } = context;
   // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
   return {
     systemId,
@@ -46,6 +47,7 @@ export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolde
     clock,
     onStep,
     callReading,
+    observesCalls: observesCalls === true && links !== false,
     random: new Random(freshSeed()),
     links: links === false ? undefined : { seed },
   };

@@ -1,6 +1,7 @@
 // A running system of services. Subclasses decide whether members are programs or containers.
 
 import { known } from '../../../runtime/assert.ts';
+import type { ObservationPlan } from '../links/calls/call-observer.ts';
 import { CLIENT } from '../links/rule.ts';
 import type { LinkPlan } from '../links/link-table.ts';
 import { command, type CommonDefinition, environment, type ForMember, type Member } from './options.ts';
@@ -46,6 +47,9 @@ export abstract class ServiceSystem<
   readonly pausing = pausingOf((member) => this.server(member));
   readonly data: DataControl = { wipe: (member) => this.server(member).wipe() };
   readonly roles: Roles | undefined;
+  readonly notes: string[] = [];
+  /** Undefined if no calls are to be read, or if the system has only one service. */
+  protected readonly observation: ObservationPlan | undefined;
   readonly #options: LocalSystemOptions;
   readonly #places: readonly P[];
   protected readonly guard = new Guard();
@@ -65,11 +69,18 @@ export abstract class ServiceSystem<
     super(options.clock);
     this.#options = options;
     this.#places = places;
+    if (options.observesCalls === true && new Set(places.map(({ service }) => service)).size > 1)
+      this.observation = { services: Object.fromEntries(places.map(({ name, service }) => [name, service])) };
     const serviceOf = (member: string) => places.find(({ name }) => name === member)?.service;
     // `elects` is false, because a user's system need not replace a lost leader.
     if (places.some(({ definition }) => definition.role))
       this.roles = reportedRoles(this.log, this.clock, { elects: false, serviceOf });
     this.log.on(({ type, member }) => type === 'exited' && this.#roles?.forget(member));
+  }
+
+  /** Says in the result why the system has no `calls`, if it should have them. */
+  protected noteUnreadCalls(reason: string): void {
+    if (this.observation !== undefined) this.notes.push(`the calls between services were not read, because ${reason}`);
   }
 
   protected abstract memberOf(place: P, common: Member): M;
@@ -167,6 +178,7 @@ export abstract class ServiceSystem<
       plans.map(({ plan }) => plan),
       links.seed,
       this.#options,
+      this.observation,
     );
     return new Map(plans.map(({ key }, at) => [key, addresses[at] as string]));
   }

@@ -5,7 +5,7 @@ import { endsStream, flowControlledBytes, type Frame, namedStreamId } from './ht
 import { Http2Relay } from './http2-relay.ts';
 import type { Inlet, Reader, ReaderContext } from './reader.ts';
 import type { ErrorResponse, RequestEffect } from './request-rule.ts';
-import { type Header, headerValue } from './request-traits.ts';
+import { type Header, headerValue, isGrpcContent } from './request-traits.ts';
 
 /** The link waits this long for the end of a request that it responds to, because a stream of requests has no end. */
 const REQUEST_END_MS = 50;
@@ -98,7 +98,7 @@ export class Http2Reader implements Reader {
     this.#lastStreamId = id;
     if (this.#streams.size >= MAX_STREAMS || id > this.#maxStreamId) return;
     const value = (name: string): string => headerValue(headers, name) ?? '';
-    const isGrpc = /^application\/grpc(?:$|[+;])/.test(value('content-type'));
+    const isGrpc = isGrpcContent(value('content-type'));
     const head = { protocol: isGrpc ? 'grpc' : 'http2', method: value(':method'), target: value(':path'), headers } as const;
     const effect = head.method === 'CONNECT' ? undefined : recorder.drawEffect(head);
     const stream: Stream = { id, call: recorder.begin(head), isGrpc, effect, isOpenAtMember: effect?.action !== 'answer' };

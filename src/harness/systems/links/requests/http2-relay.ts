@@ -8,8 +8,8 @@ import { type Inlet, MAX_HEADER_BYTES, Outbox } from './reader.ts';
 import type { Header } from './request-traits.ts';
 
 /** The link must accept every table size that the real receiver may allow. */
-const HEADER_LIMITS = { maxHeaderBytes: MAX_HEADER_BYTES, maxTableBytes: 1 << 24 };
-const PROMISED_ID_BYTES = 4;
+export const HEADER_LIMITS = { maxHeaderBytes: MAX_HEADER_BYTES, maxTableBytes: 1 << 24 };
+export const PROMISED_ID_BYTES = 4;
 
 /**
  * One direction of an HTTP/2 connection. It reads the sender's frames, and writes those that the receiver is to get.

@@ -34,9 +34,15 @@ export function headerValue(headers: readonly Header[], name: string): string | 
   return headers.find(([each]) => each === name)?.[1];
 }
 
+export function isGrpcContent(contentType: string): boolean {
+  return /^application\/grpc(?:$|[+;])/.test(contentType);
+}
+
 /** Converts the flat list of names and values that Node's parsers give. */
 export function pairHeaders(raw: readonly string[]): Header[] {
-  return raw.flatMap((name, at): Header[] => (at % 2 === 0 ? [[name.toLowerCase(), raw[at + 1] ?? '']] : []));
+  const headers: Header[] = [];
+  for (let at = 0; at < raw.length; at += 2) headers.push([(raw[at] as string).toLowerCase(), raw[at + 1] ?? '']);
+  return headers;
 }
 
 export function requestPath({ target }: RequestHead): string {

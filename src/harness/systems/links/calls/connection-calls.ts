@@ -1,0 +1,132 @@
+// Recognises the protocol of one connection, runs its decoder, and gives the calls their times and transactions.
+
+import { WIRE_PROTOCOLS } from '../protocols/registry.ts';
+import {
+  type CallDecoder,
+  type CallLabel,
+  type CallSink,
+  type PendingCall,
+  StopReading,
+  type UnreadReason,
+} from '../protocols/wire-protocol.ts';
+import type { CallTally, TalliedConnection } from './call-tally.ts';
+
+export type Sender = 'caller' | 'member';
+
+/** Bytes of one side after which a protocol counts as unknown. */
+const MAX_FIRST_BYTES = 16_384;
+const TLS_HANDSHAKE = '\x16\x03';
+
+const REMEDIES: Readonly<Record<UnreadReason, string>> = {
+  tls: 'Connect without TLS in the test, or let the caller send OpenTelemetry spans.',
+  'unknown-protocol': 'Let the caller send OpenTelemetry spans.',
+  unreadable: 'Let the caller send OpenTelemetry spans.',
+};
+
+export class ConnectionCalls implements CallSink {
+  isReading = true;
+  readonly #tally: CallTally;
+  readonly #connection: TalliedConnection;
+  #decoder: CallDecoder | undefined;
+  /** The bytes that came before the protocol was known, in Latin-1. */
+  readonly #first = { caller: '', member: '' };
+  #nowMs: number;
+  #lastEndMs: number;
+  #transactions = 0;
+  #transaction: number | undefined;
+
+  constructor(tally: CallTally, connection: TalliedConnection) {
+    this.#tally = tally;
+    this.#connection = connection;
+    this.#nowMs = this.#lastEndMs = connection.openedMs;
+  }
+
+  /** Never throws. Even a bug in a decoder must not end the process that carries the traffic. */
+  read(sender: Sender, bytes: Buffer, atMs: number): void {
+    if (!this.isReading) return;
+    this.#nowMs = atMs;
+    try {
+      if (this.#decoder === undefined) this.#detect(sender, bytes);
+      else if (sender === 'caller') this.#decoder.fromCaller(bytes);
+      else this.#decoder.fromMember(bytes);
+    } catch (error) {
+      const { reason, remedy } = error instanceof StopReading ? error : new StopReading('unreadable');
+      if (reason !== 'no-calls') this.#tally.addUnread(this.#connection, reason, remedy ?? REMEDIES[reason]);
+      this.#stop();
+    }
+  }
+
+  close(atMs: number): void {
+    this.#nowMs = atMs;
+    if (this.#first.caller !== '') this.#tally.addUnread(this.#connection, 'unknown-protocol', REMEDIES['unknown-protocol']);
+    for (const call of this.#stop()) {
+      call.error ??= 'closed';
+      call.transaction ??= this.#transaction;
+      this.#tally.addCall(this.#connection, call, atMs);
+    }
+    this.#tally.close(this.#connection);
+  }
+
+  ready(when: 'now' | 'earlier'): void {
+    if (when === 'now') this.#lastEndMs = this.#nowMs;
+    this.#tally.addReady(this.#connection, this.#lastEndMs);
+  }
+
+  begin(label: CallLabel, requestBytes: number): PendingCall {
+    return {
+      label,
+      startMs: this.#nowMs,
+      endMs: undefined,
+      isPipelined: false,
+      error: undefined,
+      rows: undefined,
+      requestBytes,
+      responseBytes: 0,
+      transaction: undefined,
+    };
+  }
+
+  endTurn(call: PendingCall, isBatched = false): void {
+    if (call.endMs === undefined && call.startMs < this.#lastEndMs) {
+      call.startMs = this.#lastEndMs;
+      call.isPipelined = true;
+    }
+    // JDBC sends BEGIN together with the first statement. The time until both responses come is that of the statement.
+    call.endMs = this.#lastEndMs = isBatched && call.label.role === 'control' ? call.startMs : this.#nowMs;
+    call.transaction ??= this.#transaction;
+  }
+
+  setTransaction(isOpen: boolean, call?: PendingCall): void {
+    if (isOpen) this.#transaction ??= ++this.#transactions;
+    if (call !== undefined) call.transaction ??= this.#transaction;
+    if (!isOpen) this.#transaction = undefined;
+  }
+
+  report(call: PendingCall): void {
+    this.#tally.addCall(this.#connection, call, call.endMs ?? this.#nowMs);
+  }
+
+  #detect(sender: Sender, bytes: Buffer): void {
+    this.#first[sender] += bytes.toString('latin1');
+    const { caller: request, member: greeting } = this.#first;
+    const protocol = WIRE_PROTOCOLS.find((each) => each.matches(request, greeting));
+    if (protocol === undefined) {
+      if (request.startsWith(TLS_HANDSHAKE)) throw new StopReading('tls');
+      const isAnswered = sender === 'member' && request !== '';
+      if (isAnswered || this.#first[sender].length > MAX_FIRST_BYTES) throw new StopReading('unknown-protocol');
+      return;
+    }
+    this.#first.caller = this.#first.member = '';
+    this.#decoder = protocol.createDecoder(this);
+    if (greeting !== '') this.#decoder.fromMember(Buffer.from(greeting, 'latin1'));
+    if (request !== '') this.#decoder.fromCaller(Buffer.from(request, 'latin1'));
+  }
+
+  #stop(): Iterable<PendingCall> {
+    const decoder = this.#decoder;
+    this.isReading = false;
+    this.#decoder = undefined;
+    this.#first.caller = this.#first.member = '';
+    return decoder?.close() ?? [];
+  }
+}

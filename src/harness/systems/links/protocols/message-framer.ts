@@ -1,0 +1,52 @@
+// Finds messages that begin with their length, however the network split them.
+
+/** Only this much of a message is read. The rest is skipped by its length. */
+export const MAX_READ_BYTES = 16_000;
+
+export interface Framing {
+  /** Returns the size of the message at `start` with its header, or undefined if the header is not complete. */
+  measure(bytes: Buffer, start: number): number | undefined;
+  /** Called when a message has ended. `bytes` has its first `MAX_READ_BYTES` from `start` to `end`. */
+  onMessage(bytes: Buffer, start: number, end: number, size: number): void;
+}
+
+export class MessageFramer {
+  readonly #framing: Framing;
+  #partialHeader: Buffer | undefined;
+  #partial: { readonly kept: Buffer; readonly size: number; received: number } | undefined;
+
+  constructor(framing: Framing) {
+    this.#framing = framing;
+  }
+
+  read(chunk: Buffer): void {
+    const bytes = this.#partialHeader === undefined ? chunk : Buffer.concat([this.#partialHeader, chunk]);
+    this.#partialHeader = undefined;
+    for (let at = this.#continueMessage(bytes, 0); at < bytes.length;) {
+      const size = this.#framing.measure(bytes, at);
+      if (size === undefined) return void (this.#partialHeader = bytes.subarray(at));
+      const keptBytes = Math.min(size, MAX_READ_BYTES);
+      if (at + size <= bytes.length) this.#framing.onMessage(bytes, at, at + keptBytes, size);
+      else {
+        this.#partial = { kept: Buffer.allocUnsafe(keptBytes), size, received: 0 };
+        this.#continueMessage(bytes, at);
+      }
+      at += size;
+    }
+  }
+
+  /** Returns the position after the bytes that belong to the incomplete message. */
+  #continueMessage(bytes: Buffer, start: number): number {
+    const partial = this.#partial;
+    if (partial === undefined) return start;
+    const { kept, size, received } = partial;
+    const end = Math.min(bytes.length, start + size - received);
+    if (received < kept.length) bytes.copy(kept, received, start, end);
+    partial.received += end - start;
+    if (partial.received === size) {
+      this.#partial = undefined;
+      this.#framing.onMessage(kept, 0, kept.length, size);
+    }
+    return end;
+  }
+}

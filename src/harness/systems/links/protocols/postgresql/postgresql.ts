@@ -1,0 +1,139 @@
+// Reads the statements of a PostgreSQL connection. Source: "Message Flow" in PostgreSQL's manual.
+
+import { MessageFramer } from '../message-framer.ts';
+import {
+  type CallDecoder,
+  type CallLabel,
+  type CallSink,
+  expectReadable,
+  type PendingCall,
+  StopReading,
+  type WireProtocol,
+} from '../wire-protocol.ts';
+import { HEADER_BYTES, measureMessage, readErrorCode, readName, readText, readType, STARTUP_CODE } from './messages.ts';
+import { LABELS, PostgresSession } from './session.ts';
+
+const TLS_REMEDY = 'Connect with sslmode=disable in the test, or start PostgreSQL with ssl=off.';
+
+export const postgresql: WireProtocol = {
+  matches: (request, greeting) =>
+    greeting === '' && request.startsWith('\0\0') && ['\0\x03\0', '\x04\xd2\x16'].includes(request.slice(4, 7)),
+  createDecoder: (sink) => new PostgresDecoder(sink),
+};
+
+class PostgresDecoder implements CallDecoder {
+  readonly #session: PostgresSession;
+  /** 'negotiating': the caller has asked for encryption, and the response is a single byte. */
+  #phase: 'startup' | 'negotiating' | 'started' = 'startup';
+  #hasBackslashEscapes = false;
+  readonly #requests = new MessageFramer({
+    measure: (bytes, start) => measureMessage(bytes, start, this.#phase === 'started' ? 1 : 0),
+    onMessage: (bytes, start, end, size) => {
+      if (this.#phase !== 'started') return this.#onStartup(bytes.subarray(start, end).readInt32BE(4));
+      this.#session.requestBytes += size;
+      this.#onRequest(readType(bytes, start), bytes, start + HEADER_BYTES, end);
+    },
+  });
+  readonly #responses = new MessageFramer({
+    measure: (bytes, start) => measureMessage(bytes, start, 1),
+    onMessage: (bytes, start, end, size) => {
+      const type = readType(bytes, start);
+      // A notification belongs to no statement.
+      if (type !== 'A') this.#session.responseBytes += size;
+      if (type === 'D' || type === 'd') this.#session.rows++;
+      else this.#onResponse(type, bytes, start + HEADER_BYTES, end);
+    },
+  });
+
+  constructor(sink: CallSink) {
+    this.#session = new PostgresSession(sink);
+  }
+
+  fromCaller(bytes: Buffer): void {
+    this.#requests.read(bytes);
+  }
+
+  fromMember(bytes: Buffer): void {
+    if (this.#phase !== 'negotiating') return this.#responses.read(bytes);
+    const type = readType(bytes, 0);
+    if (type === 'S') throw new StopReading('tls', TLS_REMEDY);
+    if (type === 'G') throw new StopReading('tls', 'Connect with gssencmode=disable in the test.');
+    expectReadable(type === 'N');
+    this.#phase = 'startup';
+  }
+
+  close(): Iterable<PendingCall> {
+    return this.#session.close();
+  }
+
+  #onStartup(code: number): void {
+    if (code === STARTUP_CODE.cancel) throw new StopReading('no-calls');
+    this.#phase = code === STARTUP_CODE.tls || code === STARTUP_CODE.gss ? 'negotiating' : 'started';
+  }
+
+  #onRequest(type: string, bytes: Buffer, start: number, end: number): void {
+    const session = this.#session;
+    switch (type) {
+      case 'Q':
+        return session.query(this.#readStatement(bytes, start, end));
+      case 'P': {
+        const name = readName(bytes, start, end);
+        return session.parse(name, this.#readStatement(bytes, start + name.length + 1, end));
+      }
+      case 'B': {
+        const portal = readName(bytes, start, end);
+        return session.bind(portal, readName(bytes, start + portal.length + 1, end));
+      }
+      case 'E':
+        return session.execute(readName(bytes, start, end));
+      case 'S':
+        return session.sync();
+      case 'C': {
+        const name = readName(bytes, start + 1, end);
+        return readType(bytes, start) === 'S' ? session.closeStatement(name) : session.closePortal(name);
+      }
+      case 'F':
+        return session.query(LABELS.statement('(function call)', false));
+      case 'd':
+      case 'c':
+      case 'f':
+        return session.copyData();
+      default:
+        // Describe, Flush, Terminate and the messages of a login.
+        return expectReadable('DHXp'.includes(type));
+    }
+  }
+
+  #onResponse(type: string, bytes: Buffer, start: number, end: number): void {
+    const session = this.#session;
+    switch (type) {
+      case '1':
+        return session.onParseComplete();
+      case 'C':
+      case 'I':
+        return session.onCommandComplete();
+      case 's':
+        return session.onPortalSuspended();
+      case 'E':
+        return session.onError(readErrorCode(bytes, start, end));
+      case 'Z':
+        return session.onReadyForQuery(readType(bytes, start) !== 'I');
+      case 'G':
+        return session.onCopyIn();
+      case 'W':
+        throw new StopReading('no-calls');
+      case 'S': {
+        const [name, value] = bytes.toString('latin1', start, end).split('\0');
+        if (name === 'standard_conforming_strings') this.#hasBackslashEscapes = value === 'off';
+        return;
+      }
+      default:
+        // Descriptions, notices, confirmations and the messages of a login.
+        return expectReadable('2T3ntNARKHcVv'.includes(type));
+    }
+  }
+
+  #readStatement(bytes: Buffer, start: number, end: number): CallLabel {
+    return LABELS.statement(readText(bytes, start, end), this.#hasBackslashEscapes);
+  }
+}

@@ -1,0 +1,9 @@
+import { http1 } from './http1/http1.ts';
+import { http2 } from './http2/http2.ts';
+import { mysql } from './mysql/mysql.ts';
+import { postgresql } from './postgresql/postgresql.ts';
+import { redis } from './redis/redis.ts';
+import type { WireProtocol } from './wire-protocol.ts';
+
+/** The protocols whose calls links read. The first one that matches a connection gets it. */
+export const WIRE_PROTOCOLS: readonly WireProtocol[] = [postgresql, mysql, redis, http2, http1];

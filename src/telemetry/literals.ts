@@ -1,0 +1,88 @@
+// Removes the values from statements, paths and names, so that calls of one kind share a name. Spans and links both use it.
+
+import { maskSqlValues, UUID } from './sql-values.ts';
+
+/** Longest name of a part, without its service. */
+const MAX_CHARACTERS = 160;
+/** Maximum length of a list of columns. A longer one would push the table's name out of the shortened statement. */
+const MAX_COLUMN_CHARACTERS = 30;
+
+/** A value in a list, with its sign or cast. */
+const ITEM = String.raw`(?:-?\?(?:::\w+)?|null|default)`;
+/** A list may lack its end, because long statements are truncated. */
+const LIST = new RegExp(String.raw`(?<=[([]) ?${ITEM}(?: ?, ?${ITEM})*(?: ?(?=[)\]])|[ ,$]*$)`, 'gi');
+const REPEATED_ROW = /(\((?:[^()]|\([^()]*\))*\))(?: ?, ?\1)+(?:,? ?(?:\([^)]*)?$)?/g;
+/** Drivers number their savepoints, cursors and prepared statements, and programs their channels. */
+const NUMBERED_NAME =
+  /(?<=^(?:(?:release |rollback to )?savepoint|release|rollback to|deallocate(?: prepare)?|declare|close|(?:un)?listen|notify|(?:fetch|move) .{0,20}(?:from|in)) )[^ ,;\d]*\d[^ ,;]*/i;
+/** The value of a custom setting, such as a tenant, needs no quotes. */
+const CUSTOM_SETTING = /(\bset (?:local |session )?\w+\.\w+(?: ?= ?| to ))[^;]+/gi;
+
+/**
+ * Removes the literals of an SQL statement: 'SELECT * FROM items WHERE id IN (?)'.
+ * @param system OpenTelemetry's name of the database, such as 'postgresql'
+ */
+export function sqlWithoutLiterals(text: string, system = ''): string {
+  const isMysql = /mysql|mariadb/.test(system);
+  return nameMaskedSql(maskSqlValues(text, { isMysql, hasBackslashEscapes: isMysql }));
+}
+
+/** Shortens the result of `maskSqlValues`, so that lists of any length give the same name. */
+export function nameMaskedSql(masked: string): string {
+  const bare = masked
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/(?<=[=<>(,] ?)-\?/g, '?')
+    .replaceAll(LIST, '?')
+    .replaceAll(REPEATED_ROW, '$1')
+    .replace(/(?<![ ;])[ ;]+$/, '')
+    .trim()
+    .replace(/\(\?$/, '(?)')
+    .replace(NUMBERED_NAME, '?')
+    .replace(/^set .*/i, (all) => all.replaceAll(CUSTOM_SETTING, '$1?'));
+  return shortened(
+    bare.replace(/^(select )(.*?)( from )/i, (all, select: string, columns: string, from: string) =>
+      columns.length > MAX_COLUMN_CHARACTERS && !/\bselect\b/i.test(columns) ? `${select}...${from}` : all,
+    ),
+  );
+}
+
+const HAS_SUBCOMMAND =
+  /^(?:ACL|CLIENT|CLUSTER|COMMAND|CONFIG|DEBUG|FUNCTION|LATENCY|MEMORY|MODULE|OBJECT|PUBSUB|SCRIPT|SENTINEL|SLOWLOG|XGROUP|XINFO)$/;
+/** The first argument of these commands is a password, a message or a script. */
+const HAS_NO_KEY = /^(?:AUTH|ECHO|PING|EVAL(?:_RO)?)$/;
+
+/** Keeps the command of a key-value store and the prefix of its key: 'GET user:?'. */
+export function commandWithoutLiterals(text: string): string {
+  return nameCommand(text.trim().split(/\s+/, 8));
+}
+
+/** Like `commandWithoutLiterals`, for a command and its first arguments. */
+export function nameCommand(args: readonly string[]): string {
+  const [command, key] = [args[0]?.toUpperCase() ?? '', args[1]];
+  if (!/^[A-Z][\w.-]{0,40}$/.test(command)) return '?';
+  if (key === undefined) return command;
+  if (HAS_SUBCOMMAND.test(command) && /^[a-z_-]{1,30}$/i.test(key)) return `${command} ${key.toUpperCase()}`;
+  if (command.startsWith('XREAD') && args.some((arg) => /^block$/i.test(arg))) return `${command} BLOCK ?`;
+  const prefix = HAS_NO_KEY.test(command) ? undefined : /^(?:[a-z_.-]{1,60}|[A-Za-z_.-]{1,19}):/.exec(key)?.[0];
+  return `${command} ${prefix ?? ''}?`;
+}
+
+/** Matches path segments that are values: numbers, ids, addresses and encoded text, but not 'v2' or 'oauth2'. */
+const VALUE_SEGMENT = /^\d|^.{41}|\d\d|[-_:.]\d|[@%=]|\d.*[a-z].*\d/i;
+
+/** Replaces the values in a path, as in '/orders/{id}/items'. Leaves out the query. */
+export function pathWithoutLiterals(path: string): string {
+  const segments = path.replace(/[?#].*/s, '').split('/');
+  return shortened(segments.map((segment) => (VALUE_SEGMENT.test(segment) ? '{id}' : segment)).join('/'));
+}
+
+const VALUE_WORD = new RegExp(String.raw`${UUID}|\b(?=[a-f]*\d)[\da-f]{8,}\b|(?<![a-z\d])\d+(?:\.\d+)*(?![a-z\d])`, 'gi');
+
+/** Replaces numbers and ids in any other text: 'load order ?'. */
+export function nameWithoutLiterals(name: string): string {
+  return shortened(name.replaceAll(VALUE_WORD, '?').replaceAll(/\s+/g, ' ').trim());
+}
+
+function shortened(text: string): string {
+  return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS - 1).toWellFormed()}…`;
+}
