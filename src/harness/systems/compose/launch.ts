@@ -8,7 +8,7 @@ import { sum } from '../../../runtime/sum.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import { SwitchError } from '../docker/container-switch.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
-import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
+import { dockerEngine, isPodman, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { uniqueName } from '../docker/docker-network.ts';
 import { engineFiles } from '../docker/engine-files.ts';
 import { enginePlace } from '../docker/engine-place.ts';
@@ -16,7 +16,7 @@ import { MountCopies } from '../docker/mount-copies.ts';
 import { chooseNetwork, type NetworkChoice } from '../docker/network-choice.ts';
 import { sharedImages, timeBuild } from '../docker/shared-images.ts';
 import { Guard } from '../members/guard.ts';
-import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
+import { isPortTaken, launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { LaunchError } from '../running-system.ts';
 import { definition } from '../services/options.ts';
 import type { LaunchContext } from '../system-kind.ts';
@@ -28,6 +28,7 @@ import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
 import { leadToLinks, mayConnectByAddress } from './linking.ts';
 import { type ComposeModel, mountsEngineSocket } from './model.ts';
+import { chooseObservedServices } from './observed-services.ts';
 import type { ValidComposeFile } from './options.ts';
 import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
 import { dropFixedPorts, explainTakenPort, listFixedPorts, publish } from './publishing.ts';
@@ -49,6 +50,8 @@ export interface ComposeFileOptions extends Pick<
   | 'needsLinks'
   | 'prefersLinks'
   | 'callReading'
+  | 'observesCalls'
+  | 'faults'
   | 'signal'
 > {
   /** Seed for the jitter of faults. Default 0. */
@@ -92,23 +95,41 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const random = new Random(freshSeed());
   const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
-  const launchWith = (network: NetworkChoice): Promise<ComposeSystem> =>
+  const launchWith = (network: NetworkChoice, whyNoLinks?: string): Promise<ComposeSystem> =>
     // Each moved port may need a free one, and may be among the chosen ones, where it would have two meanings.
     launchOnFreePorts(most + 2 * moved.size, random, async (ports) => {
-      const common = { ...options, onNote, engine, name, random, outline, network, sealPlan };
+      const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks };
       const usable = ports.filter((port) => !moved.has(port));
       const attempt = await launchOn(usable, { ...common, read: structuredClone(read) });
       launched = attempt;
       return attempt.running;
     });
   const choice = chooseNetwork(system.network, { ...options, ...(mayConnectByAddress(read.model) && { prefersLinks: false }) });
-  const running = await launchWith(choice).catch((error: unknown) => {
+  const obstacle = choice === 'direct' ? await findObstacleToLinks(engine, options) : undefined;
+  const running = await launchWith(choice, obstacle).catch((error: unknown) => {
+    if (error instanceof StartWithLinksError) {
+      const reason = `the system did not start with links (${error.message.replace(/(?:\. |\n).*/s, '')})`;
+      onNote(`${reason}, so it starts again without them. \`readCalls: false\` in the scenario leaves them out at once`);
+      return launchWith('direct', reason);
+    }
     if (!(error instanceof SwitchError) || choice !== 'packets or links') throw error;
     onNote(error.message);
     onNote("so faults act on links. `network: 'links'` in the third argument of compose() chooses them at once");
     return launchWith('links');
   });
   return { ...known(launched, 'it was launched'), running };
+}
+
+/** The system did not start, and links that only read calls may be the cause. */
+class StartWithLinksError extends LaunchError {}
+
+async function findObstacleToLinks(
+  engine: ContainerRuntimeClient,
+  { faults = [] }: ComposeFileOptions,
+): Promise<string | undefined> {
+  if (faults.some(({ needs }) => needs.includes('disconnecting')))
+    return 'links would change what a disconnected member looks like to its callers';
+  return (await isPodman(engine)) ? 'links between containers do not work with Podman' : undefined;
 }
 
 interface Attempt extends ComposeFileOptions {
@@ -118,6 +139,7 @@ interface Attempt extends ComposeFileOptions {
   readonly name: string;
   readonly random: Random;
   readonly network: NetworkChoice;
+  readonly whyNoLinks: string | undefined;
   readonly read: ReadProject;
   readonly sealPlan: SealPlan;
   readonly outline: readonly ServiceOutline[];
@@ -160,24 +182,31 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     const front = chosenFront(outline, system, onNote);
     const places = await arrange(model, outline, freePorts, project, attempt);
     const members = longRunning(outline).flatMap((service) => service.members);
-    const linkNetworks = attempt.network === 'links' ? leadToLinks(model, members, name) : undefined;
+    const onlyObserves = attempt.network === 'direct' && attempt.observesCalls === true && attempt.whyNoLinks === undefined;
+    const observed = onlyObserves ? chooseObservedServices(model, outline, attempt.sealPlan.settings, front) : undefined;
+    const hasLinks = attempt.network === 'links' || (observed !== undefined && observed.targets.size > 0);
+    const linkNetworks = hasLinks ? leadToLinks(model, members, name, observed?.targets) : undefined;
     const packetFaults = attempt.network === 'links' ? undefined : attempt.packetFaults;
     if (attempt.network !== 'direct')
       describeBypasses(attempt.sealPlan, attempt.network === 'links').forEach((note) => onNote(note));
     const findMovedPorts = await publishMovedPorts(model, outline, freePorts, attempt);
     const seal = new Seal(attempt.sealPlan, engine, name, clock);
-    await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])]);
+    await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])], observed?.targets);
     await project.create(model);
     const relayAddresses = await seal.startRelays();
     for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
     signal?.throwIfAborted();
     const isEngineWatched = Object.values(model.services ?? {}).some(mountsEngineSocket);
     const running = new ComposeSystem(
-      { ...attempt, project, front, remove, linkNetworks, relayAddresses, packetFaults, isEngineWatched },
+      { ...attempt, project, front, remove, observed, linkNetworks, relayAddresses, packetFaults, isEngineWatched },
       created,
     );
     const start = () =>
-      abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, fixedPorts));
+      abortable(running.start(), interrupted.signal).catch(async (error: Error) => {
+        const isSuspected = signal?.aborted !== true && !isPortTaken(error) && (await running.mayLinksHaveCaused(error));
+        if (isSuspected) throw new StartWithLinksError(error.message, { cause: error });
+        return explainTakenPort(error, fixedPorts);
+      });
     return { running: await startedOrStopped(running, start), outline, front, movedPorts: findMovedPorts(running) };
   } catch (error) {
     await remove();

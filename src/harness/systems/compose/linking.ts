@@ -8,13 +8,19 @@ import { type ComposeModel, type ModelService, mountsEngineSocket } from './mode
 /**
  * Changes `model`, in which each member has a service of its own. Jobs keep their direct connections.
  * @param project the name of the Compose project, with which the names of its networks begin
+ * @param targets the members that each member reaches through links. Default: all others.
  * @returns the networks of each member's link container
  */
-export function leadToLinks(model: ComposeModel, members: readonly string[], project: string): Map<string, LinkNetwork[]> {
+export function leadToLinks(
+  model: ComposeModel,
+  members: readonly string[],
+  project: string,
+  targets?: ReadonlyMap<string, readonly string[]>,
+): Map<string, LinkNetwork[]> {
   const services = Object.entries(model.services ?? {});
   const linked = services.filter(([name, { network_mode: mode }]) => members.includes(name) && mode === undefined);
   for (const [caller, service] of linked) {
-    const others = linked.filter(([name]) => name !== caller);
+    const others = linked.filter(([name]) => name !== caller && (targets === undefined || targets.get(caller)?.includes(name)));
     const names = networksOf(service).flatMap((key) => others.flatMap(([name, other]) => namesIn(key, name, other)));
     // An entry of `links` would take the name back. Its only other meaning is the order of the start.
     const links = (service.links ?? []).map((link) => link.split(':') as [string, string?]);

@@ -68,7 +68,14 @@ async function launch(file, more = {}, context = { needsLinks: true }) {
       (response) => response.text(),
       () => 'no connection',
     );
-  return { system, ask, notes, network: known(system.network, 'there are links') };
+  return {
+    system,
+    ask,
+    notes,
+    get network() {
+      return known(system.network, 'there are links');
+    },
+  };
 }
 
 for (const version of composeVersions())
@@ -145,6 +152,47 @@ for (const version of composeVersions())
       expect(system.events.filter(({ member }) => member === 'links')).toEqual([]);
     });
   });
+
+describe.skipIf(problem !== undefined)('a run without faults', { timeout: 240_000 }, () => {
+  const services = {
+    store: server('store', 81, { expose: [81] }),
+    api: server('api', 80, { expose: [80], links: ['store:legacy'] }),
+  };
+
+  test('reads the calls between services, and leaves the load and the front service alone', async () => {
+    const { system, ask } = await launch({ services }, {}, { observesCalls: true });
+    const startMs = systemClock.wallTime();
+    expect([await ask('api', 'store:81'), await ask('api', 'legacy:81')]).toEqual(['store', 'store']);
+    const { totals, calls } = await system.calls.take();
+    expect(totals).toMatchObject([{ from: 'api', to: 'store', name: 'GET /', calls: 2, errors: 0 }]);
+    expect(calls[0].startMs).toBeGreaterThan(startMs);
+    expect(system.members.filter(({ endpoint, directEndpoint }) => endpoint !== directEndpoint)).toEqual([]);
+    expect(docker('ps', '--quiet', `--filter=name=${system.containerName('api')}.links`).trim()).toBe('');
+    expect([system.network, system.notes]).toEqual([undefined, []]);
+  });
+
+  test('goes on without links if they cannot start', { tags: 'nightly' }, async () => {
+    vi.stubEnv('WINDTUNNEL_SWITCH_IMAGE', 'Not An Image');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { system, ask } = await launch({ services }, {}, { observesCalls: true });
+    expect([await ask('api', 'legacy:81'), system.calls]).toEqual(['store', undefined]);
+    expect(system.notes).toEqual([expect.stringMatching(/were not read.*links between the containers could not be started/)]);
+  });
+
+  test('goes on without links if a service checks addresses at its start', { tags: 'nightly' }, async () => {
+    const tell = "net.createServer((socket) => socket.on('error', () => {}).end(socket.remoteAddress)).listen(81, '0.0.0.0')";
+    const check = `(function ask() {
+      const socket = net.connect(81, 'store').on('error', ask);
+      socket.on('data', (seen) => (String(seen) === socket.localAddress ? http.createServer().listen(80) : process.exit(1)));
+    })()`;
+    const checking = {
+      store: { ...services.store, command: ['node', '-e', tell] },
+      api: { ...services.api, command: ['node', '-e', check] },
+    };
+    const { system } = await launch({ services: checking }, {}, { observesCalls: true });
+    expect(system.notes).toEqual([expect.stringMatching(/were not read, because the system did not start with links \(api /)]);
+  });
+});
 
 describe.skipIf(problem !== undefined)('with any version', { tags: 'nightly', timeout: 240_000 }, () => {
   const services = { store: server('store', 81), api: server('api', 80, { expose: [80] }) };

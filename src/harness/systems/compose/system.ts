@@ -10,6 +10,7 @@ import { poll, withTimeout } from '../../../runtime/wait.ts';
 import { ContainerSwitch, type SwitchedMember } from '../docker/container-switch.ts';
 import { ContainerLinks } from '../docker/links/container-links.ts';
 import type { LinkNetwork } from '../docker/links/link-container.ts';
+import { SWITCH_READS_NO_CALLS } from '../docker/network-choice.ts';
 import type { MemberChange } from '../links/member-port.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
 import type { DisconnectControl } from '../parts.ts';
@@ -22,6 +23,7 @@ import { disconnectingOf } from './disconnecting.ts';
 import { hasHealthCheck, healthBudgetMs, healthOf } from './health.ts';
 import { Job, JOB_WITHIN_MS } from './job.ts';
 import { ComposeServiceMember } from './member.ts';
+import type { ObservedServices } from './observed-services.ts';
 import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
 import { type Needs, startInOrder } from './startup.ts';
@@ -42,6 +44,10 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   readonly packetFaults?: PacketFaults | undefined;
   /** Present if the members get links. Has the networks of each member's link container. */
   readonly linkNetworks?: ReadonlyMap<string, readonly LinkNetwork[]> | undefined;
+  /** Present if no fault needs links, so that they only read calls. */
+  readonly observed?: ObservedServices | undefined;
+  /** Why the members get no links although their calls should be read. */
+  readonly whyNoLinks?: string | undefined;
   /** See `ContainerLinksOptions`. */
   readonly relayAddresses?: Readonly<Record<string, string>>;
   /** See `ComposeMemberOptions`. */
@@ -87,6 +93,9 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const { clock, project } = options;
     this.#options = options;
     this.#created = created;
+    this.notes.push(...(options.observed?.notes ?? []));
+    const whyNoLinks = options.packetFaults === undefined ? options.whyNoLinks : SWITCH_READS_NO_CALLS;
+    if (whyNoLinks !== undefined) this.noteUnreadCalls(whyNoLinks);
     this.#ports = new Map(places.map(({ name, outline }) => [name, insidePorts(outline)]));
     this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
     const modes = new Map(places.map(({ name, container }) => [`container:${container.created.Id}`, name]));
@@ -138,6 +147,14 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
     await this.#connectSwitch();
     await this.#connectLinks();
+  }
+
+  /** After a failed start: whether links that only read calls may be the cause. Call this before `stop`. */
+  async mayLinksHaveCaused({ message }: Error): Promise<boolean> {
+    if (this.#options.observed === undefined || this.#options.linkNetworks === undefined) return false;
+    const report = await this.#links?.observed?.take().catch(() => undefined);
+    // A link opens a port a moment after its member.
+    return report === undefined || report.edges.length > 0 || /\n.*refused/is.test(message);
   }
 
   /** Kills all containers without a grace period: their data is removed anyway, and many containers ignore their stop signal. */
@@ -237,7 +254,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   async #startLinks(): Promise<void> {
-    const { project, linkNetworks, seed = 0, logFolder, clock, callReading } = this.#options;
+    const { project, linkNetworks, seed = 0, logFolder, clock, callReading, observed } = this.#options;
     if (linkNetworks === undefined) return;
     this.#links = await ContainerLinks.start({
       engine: project.engine,
@@ -248,6 +265,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       logFolder,
       clock,
       callReading,
+      observation: this.observation,
+      onlyTo: observed && new Set([...observed.targets.values()].flat()),
       report: this.report,
       signal: this.#stopping.signal,
     });
@@ -257,6 +276,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const links = this.#links;
     if (links === undefined) return;
     await Promise.all(this.members.map(({ id }) => links.follow(id, 'started')));
+    this.calls = links.observed;
+    if (this.#options.observed !== undefined) return;
     this.network = links;
     this.proxies = true;
     if (this.#options.callReading !== undefined) this.requests = links;

@@ -13,7 +13,7 @@ import type { LaunchContext } from '../system-kind.ts';
 import { ContainerSwitch, type SwitchedMember } from '../docker/container-switch.ts';
 import { ContainerLinks } from '../docker/links/container-links.ts';
 import { linkAlias, redirections } from '../docker/links/link-names.ts';
-import { chooseNetwork } from '../docker/network-choice.ts';
+import { chooseNetwork, SWITCH_READS_NO_CALLS } from '../docker/network-choice.ts';
 import type { ContainerServiceDefinition, ValidContainers } from './options.ts';
 import { definition, type Member } from '../services/options.ts';
 import { ContainerMember } from './member.ts';
@@ -123,8 +123,9 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     this.network = carrier;
     if (carrier instanceof ContainerLinks) {
       this.proxies = true;
+      this.calls = carrier.observed;
       if (this.#options.callReading !== undefined) this.requests = carrier;
-    }
+    } else this.noteUnreadCalls(SWITCH_READS_NO_CALLS);
     this.sockets = this.#switch?.sockets;
     this.processes = this.#switch?.following(this.processes) ?? this.processes;
     return new Map(
@@ -159,7 +160,8 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     const { links: { seed = 0 } = {}, logFolder, clock, callReading } = this.#options;
     const { engine, name: owner } = this.#means;
     const members = this.#reachable().map((each) => ({ ...each, networks: [{ name: owner, aliases: [linkAlias(each.id)] }] }));
-    return ContainerLinks.start({ engine, owner, members, seed, logFolder, clock, callReading, report: this.report }).catch(
+    const { observation, report } = this;
+    return ContainerLinks.start({ engine, owner, members, seed, logFolder, clock, callReading, observation, report }).catch(
       noteFallback,
     );
   }

@@ -191,7 +191,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   }
 }
 
-function isPortTaken(error: unknown): boolean {
+export function isPortTaken(error: unknown): boolean {
   return (
     error instanceof LaunchError &&
     /EADDRINUSE|cannot listen|address already in use|port is already allocated/.test(error.message)

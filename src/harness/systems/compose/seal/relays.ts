@@ -23,13 +23,15 @@ export interface RelayOptions extends PortPlan {
   readonly outline: readonly ServiceOutline[];
   /** The members that have link containers. */
   readonly linked: readonly string[];
+  /** See `leadToLinks`. */
+  readonly targets?: ReadonlyMap<string, readonly string[]> | undefined;
   /** The ports that lead to the real machine, unless they have moved. */
   readonly machinePorts: readonly number[];
 }
 
 /** Changes `model`, in which each member has a service of its own. Returns the relays to start. */
 export function leadToRelays(model: ComposeModel, options: RelayOptions): RelayPlan[] {
-  const { project, outline, linked, moved, relayed, machinePorts } = options;
+  const { project, outline, linked, targets, moved, relayed, machinePorts } = options;
   const callers = outline.flatMap(({ name, members }) => (relayed.has(name) ? members.map((member) => ({ name, member })) : []));
   const firstMember = (service: string): string => outline.find(({ name }) => name === service)?.members[0] ?? service;
   return callers.map(({ name, member }, at) => {
@@ -46,7 +48,8 @@ export function leadToRelays(model: ComposeModel, options: RelayOptions): RelayP
 
     const toMembers = moved.map(({ service: owner, published, protocol, target }) => {
       const to = firstMember(owner);
-      const host = to !== member && linked.includes(to) && linked.includes(member) ? linkAlias(to) : to;
+      const reachable = targets === undefined ? linked : (targets.get(member) ?? []);
+      const host = to !== member && reachable.includes(to) && linked.includes(member) ? linkAlias(to) : to;
       return { port: Number(published), protocol, upstream: { host, port: target } };
     });
     const machine = replaced.length > 0 ? 'machine.windtunnel' : known(names[0], 'the machine has a name');

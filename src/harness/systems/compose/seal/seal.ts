@@ -17,7 +17,7 @@ import { type ComposeModel, isEngineSocket } from '../model.ts';
 import type { ServiceOutline } from '../outline.ts';
 import { hideSettings } from './hiding.ts';
 import type { SealPlan } from './plan.ts';
-import { leadToRelays, type RelayPlan } from './relays.ts';
+import { leadToRelays, type RelayOptions, type RelayPlan } from './relays.ts';
 import { listMachinePorts } from './surroundings.ts';
 
 /** Carries out a plan for one launch. The cleanup by the project's labels removes the helper containers. */
@@ -41,9 +41,15 @@ export class Seal {
   /**
    * Changes `model`, in which each member has a service of its own. Call this before the containers are created.
    * @param linked the members that have link containers
+   * @param targets see `leadToLinks`
    * @throws LaunchError
    */
-  async apply(model: ComposeModel, outline: readonly ServiceOutline[], linked: readonly string[]): Promise<void> {
+  async apply(
+    model: ComposeModel,
+    outline: readonly ServiceOutline[],
+    linked: readonly string[],
+    targets?: RelayOptions['targets'],
+  ): Promise<void> {
     const { neighbours, settings, hidesSettings, relayed, kept } = this.#plan;
     const services = Object.values(model.services ?? {});
     const isWatched = neighbours.some(({ watchesEngine }) => watchesEngine);
@@ -63,7 +69,7 @@ export class Seal {
     const machinePorts = [
       ...new Set([...kept.map(({ published }) => Number(published)), ...(await listMachinePorts(neighbours, texts))]),
     ];
-    this.#relays = leadToRelays(model, { ...this.#plan, project: this.#project, outline, linked, machinePorts });
+    this.#relays = leadToRelays(model, { ...this.#plan, project: this.#project, outline, linked, targets, machinePorts });
   }
 
   /** Call this when the networks exist. Returns the member for each IP address of a relay. @throws LaunchError */

@@ -9,6 +9,9 @@ import { jsonObjectIn } from '../../../../runtime/attempt.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import type { CallSource } from '../../links/call-report.ts';
+import type { ObservationPlan } from '../../links/calls/call-observer.ts';
+import { createCallSource } from '../../links/calls/call-source.ts';
 import type { MemberChange } from '../../links/member-port.ts';
 import type { CallReading, RecordedCalls } from '../../links/requests/calls.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction, type DirectionCounters } from '../../links/rule.ts';
@@ -18,7 +21,7 @@ import type { CallWitness, NetworkControl } from '../../parts.ts';
 import { LaunchError, type SystemEvent } from '../../running-system.ts';
 import { isPodman } from '../docker-engine.ts';
 import { LinkContainer, type LinkNetwork, type LinkSetting, prepareLinkSetting } from './link-container.ts';
-import { MemberWatch } from './member-watch.ts';
+import { MemberWatch, type MemberWatchOptions } from './member-watch.ts';
 import { mergeCalls, mergeCounters } from './merged-readings.ts';
 
 export interface LinkedMember {
@@ -41,6 +44,10 @@ export interface ContainerLinksOptions {
   readonly seed: number;
   /** Present if the links must read HTTP and gRPC calls. */
   readonly callReading: CallReading | undefined;
+  /** Present if the links must report the calls between services. */
+  readonly observation?: ObservationPlan | undefined;
+  /** If the links only read calls: the members that get a link container. The load and faults cannot use such links. */
+  readonly onlyTo?: ReadonlySet<string> | undefined;
   readonly logFolder: string;
   readonly clock: Clock;
   /** Receives an event if a link container exits, which stops the traffic to its member. */
@@ -54,14 +61,16 @@ const FIRST_ENTRANCE = 61_100;
 interface Linked {
   readonly member: LinkedMember;
   readonly container: LinkContainer;
-  readonly watch: MemberWatch;
   /** The host:port at which the load reaches each port of the member. */
   readonly endpoints: ReadonlyMap<number, string>;
 }
 
 export class ContainerLinks implements NetworkControl, CallWitness {
+  /** Present with the option `observation`. */
+  observed: CallSource | undefined;
   readonly #options: ContainerLinksOptions;
   readonly #linked = new Map<string, Linked>();
+  readonly #watches = new Map<string, MemberWatch>();
   readonly #log: LogFile;
   #events: Readable | undefined;
   #isStopping = false;
@@ -91,7 +100,7 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   /** Resolves when the links to a member accept or refuse connections as it does. Never rejects. */
   async follow(member: string, change: MemberChange): Promise<void> {
     const linked = this.#linked.get(member);
-    const following = change === 'stopping' ? linked?.container.send('stopping', {}) : linked?.watch.refresh();
+    const following = change === 'stopping' ? linked?.container.send('stopping', {}) : this.#watches.get(member)?.refresh();
     await following?.catch((error: unknown) => this.#fail(errorMessage(error)));
   }
 
@@ -130,20 +139,33 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#events?.destroy();
-    await Promise.all([...this.#linked.values()].flatMap(({ watch, container }) => [watch.close(), container.remove()]));
+    await Promise.all([
+      ...[...this.#watches.values()].map((watch) => watch.close()),
+      ...[...this.#linked.values()].map(({ container }) => container.remove()),
+    ]);
     await this.#log.close();
   }
 
   async #open(): Promise<void> {
-    const { engine, owner, members, signal, clock } = this.#options;
+    const { engine, owner, members, signal, clock, observation, onlyTo } = this.#options;
     const { dockerode } = engine.container;
     if (await isPodman(engine)) throw new LaunchError('Podman cannot lead a name to another container for only some callers');
     const setting = await prepareLinkSetting(engine, owner, clock, (line) => this.#log.write(line));
     signal?.throwIfAborted();
     const linkable = members.filter(({ networks }) => networks.length > 0);
     // Wait for all starts, so that none creates a container after the cleanup.
-    const started = await Promise.allSettled(linkable.map((member) => this.#link(member, setting)));
+    const started = await Promise.allSettled(
+      linkable.map(async (member) =>
+        onlyTo?.has(member.id) === false ? this.#watch(member, { setting }) : this.#link(member, setting),
+      ),
+    );
     for (const each of started) if (each.status === 'rejected') throw each.reason;
+    const takers = [...this.#linked.values()].map(
+      ({ container }) =>
+        () =>
+          container.send('takeReport', {}),
+    );
+    this.observed = observation && createCallSource(clock, takers);
     const filters = { type: ['container' as const, 'network' as const], event: ['start', 'die', 'connect', 'disconnect'] };
     this.#events = (await dockerode.getEvents({ filters })) as Readable;
     const ids = new Map<string, string>();
@@ -162,12 +184,12 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   }
 
   async #link(member: LinkedMember, setting: LinkSetting): Promise<void> {
-    const { members, seed, clock, callReading } = this.#options;
+    const { members, seed, callReading, observation, onlyTo } = this.#options;
     const entrances = member.ports.map((port, at) => ({ port, listens: FIRST_ENTRANCE + at }));
     const container = await LinkContainer.start(setting, {
       name: `${member.container}.links`,
       networks: member.networks,
-      ports: entrances.map(({ listens }) => listens),
+      ports: onlyTo === undefined ? entrances.map(({ listens }) => listens) : [],
     });
     const { Networks: networks, Ports: published } = (await container.inspect()).NetworkSettings;
     const host = Object.values(networks).some(({ GlobalIPv6Address: address }) => address) ? '::' : '0.0.0.0';
@@ -176,27 +198,32 @@ export class ContainerLinks implements NetworkControl, CallWitness {
       throw new LaunchError(`the link container of ${member.id} ended with ${await container.ended}`, { cause: error });
     });
     if (callReading !== undefined) await container.send('readCalls', callReading);
-    const watch = new MemberWatch({
-      setting,
-      clock,
-      container: member.container,
-      onAddresses: () => this.#tellAddresses(),
-      onPlace: async (place) => void (await container.send('place', place)),
-      onError: (error) => this.#fail(errorMessage(error)),
-    });
+    if (observation !== undefined) await container.send('observeCalls', observation);
+    this.#watch(member, { setting, onPlace: async (place) => void (await container.send('place', place)) });
     const endpoints = entrances.flatMap(({ port, listens }) =>
       (published[`${listens}/tcp`] ?? [])
         .slice(0, 1)
         .map(({ HostPort: outside }) => [port, `${setting.place.host}:${outside}`] as const),
     );
-    this.#linked.set(member.id, { member, container, watch, endpoints: new Map(endpoints) });
+    this.#linked.set(member.id, { member, container, endpoints: new Map(endpoints) });
     void container.ended.then((how) => this.#fail(how));
+  }
+
+  #watch({ id, container }: LinkedMember, options: Pick<MemberWatchOptions, 'setting' | 'onPlace'>): void {
+    const watch = new MemberWatch({
+      ...options,
+      clock: this.#options.clock,
+      container,
+      onAddresses: () => this.#tellAddresses(),
+      onError: (error) => this.#fail(errorMessage(error)),
+    });
+    this.#watches.set(id, watch);
   }
 
   async #tellAddresses(): Promise<void> {
     const all = [...this.#linked.values()];
     const ofMembers = Object.fromEntries(
-      all.flatMap(({ member, watch }) => watch.addresses.map((address) => [address, member.id])),
+      [...this.#watches].flatMap(([id, watch]) => watch.addresses.map((address) => [address, id])),
     );
     const byAddress = { ...this.#options.relayAddresses, ...ofMembers };
     await Promise.all(all.map(({ container }) => container.send('callers', { byAddress })));

@@ -10,13 +10,13 @@ import { controlGroupOf, labelsOf } from '../docker-engine.ts';
 import { type EnginePlace, enginePlace } from '../engine-place.ts';
 import { NOT_EXPOSED } from '../hidden-settings.ts';
 import { timeBuild } from '../shared-images.ts';
-import { makeLinkImage } from './link-image.ts';
+import { type LinkImage, makeLinkImage } from './link-image.ts';
 import type { LinkContainerCommands } from './link-protocol.ts';
 
 /** The same for all link containers of a system. */
 export interface LinkSetting {
   readonly engine: ContainerRuntimeClient;
-  readonly image: string;
+  readonly image: LinkImage;
   readonly labels: Readonly<Record<string, string>>;
   readonly place: EnginePlace;
   readonly controlGroup: string | undefined;
@@ -72,7 +72,7 @@ export class LinkContainer extends RemoteNetwork<LinkContainerCommands> {
     });
     const container = await dockerode.createContainer({
       name,
-      Image: image,
+      Image: image.name,
       Labels: { ...labels },
       // The engine closes the container's stdin when the harness disconnects for any reason. The program then exits.
       OpenStdin: true,
@@ -83,6 +83,7 @@ export class LinkContainer extends RemoteNetwork<LinkContainerCommands> {
       HostConfig: {
         NetworkMode: typeof networks === 'string' ? `container:${networks}` : (first?.name ?? 'none'),
         ...hostConfig,
+        Mounts: [...image.mounts],
         CapDrop: ['ALL'],
         ReadonlyRootfs: true,
         // A member may listen on a port below 1024. The setting holds only for the container's own network namespace.

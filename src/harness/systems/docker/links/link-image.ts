@@ -1,5 +1,6 @@
 // Makes the image of the link containers: Node, and the program of the links.
 
+import { constants, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
 import { sourcePath } from '../../../../runtime/package-files.ts';
@@ -7,27 +8,73 @@ import { endingOf } from '../../members/process-handle.ts';
 import { LaunchError } from '../../running-system.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from '../container-handle.ts';
 import { labelsOf } from '../docker-engine.ts';
+import { enginePlace } from '../engine-place.ts';
 import { NOT_EXPOSED } from '../hidden-settings.ts';
 import { hasImage, sharedImages } from '../shared-images.ts';
 import { DEFAULT_IMAGE, makeEmptyImage } from '../switch-container.ts';
-import { placeOf, programFiles, SWITCH_FOLDER, toolFiles } from '../switch-files.ts';
+import { type CopiedFile, placeOf, programFiles, SWITCH_FOLDER, toolFiles } from '../switch-files.ts';
 
 export const LINK_PROGRAM = sourcePath('harness/systems/docker/links/link-program.ts');
 
+interface FileMount {
+  readonly Type: 'bind';
+  readonly Source: string;
+  readonly Target: string;
+  readonly ReadOnly: true;
+}
+
+export interface LinkImage {
+  readonly name: string;
+  /** Node and its libraries, unless the image has them. */
+  readonly mounts: readonly FileMount[];
+}
+
+class MountingContainer extends GenericContainer {
+  /** Unlike `withBindMounts`, this does not create a missing source on the engine's machine. */
+  withFileMounts(mounts: readonly FileMount[]): this {
+    this.hostConfig.Mounts = [...mounts];
+    return this;
+  }
+}
+
 /**
- * Returns the name of the image. The cleanup for `owner` removes it, unless it is shared with other runs.
+ * Makes the image if it is missing. The cleanup for `owner` removes it, unless it is shared with other runs.
  * @throws LaunchError, or the engine's error
  */
-export async function makeLinkImage(engine: ContainerRuntimeClient, owner: string): Promise<string> {
+export async function makeLinkImage(engine: ContainerRuntimeClient, owner: string): Promise<LinkImage> {
+  const node = givenImage() === undefined ? await toolFiles((await engine.container.dockerode.version()).Arch, []) : undefined;
+  const withCopies = (): Promise<LinkImage> => buildImage(engine, owner, node, []);
+  // Copying Node takes seconds, so an engine on this machine mounts it.
+  if (node === undefined || (await enginePlace(engine)).kind !== 'here' || !node.every(isOpenToAll)) return withCopies();
+  const mounts = node.map(({ source, target }): FileMount => ({ Type: 'bind', Source: source, Target: target, ReadOnly: true }));
+  return buildImage(engine, owner, [], mounts).catch(withCopies);
+}
+
+function givenImage(): string | undefined {
+  return process.env['WINDTUNNEL_SWITCH_IMAGE'] || undefined;
+}
+
+/** A link container has no capabilities, so it cannot read a file that is private to its owner. */
+function isOpenToAll({ source }: CopiedFile): boolean {
+  return (statSync(source).mode & constants.S_IROTH) !== 0;
+}
+
+/** @param node the files to copy into an empty image. Undefined to begin with an image that has Node. */
+async function buildImage(
+  engine: ContainerRuntimeClient,
+  owner: string,
+  node: readonly CopiedFile[] | undefined,
+  mounts: readonly FileMount[],
+): Promise<LinkImage> {
   const { dockerode } = engine.container;
   const { name, labels } = sharedImages() ?? { name: owner.toLowerCase().replaceAll(/[^a-z\d]+/g, '-'), labels: labelsOf(owner) };
-  const image = `${name}:links`;
-  if (await hasImage(engine, image)) return image;
-  const given = process.env['WINDTUNNEL_SWITCH_IMAGE'] || undefined;
-  const node = given === undefined ? await toolFiles((await dockerode.version()).Arch, []) : undefined;
-  const base = node === undefined ? (given ?? DEFAULT_IMAGE) : await makeEmptyImage(engine);
+  const tag = mounts.length === 0 ? 'links' : 'links-without-node';
+  const image = { name: `${name}:${tag}`, mounts };
+  if (await hasImage(engine, image.name)) return image;
+  const base = node === undefined ? (givenImage() ?? DEFAULT_IMAGE) : await makeEmptyImage(engine);
   // The program runs once without input. That tests it, and fills Node's compile cache for all later starts.
-  const container = new GenericContainer(base)
+  const container = new MountingContainer(base)
+    .withFileMounts(mounts)
     .withName(`${owner}.link-image`)
     .withLabels({ ...labelsOf(owner), ...NOT_EXPOSED })
     .withUser('0')
@@ -44,7 +91,7 @@ export async function makeLinkImage(engine: ContainerRuntimeClient, owner: strin
     // Testcontainers would remove an image with its session label when this process ends, although other runs may need it.
     const all = Object.entries({ ...labels, 'org.testcontainers.session-id': 'none' });
     const changes = `LABEL ${all.map(([label, value]) => `${label}=${JSON.stringify(value)}`).join(' ')}`;
-    await dockerode.getContainer(handle.id).commit({ repo: name, tag: 'links', changes });
+    await dockerode.getContainer(handle.id).commit({ repo: name, tag, changes });
     return image;
   } finally {
     const ignore = (): void => {};

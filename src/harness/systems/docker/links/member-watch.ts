@@ -13,7 +13,8 @@ export interface MemberWatchOptions {
   readonly container: string;
   readonly clock: Clock;
   readonly onAddresses: () => Promise<void>;
-  readonly onPlace: (place: MemberPlace) => Promise<void>;
+  /** Absent if only the addresses are wanted. */
+  readonly onPlace?: (place: MemberPlace) => Promise<void>;
   /** Called if a reading fails that nobody waits for. */
   readonly onError: (error: unknown) => void;
 }
@@ -75,7 +76,7 @@ export class MemberWatch {
       this.addresses = addresses;
       await onAddresses();
     }
-    if (running?.State.StartedAt === this.#source?.startedAt) return;
+    if (this.#options.onPlace === undefined || running?.State.StartedAt === this.#source?.startedAt) return;
     const old = this.#source;
     this.#source = undefined;
     if (old !== undefined) await Promise.all([this.#tell(NO_LISTENERS), old.close()]);
@@ -118,6 +119,6 @@ export class MemberWatch {
     if (text === this.#lastPlace) return;
     this.#lastPlace = text;
     this.#changedMs = this.#options.clock.now();
-    await this.#options.onPlace(place);
+    await this.#options.onPlace?.(place);
   }
 }

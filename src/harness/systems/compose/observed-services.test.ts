@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import type { ModelService } from './model.ts';
+import { chooseObservedServices } from './observed-services.ts';
+import { outlineOf } from './outline.ts';
+import { readSettings } from './seal/settings.ts';
+
+function choose(others: Record<string, ModelService>) {
+  const model = { services: { api: { expose: [80] }, ...others } };
+  const outline = outlineOf(model);
+  const { targets, notes } = chooseObservedServices(model, outline, readSettings({ model, directory: '/' }, outline), 'api');
+  return { links: [...targets].map(([from, to]) => `${from}: ${to.join(' ')}`), notes };
+}
+
+const redis = (command: string): ModelService => ({ expose: [6379], command });
+const peer: ModelService = { environment: { PEERS: 'n1:7000,n2:7000' } };
+
+test.each<[string, Record<string, ModelService>, string[]]>([
+  ['one service has no links', { api: { scale: 3 } }, []],
+  ['replicas reach a database, but not each other', { api: { scale: 2 }, db: { expose: [5432] } }, ['api-1: db', 'api-2: db']],
+  [
+    'the front service has links only if it is called',
+    { a: { environment: { URL: 'http://api/x' } }, b: { environment: { URL: 'pg://api:pw@db/api' } } },
+    ['api: a b', 'a: api b', 'b: a'],
+  ],
+  [
+    'a replica and a sentinel reach their primary directly',
+    { main: redis(''), copy: redis('--replicaof main 6379'), watch: redis('redis-sentinel x') },
+    ['api: main copy'],
+  ],
+  [
+    'Redis Cluster has no links',
+    { a: redis('--cluster-enabled yes'), init: { command: 'redis-cli --cluster create a:6379' } },
+    [],
+  ],
+  ['numbered services that name each other are peers', { n1: peer, n2: peer }, ['api: n1 n2']],
+  ['a collector of spans has no links', { jaeger: { expose: [16_686, 4318] } }, []],
+])('%s', (_, services, links) => expect(choose(services).links).toEqual(links));
+
+test('a note names the services that are left out', () => {
+  expect(
+    choose({ queue: { image: 'confluentinc/cp-kafka:7' }, db: { networks: { default: { ipv4_address: '10.0.0.2' } } } }),
+  ).toEqual({
+    links: [],
+    notes: [expect.stringContaining('queue has a protocol that links do not read, db has a fixed IP address')],
+  });
+});

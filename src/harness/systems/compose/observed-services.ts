@@ -1,0 +1,87 @@
+// Chooses the services that get links only so that their calls can be read. Behind a link, a name has another IP address, and so
+// has each caller. The peers of a cluster advertise and check such addresses, so they keep their direct connections.
+
+import { isStorePort } from './front.ts';
+import type { ComposeModel } from './model.ts';
+import { longRunning, type ServiceOutline } from './outline.ts';
+import type { ProjectSettings } from './seal/settings.ts';
+
+export interface ObservedServices {
+  /** For each member, the members that it reaches through links. */
+  readonly targets: ReadonlyMap<string, readonly string[]>;
+  /** Says which services are left out, and why. */
+  readonly notes: readonly string[];
+}
+
+/** Usual ports of stores that speak PostgreSQL's, MySQL's or Redis's protocol, or HTTP. */
+const READABLE_STORE_PORTS = new Set([3306, 5432, 6379, 6432, 9200, 26_257]);
+/** Spans that are sent to a collector are no calls of a request. */
+const COLLECTOR_PORTS = new Set([4317, 4318, 9411, 14_268]);
+const UNREADABLE_IMAGE =
+  /(?:^|[/-])(?:kafka|redpanda|zookeeper|rabbitmq|nats|mongo(?:db)?|cassandra|scylla|memcached|\w*ftpd?)(?:$|[:@])/;
+const CLUSTER_IMAGE = /sentinel|(?:redis|valkey)-cluster|(?:^|\/)(?:consul|hazelcast|spark|flink|hadoop)(?:$|[:@])/;
+const CLUSTER_SETTING =
+  /cluster-enabled\W+yes|--cluster\s+create|--sentinel\b|sentinel\s+monitor|^(?:command|entrypoint)=\S*-sentinel\b|^RELEASE_NODE=|\bjgroups|seed[-_.]?(?:nodes|hosts)/i;
+
+export function chooseObservedServices(
+  model: ComposeModel,
+  outline: readonly ServiceOutline[],
+  settings: ProjectSettings,
+  front: string | undefined,
+): ObservedServices {
+  const services = longRunning(outline);
+  // Other files are left out, because services often share a folder with the files of all of them.
+  const configures = ({ name }: ServiceOutline, pattern: RegExp): boolean =>
+    (settings.get(name) ?? []).some((each) => each.kind !== 'file' && pattern.test(`${each.name}=${each.text}`));
+  const findObstacle = (service: ServiceOutline): string | undefined => {
+    const { name, image = '', members, ports } = service;
+    const own = model.services?.[members[0] ?? name];
+    if (own?.network_mode !== undefined) return 'has a network_mode';
+    if (Object.values(own?.networks ?? {}).some((each) => each?.ipv4_address !== undefined)) return 'has a fixed IP address';
+    if (UNREADABLE_IMAGE.test(image) || (isStore(service) && !ports.some((port) => READABLE_STORE_PORTS.has(port))))
+      return 'has a protocol that links do not read';
+    return CLUSTER_IMAGE.test(image) || configures(service, CLUSTER_SETTING) ? 'belongs to a cluster' : undefined;
+  };
+  const arePeers = (a: ServiceOutline, b: ServiceOutline): boolean =>
+    withoutNumber(a.name) === withoutNumber(b.name) &&
+    configures(a, hostPattern(b.name)) &&
+    (configures(b, hostPattern(a.name)) || configures(b, hostPattern(b.name)));
+  const mayCallFront = (caller: ServiceOutline, name: string): boolean =>
+    caller.needs.includes(name) || configures(caller, hostPattern(name));
+
+  const candidates = services.filter(({ ports }) => !ports.some((port) => COLLECTOR_PORTS.has(port)));
+  const obstacles = new Map(candidates.map((service) => [service, findObstacle(service)]));
+  const linkable = candidates.filter((service) => obstacles.get(service) === undefined);
+  // A store calls only its peers, as a replica does. Its primary would take the link's address for that of the replica.
+  const callers = linkable.filter((service) => service.name === front || !isStore(service));
+  const targets = callers.flatMap((caller) => {
+    const called = linkable.filter(
+      (to) => to !== caller && !arePeers(caller, to) && (to.name !== front || mayCallFront(caller, front)),
+    );
+    return called.length === 0 ? [] : caller.members.map((member) => [member, called.flatMap(({ members }) => members)] as const);
+  });
+  const reasons = [...obstacles].flatMap(([{ name }, obstacle]) => (obstacle === undefined ? [] : [`${name} ${obstacle}`]));
+  const hasNote = reasons.length > 0 && services.length > 1;
+  return {
+    targets: new Map(targets),
+    notes: hasNote ? [`the calls to and from some services were not read: ${reasons.join(', ')}`] : [],
+  };
+}
+
+/** Some images of applications expose SSH too. */
+function isStore({ ports: [main = 0] }: ServiceOutline): boolean {
+  return main !== 22 && isStorePort(main);
+}
+
+function withoutNumber(name: string): string {
+  return name.replace(/[-_]?\d+$|[-_][a-z]$/, '');
+}
+
+/** Matches a service's name as a host, but not as the name of a user, a database or a file. */
+function hostPattern(name: string): RegExp {
+  const host = name.replaceAll('.', String.raw`\.`);
+  return new RegExp(
+    String.raw`(?<![\w.-])${host}:\d|(?://|@|(?:host|addr|peer|join|node)\w*[= ](?:\S{0,200},)?)${host}(?![\w.:@-])`,
+    'i',
+  );
+}
