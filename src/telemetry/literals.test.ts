@@ -16,11 +16,28 @@ test.each([
   ["SELECT $x$ it's $x$, E'a\\'b', 'c:\\' /*traceparent='00-ab'*/ -- why", 'SELECT ?, ?, ?'],
   ['SELECT items.id, items.name, items.price_in_cents FROM items LIMIT 5', 'SELECT ... FROM items LIMIT ?'],
   ["UPDATE users SET password = 'hunter2, and the rest was cu…", 'UPDATE users SET password = ?'],
+  ['SELECT a$b$, $T1$ $t1$ x $T1$ /* a /* b */ c */ FROM t', 'SELECT a$b$, ? FROM t'],
+  ["CALL f(1_000, .5, 0b101, E'a'\n'\\' b')", 'CALL f(?)'],
+  [
+    'DELETE FROM t WHERE a IN ($1::uuid, $2::uuid) OR b = ANY(ARRAY[1, NULL])',
+    'DELETE FROM t WHERE a IN (?) OR b = ANY(ARRAY[?])',
+  ],
+  ['INSERT INTO t VALUES (1, now()), (2, now()) RETURNING id', 'INSERT INTO t VALUES (?, now()) RETURNING id'],
+  ['INSERT INTO t VALUES (DEFAULT, 1), (2, NULL), (3, ', 'INSERT INTO t VALUES (?)'],
+  ['DELETE FROM t WHERE a IN ($1, $2, $', 'DELETE FROM t WHERE a IN (?)'],
+  ['RELEASE SAVEPOINT "s1402_x17"', 'RELEASE SAVEPOINT ?'],
+  ['SET LOCAL app.tenant TO acme', 'SET LOCAL app.tenant TO ?'],
 ])('SQL: %s', (text, bare) => expect(sqlWithoutLiterals(text)).toBe(bare));
 
 test('MySQL has texts in double quotes, and escapes', () => {
   expect(sqlWithoutLiterals("SELECT `a 1` FROM t WHERE b = \"bob\" OR c = 'o\\'neil'", 'mysql')).toBe(
     'SELECT `a 1` FROM t WHERE b = ? OR c = ?',
+  );
+});
+
+test('MySQL has other comments', () => {
+  expect(sqlWithoutLiterals("SELECT a--1 /* /* */ FROM t # it's\nWHERE b = 'c' -- d", 'mariadb')).toBe(
+    'SELECT a--? FROM t WHERE b = ?',
   );
 });
 
@@ -31,6 +48,8 @@ test('a long statement is cut', () => {
 test.each([
   ['get user:alice', 'GET user:?'],
   ['SET 8f2a secret', 'SET ?'],
+  ['auth pass:word', 'AUTH ?'],
+  ['client setname alice', 'CLIENT SETNAME'],
   ['PING', 'PING'],
 ])('command: %s', (text, bare) => expect(commandWithoutLiterals(text)).toBe(bare));
 
