@@ -12,6 +12,7 @@ export interface Exchange {
 const SQL = 'SELECT id, name, price FROM items WHERE shop = ';
 const ONE_ROW = pg.rows(1) + pg.complete + pg.ready();
 const MANY_ROWS = pg.rows(40_000, 'x'.repeat(60)) + pg.complete + pg.ready();
+const MANY_ELEMENTS = resp(...Array<string>(40_000).fill('x'.repeat(60)));
 const HTTP_RESPONSE =
   'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: keep-alive\r\nContent-Length: 2\r\n\r\n{}';
 
@@ -31,6 +32,7 @@ export const EXCHANGES: readonly Exchange[] = [
     my.packets(1, '\x01', my.column, my.eof(), '\x01a', my.eof()),
   ]),
   small('Redis GET', [], (id) => [resp('GET', `item:${id}`), '$5\r\nvalue\r\n']),
+  { ...small('Redis, 40,000 elements', [], () => [resp('SMEMBERS', 'items'), MANY_ELEMENTS]), calls: 32 },
   small('HTTP/1.1', [], (id) => [
     `GET /items/${id} HTTP/1.1\r\nHost: shop\r\nAccept: */*\r\nUser-Agent: bench\r\n\r\n`,
     HTTP_RESPONSE,

@@ -7,10 +7,9 @@ export interface SqlDialect {
   readonly hasBackslashEscapes: boolean;
 }
 
-const NO_NAME_BEFORE = String.raw`(?<![\w$\x80-\uffff])`;
-const DOLLAR_QUOTED = String.raw`${NO_NAME_BEFORE}(\$(?!\d)[\w\x80-\uffff]*\$).*?(?:\1|$)`;
+const DOLLAR_QUOTED = String.raw`(\$(?!\d)[\w\x80-\uffff]*\$).*?(?:\1|$)`;
 const PLACEHOLDER = String.raw`\$\d+|\?\d*|%s|%\(\w+\)s|(?<![:\w]):\w+|(?<![@\w])@\w+`;
-const NUMBER = String.raw`${NO_NAME_BEFORE}(?:0[xXbBoO][\da-fA-F_]+|\.?\d[\d_]*(?:\.[\d_]*)?(?:[eE][+-]?\d+)?)`;
+const NUMBER = String.raw`(?:0[xXbBoO][\da-fA-F_]+|\.?\d[\d_]*(?:\.[\d_]*)?(?:[eE][+-]?\d+)?)`;
 const BOOLEAN = String.raw`\b(?:[Tt]rue|TRUE|[Ff]alse|FALSE)\b`;
 export const UUID: string = String.raw`\b[\da-fA-F]{8}(?:-[\da-fA-F]{4}){3}-[\da-fA-F]{12}\b`;
 
@@ -20,30 +19,40 @@ const quoted = (quote: string): string => `(?:${quote}[^${quote}]*(?:${quote}|$)
 const escaped = (quote: string): string =>
   String.raw`${quote}(?:[^${quote}\\]|\\.?|${quote}(?:[ \t\r]*\n\s*)?${quote})*(?:${quote}|$)`;
 
-function compileTokens({ isMysql, hasBackslashEscapes }: SqlDialect): RegExp {
+interface SqlPatterns {
+  /** Matches keywords, names and punctuation, as far as they go. */
+  readonly kept: RegExp;
+  /** Matches a value, a comment to the end of its line, or the start of any other comment. */
+  readonly masked: RegExp;
+}
+
+function compilePatterns({ isMysql, hasBackslashEscapes }: SqlDialect): SqlPatterns {
   const text = hasBackslashEscapes ? escaped : quoted;
   const own = isMysql
     ? [String.raw`(?:#|--(?!\S))[^\n]*`, text('"')]
-    : [String.raw`--[^\r\n]*`, quoted('"'), String.raw`\b[eE]${escaped("'")}`, DOLLAR_QUOTED];
-  return new RegExp([String.raw`/\*`, quoted('`'), text("'"), ...own, PLACEHOLDER, UUID, NUMBER, BOOLEAN].join('|'), 'gs');
+    : [String.raw`--[^\r\n]*`, `[eE]${escaped("'")}`, DOLLAR_QUOTED];
+  const word = String.raw`(?![eE]'|${BOOLEAN}|${UUID})[A-Za-z_\x80-\uffff][\w$\x80-\uffff]*`;
+  const kept = [String.raw`[ \n,()*=<>]|\.(?!\d)`, quoted('`'), ...(isMysql ? [] : [quoted('"')]), word];
+  const masked = [String.raw`/\*`, text("'"), ...own, PLACEHOLDER, UUID, NUMBER, BOOLEAN];
+  return { kept: new RegExp(`(?:${kept.join('|')})*`, 'y'), masked: new RegExp(masked.join('|'), 'ys') };
 }
 
-const tokensByDialect: RegExp[] = [];
+const patternsByDialect: SqlPatterns[] = [];
 
 /** Replaces each literal and placeholder with '?', and each comment with a space. */
 export function maskSqlValues(text: string, dialect: SqlDialect): string {
   const { isMysql, hasBackslashEscapes } = dialect;
-  const tokens = (tokensByDialect[2 * Number(isMysql) + Number(hasBackslashEscapes)] ??= compileTokens(dialect));
-  let masked = '';
+  const { kept, masked } = (patternsByDialect[2 * Number(isMysql) + Number(hasBackslashEscapes)] ??= compilePatterns(dialect));
+  let result = '';
   let copied = 0;
-  for (let token = tokens.exec(text); token !== null; token = tokens.exec(text)) {
-    const first = text[token.index];
-    if (first === '`' || (first === '"' && !isMysql)) continue;
-    if (first === '/') tokens.lastIndex = findCommentEnd(text, tokens.lastIndex, !isMysql);
-    masked += text.slice(copied, token.index) + (first === '/' || first === '-' || first === '#' ? ' ' : '?');
-    copied = tokens.lastIndex;
+  for (kept.lastIndex = 0; kept.test(text) && kept.lastIndex < text.length;) {
+    const start = (masked.lastIndex = kept.lastIndex++);
+    if (!masked.test(text)) continue;
+    const first = text[start];
+    result += text.slice(copied, start) + (first === '/' || first === '-' || first === '#' ? ' ' : '?');
+    copied = kept.lastIndex = first === '/' ? findCommentEnd(text, masked.lastIndex, !isMysql) : masked.lastIndex;
   }
-  return masked + text.slice(copied);
+  return result + text.slice(copied);
 }
 
 function findCommentEnd(text: string, from: number, nests: boolean): number {

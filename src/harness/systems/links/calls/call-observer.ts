@@ -74,7 +74,8 @@ export class CallObserver {
     this.#bytes += bytes?.length ?? 0;
     if (this.#isScheduled || (this.#chunks.length < BATCH.chunks && this.#bytes < BATCH.bytes)) return;
     this.#isScheduled = true;
-    this.#clock.scheduleImmediate(() => this.#decode());
+    // A microtask runs when this chunk has been forwarded, and is still in the CPU's cache.
+    queueMicrotask(() => this.#decode());
   }
 
   #decode(): void {

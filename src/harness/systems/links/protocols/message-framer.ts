@@ -6,6 +6,8 @@ export const MAX_READ_BYTES = 16_000;
 export interface Framing {
   /** Returns the size of the message at `start` with its header, or undefined if the header is not complete. */
   measure(bytes: Buffer, start: number): number | undefined;
+  /** Counts the whole rows from `start` on, and returns their end. A loop of its own is several times faster for large results. */
+  skipRows?(bytes: Buffer, start: number): number;
   /** Called when a message has ended. `bytes` has its first `MAX_READ_BYTES` from `start` to `end`. */
   onMessage(bytes: Buffer, start: number, end: number, size: number): void;
 }
@@ -23,6 +25,8 @@ export class MessageFramer {
     const bytes = this.#partialHeader === undefined ? chunk : Buffer.concat([this.#partialHeader, chunk]);
     this.#partialHeader = undefined;
     for (let at = this.#continueMessage(bytes, 0); at < bytes.length;) {
+      at = this.#framing.skipRows?.(bytes, at) ?? at;
+      if (at === bytes.length) return;
       const size = this.#framing.measure(bytes, at);
       if (size === undefined) return void (this.#partialHeader = bytes.subarray(at));
       const keptBytes = Math.min(size, MAX_READ_BYTES);

@@ -20,8 +20,6 @@ export class SqlLabels {
     const isControl = masked.split(';').every((statement) => CONTROL.test(statement.trim()));
     return this.#create(nameMaskedSql(masked) || '(empty)', isControl ? 'control' : undefined);
   });
-  readonly #withEscapes = cacheByText((text) => this.#read(text, true));
-  readonly #withoutEscapes = cacheByText((text) => this.#read(text, false));
 
   constructor(protocol: 'postgresql' | 'mysql') {
     this.#protocol = protocol;
@@ -29,7 +27,10 @@ export class SqlLabels {
   }
 
   statement(text: string, hasBackslashEscapes: boolean): CallLabel {
-    return hasBackslashEscapes ? this.#withEscapes(text) : this.#withoutEscapes(text);
+    const label = this.#byMaskedText(maskSqlValues(text, { isMysql: this.#protocol === 'mysql', hasBackslashEscapes }));
+    // This is the format of sqlcommenter.
+    const trace = parseTrace(/[*,] ?traceparent='([\da-f-]{55})'/.exec(text)?.[1]);
+    return trace === undefined ? label : { ...label, trace };
   }
 
   control(name: string): CallLabel {
@@ -39,13 +40,6 @@ export class SqlLabels {
   /** Returns the label of a round trip that only prepares a statement. */
   preparation({ name }: CallLabel): CallLabel {
     return this.control(`PREPARE ${name}`);
-  }
-
-  #read(text: string, hasBackslashEscapes: boolean): CallLabel {
-    const label = this.#byMaskedText(maskSqlValues(text, { isMysql: this.#protocol === 'mysql', hasBackslashEscapes }));
-    // This is the format of sqlcommenter.
-    const trace = parseTrace(/[*,] ?traceparent='([\da-f-]{55})'/.exec(text)?.[1]);
-    return trace === undefined ? label : { ...label, trace };
   }
 
   #create(name: string, role: CallLabel['role']): CallLabel {

@@ -51,11 +51,8 @@ type HeadArguments = [
   keepsAlive: boolean,
 ];
 
-export const REQUEST_LINE = /^[A-Z-]{3,20} \S+ HTTP\/1\.[01]\r\n/;
-
 const SKIP_BODY = 1;
-const END_OF_BLANK_LINE = Buffer.from('\n\r\n');
-const LINE_FEED = 10;
+const END_OF_BLANK_LINE = '\n\r\n';
 
 export class Http1Parser {
   readonly #parser: NodeParser;
@@ -95,8 +92,7 @@ export class Http1Parser {
 
   /** Parses a piece from the start of `bytes`. Returns undefined if they are not valid HTTP/1.1. */
   next(bytes: Buffer): MessagePiece | undefined {
-    const length = this.#pieceLength(bytes);
-    const piece = (this.#piece = { bytes: length < bytes.length ? bytes.subarray(0, length) : bytes, body: [], isLast: false });
+    const piece = (this.#piece = { bytes: bytes.subarray(0, this.#pieceLength(bytes)), body: [], isLast: false });
     if (this.#isClosed || this.#parser.execute(piece.bytes) !== piece.bytes.length) return undefined;
     if (this.#piece.isLast) this.#reset();
     return piece;
@@ -113,8 +109,8 @@ export class Http1Parser {
    */
   #pieceLength(bytes: Buffer): number {
     if (this.#remainingBytes > 0) return this.#remainingBytes;
-    if (bytes[0] === LINE_FEED) return 1;
-    if (bytes[1] === LINE_FEED) return 2;
+    const early = bytes.subarray(0, END_OF_BLANK_LINE.length - 1).indexOf('\n');
+    if (early >= 0) return early + 1;
     const at = bytes.indexOf(END_OF_BLANK_LINE);
     return at < 0 ? bytes.length : at + END_OF_BLANK_LINE.length;
   }

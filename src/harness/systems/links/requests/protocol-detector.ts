@@ -1,10 +1,10 @@
 import { PREFACE } from '../../../../runtime/http2/numbers.ts';
-import { REQUEST_LINE } from './http1-parser.ts';
 import { Http1Reader } from './http1-reader.ts';
 import { endsWithWholeFrame } from './http2-frames.ts';
 import { Http2Reader } from './http2-reader.ts';
 import { type Inlet, passThrough, type Reader, type ReaderContext } from './reader.ts';
 
+const REQUEST_LINE = /^[A-Z-]{3,20} \S+ HTTP\/1\.[01]\r\n/;
 const START_OF_REQUEST_LINE = /^[A-Z-]{1,20}(?: [!-~]*(?: [HTP/01.]{0,8}\r?)?)?$/;
 /** Bytes of each side after which a protocol counts as unknown. */
 const MAX_FIRST_BYTES = 16_384;

@@ -40,9 +40,7 @@ export function isGrpcContent(contentType: string): boolean {
 
 /** Converts the flat list of names and values that Node's parsers give. */
 export function pairHeaders(raw: readonly string[]): Header[] {
-  const headers: Header[] = [];
-  for (let at = 0; at < raw.length; at += 2) headers.push([(raw[at] as string).toLowerCase(), raw[at + 1] ?? '']);
-  return headers;
+  return raw.flatMap((name, at): Header[] => (at % 2 === 0 ? [[name.toLowerCase(), raw[at + 1] ?? '']] : []));
 }
 
 export function requestPath({ target }: RequestHead): string {

@@ -1,8 +1,6 @@
 // Reads the requests of a connection with HTTP/1.0 or HTTP/1.1.
 
 import { RingQueue } from '../../../../../runtime/ring-queue.ts';
-import { Http1Parser, type MessageHead, type MessagePiece, REQUEST_LINE } from '../../requests/http1-parser.ts';
-import { headerValue } from '../../requests/request-traits.ts';
 import { labelRequest, noteResponse } from '../http-labels.ts';
 import { Http2Decoder } from '../http2/http2.ts';
 import {
@@ -14,8 +12,16 @@ import {
   StopReading,
   type WireProtocol,
 } from '../wire-protocol.ts';
+import { createHeaderFinder, MessageScanner } from './message-scanner.ts';
 
+/** Some clients send a blank line after a body. */
+const REQUEST_LINE = /^(?:\r\n)?([A-Z-]{3,20}) ([^ \n]+) HTTP\/1\.[01]/;
+const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/;
 const SWITCHING_PROTOCOLS = 101;
+
+const findTraceparent = createHeaderFinder('traceparent');
+const findContentType = createHeaderFinder('content-type');
+const findUpgrade = createHeaderFinder('upgrade');
 
 export const http1: WireProtocol = {
   matches: (request, greeting) => greeting === '' && REQUEST_LINE.test(request),
@@ -25,14 +31,22 @@ export const http1: WireProtocol = {
 class Http1Decoder implements CallDecoder {
   readonly #sink: CallSink;
   readonly #pending = new RingQueue<PendingCall>();
-  readonly #requests = new Http1Parser('REQUEST');
-  readonly #responses = new Http1Parser('RESPONSE', () => this.#pending.first?.label.name.startsWith('HEAD ') === true);
-  /** The call whose request has its head, and is not complete. */
-  #sending: PendingCall | undefined;
-  #headBytes = 0;
-  /** The head of the response that is not complete. */
-  #response: MessageHead | undefined;
+  #status = 0;
   #upgraded: Http2Decoder | undefined;
+  readonly #requests = new MessageScanner({
+    onHead: (head) => this.#onRequest(head),
+    onBytes: (count) => {
+      if (this.#pending.last !== undefined) this.#pending.last.requestBytes += count;
+    },
+    onEnd: () => true,
+  });
+  readonly #responses = new MessageScanner({
+    onHead: (head) => this.#onResponse(head),
+    onBytes: (count) => {
+      if (this.#pending.first !== undefined) this.#pending.first.responseBytes += count;
+    },
+    onEnd: () => this.#onResponseEnd(),
+  });
 
   constructor(sink: CallSink) {
     this.#sink = sink;
@@ -40,73 +54,46 @@ class Http1Decoder implements CallDecoder {
   }
 
   fromCaller(bytes: Buffer): void {
-    if (this.#upgraded !== undefined) return this.#upgraded.fromCaller(bytes);
-    for (let at = 0; at < bytes.length;) {
-      const piece = readPiece(this.#requests, bytes, at);
-      at += piece.bytes.length;
-      this.#onRequest(piece);
-    }
+    if (this.#upgraded === undefined) this.#requests.read(bytes);
+    else this.#upgraded.fromCaller(bytes);
   }
 
   fromMember(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length;) {
-      if (this.#upgraded !== undefined) return this.#upgraded.fromMember(bytes.subarray(at));
-      const piece = readPiece(this.#responses, bytes, at);
-      at += piece.bytes.length;
-      this.#onResponse(piece);
-    }
+    const count = this.#upgraded === undefined ? this.#responses.read(bytes) : 0;
+    this.#upgraded?.fromMember(bytes.subarray(count));
   }
 
   close(): Iterable<PendingCall> {
-    this.#requests.close();
-    this.#responses.close();
-    // A response without a length ends with its connection.
-    if (this.#response?.headers.every(([name]) => name !== 'content-length' && name !== 'transfer-encoding')) this.#complete();
+    if (this.#responses.endsWithConnection) this.#onResponseEnd();
     return this.#upgraded?.close() ?? this.#pending;
   }
 
-  #onRequest({ bytes, head, isLast }: MessagePiece): void {
-    if (head !== undefined) {
-      if (head.method === 'CONNECT') throw new StopReading('unknown-protocol');
-      expectReadable(this.#pending.length < MAX_PENDING_CALLS);
-      const label = labelRequest(head.method, head.target, headerValue(head.headers, 'traceparent'));
-      this.#pending.push((this.#sending = this.#sink.begin(label, this.#headBytes)));
-      this.#headBytes = 0;
-    }
-    if (this.#sending === undefined) this.#headBytes += bytes.length;
-    else this.#sending.requestBytes += bytes.length;
-    if (isLast) this.#sending = undefined;
+  #onRequest(head: string): 'declared' {
+    const line = REQUEST_LINE.exec(head);
+    expectReadable(line !== null && this.#pending.length < MAX_PENDING_CALLS);
+    if (line[1] === 'CONNECT') throw new StopReading('unknown-protocol');
+    this.#pending.push(this.#sink.begin(labelRequest(line[1] as string, line[2] as string, findTraceparent(head)), 0));
+    return 'declared';
   }
 
-  #onResponse({ bytes, head, isLast }: MessagePiece): void {
+  #onResponse(head: string): 'none' | 'always' {
     const call = this.#pending.first;
+    const status = (this.#status = Number(STATUS_LINE.exec(head)?.[1]));
     // A server may send 408 before it closes an idle connection.
-    if (call === undefined) return;
-    call.responseBytes += bytes.length;
-    if (head?.status === SWITCHING_PROTOCOLS) return this.#upgrade(call, head);
-    if (head !== undefined && head.status >= 200) {
-      this.#response = head;
-      noteResponse(call, head.status, headerValue(head.headers, 'content-type'));
-    }
-    if (isLast && this.#response !== undefined) this.#complete();
+    if (call === undefined && status >= 400) throw new StopReading('no-calls');
+    expectReadable(call !== undefined && status >= 100);
+    noteResponse(call, status, findContentType(head));
+    if (status === SWITCHING_PROTOCOLS && findUpgrade(head) === 'h2c') this.#upgraded = new Http2Decoder(this.#sink, call);
+    return status < 200 || status === 204 || status === 304 || call.label.name.startsWith('HEAD ') ? 'none' : 'always';
   }
 
-  #upgrade(call: PendingCall, { headers }: MessageHead): void {
-    if (headerValue(headers, 'upgrade') === 'h2c') return void (this.#upgraded = new Http2Decoder(this.#sink, call));
-    this.#complete();
-    throw new StopReading('unknown-protocol');
-  }
-
-  #complete(): void {
+  #onResponseEnd(): boolean {
+    if (this.#upgraded !== undefined) return false;
+    if (this.#status < 200 && this.#status !== SWITCHING_PROTOCOLS) return true;
     const call = this.#pending.shift() as PendingCall;
-    this.#response = undefined;
     this.#sink.endTurn(call);
     this.#sink.report(call);
+    if (this.#status === SWITCHING_PROTOCOLS) throw new StopReading('unknown-protocol');
+    return true;
   }
-}
-
-function readPiece(parser: Http1Parser, bytes: Buffer, start: number): MessagePiece {
-  const piece = parser.next(start === 0 ? bytes : bytes.subarray(start));
-  expectReadable(piece !== undefined);
-  return piece;
 }

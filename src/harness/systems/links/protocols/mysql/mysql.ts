@@ -75,6 +75,7 @@ class MysqlDecoder implements CallDecoder {
     (size) => {
       if (this.#pending.first !== undefined) this.#pending.first.call.responseBytes += size;
     },
+    () => (this.#pending.first?.phase === 'rows' ? this.#pending.first.call : undefined),
   );
 
   constructor(sink: CallSink) {

@@ -1,7 +1,7 @@
 // The packets of MySQL and MariaDB. Sources: "Client/Server Protocol" in the documentation of each.
 
 import { MessageFramer } from '../message-framer.ts';
-import { expectReadable } from '../wire-protocol.ts';
+import { expectReadable, type PendingCall } from '../wire-protocol.ts';
 
 const HEADER_BYTES = 4;
 /** A packet of this size is continued by the next one. */
@@ -54,17 +54,42 @@ export class Packet {
   }
 }
 
-/** @param onContinuation gets the size of each further packet of a payload of 16 MiB or more */
-export function createPacketFramer(onPacket: (packet: Packet) => void, onContinuation: (size: number) => void): MessageFramer {
+/**
+ * @param onContinuation gets the size of each further packet of a payload of 16 MiB or more
+ * @param findReceiver returns the call whose rows come now, if any
+ */
+export function createPacketFramer(
+  onPacket: (packet: Packet) => void,
+  onContinuation: (size: number) => void,
+  findReceiver?: () => PendingCall | undefined,
+): MessageFramer {
   let isContinued = false;
   return new MessageFramer({
     measure: (bytes, start) => (start + HEADER_BYTES > bytes.length ? undefined : HEADER_BYTES + bytes.readUIntLE(start, 3)),
+    skipRows(bytes, start) {
+      const call = isContinued ? undefined : findReceiver?.();
+      return call === undefined ? start : skipRowPackets(bytes, start, call);
+    },
     onMessage(bytes, start, end, size) {
       if (isContinued) onContinuation(size);
       else onPacket(new Packet(bytes, start, end, size));
       isContinued = size === FULL_PACKET_BYTES;
     },
   });
+}
+
+function skipRowPackets(bytes: Buffer, start: number, call: PendingCall): number {
+  const { length } = bytes;
+  let at = start;
+  let rows = 0;
+  for (; at + HEADER_BYTES < length && bytes[at + 2] === 0 && (bytes[at + HEADER_BYTES] as number) < MARKER.eof; rows++) {
+    const end = at + HEADER_BYTES + ((bytes[at] as number) | ((bytes[at + 1] as number) << 8));
+    if (end > length) break;
+    at = end;
+  }
+  call.rows = (call.rows ?? 0) + rows;
+  call.responseBytes += at - start;
+  return at;
 }
 
 /** Reads the status flags of an OK packet, which follow the affected rows and the last ID. */

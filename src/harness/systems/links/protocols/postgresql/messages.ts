@@ -4,6 +4,7 @@ import { expectReadable } from '../wire-protocol.ts';
 
 /** A message begins with its type and its length. The caller's first messages have no type. */
 export const HEADER_BYTES = 5;
+const DATA_ROW = 0x44;
 
 /** The codes that stand in place of the version in a caller's first message. */
 export const STARTUP_CODE = { cancel: 80_877_102, tls: 80_877_103, gss: 80_877_104 };
@@ -17,6 +18,22 @@ export function measureMessage(bytes: Buffer, start: number, typeBytes: 0 | 1): 
   const length = bytes.readInt32BE(start + typeBytes);
   expectReadable(length >= 4);
   return typeBytes + length;
+}
+
+/** See `Framing.skipRows`. */
+export function skipDataRows(bytes: Buffer, start: number, totals: { rows: number; responseBytes: number }): number {
+  const { length } = bytes;
+  let at = start;
+  let rows = 0;
+  // A row that fits into a chunk has only two bytes of length.
+  for (; at + HEADER_BYTES <= length && bytes[at] === DATA_ROW && bytes[at + 1] === 0 && bytes[at + 2] === 0; rows++) {
+    const end = at + 1 + (((bytes[at + 3] as number) << 8) | (bytes[at + 4] as number));
+    if (end > length) break;
+    at = end;
+  }
+  totals.rows += rows;
+  totals.responseBytes += at - start;
+  return at;
 }
 
 /** Reads the name of a statement or portal. The result has one character for each byte. */

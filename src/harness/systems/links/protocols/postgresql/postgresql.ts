@@ -10,7 +10,16 @@ import {
   StopReading,
   type WireProtocol,
 } from '../wire-protocol.ts';
-import { HEADER_BYTES, measureMessage, readErrorCode, readName, readText, readType, STARTUP_CODE } from './messages.ts';
+import {
+  HEADER_BYTES,
+  measureMessage,
+  readErrorCode,
+  readName,
+  readText,
+  readType,
+  skipDataRows,
+  STARTUP_CODE,
+} from './messages.ts';
 import { LABELS, PostgresSession } from './session.ts';
 
 const TLS_REMEDY = 'Connect with sslmode=disable in the test, or start PostgreSQL with ssl=off.';
@@ -36,6 +45,7 @@ class PostgresDecoder implements CallDecoder {
   });
   readonly #responses = new MessageFramer({
     measure: (bytes, start) => measureMessage(bytes, start, 1),
+    skipRows: (bytes, start) => skipDataRows(bytes, start, this.#session),
     onMessage: (bytes, start, end, size) => {
       const type = readType(bytes, start);
       // A notification belongs to no statement.

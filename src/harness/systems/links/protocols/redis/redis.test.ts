@@ -33,6 +33,10 @@ testTranscripts({
     ],
     calls: [{ rows: 2 }, { name: 'EVAL ?', error: 'ERR' }],
   },
+  'a long array has all its elements': {
+    trips: [[resp('MGET', ...Array(30).fill('a:secret')), `*30\r\n${'$10\r\n$1\r\nsecret\r\n$0\r\n\r\n$-1\r\n'.repeat(10)}`]],
+    calls: [{ name: 'MGET a:?', rows: 30, responseBytes: 285 }],
+  },
   'MULTI begins a transaction': {
     trips: [
       [resp('MULTI') + resp('SET', 'a', 'secret') + resp('EXEC'), `${OK}+QUEUED\r\n*1\r\n${OK}`],

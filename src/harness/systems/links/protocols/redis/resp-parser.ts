@@ -4,7 +4,9 @@ import { expectReadable } from '../wire-protocol.ts';
 
 /** Only the start of a string or a line is read. */
 const MAX_WORD_BYTES = 128;
-const [LINE_FEED, RETURN, MINUS, ZERO] = [10, 13, 45, 48];
+const [LINE_FEED, RETURN, MINUS, ZERO, DOLLAR] = [10, 13, 45, 48, 36];
+/** From this many items on, a value's strings are skipped in a loop of their own, which is several times faster. */
+const MANY_ITEMS = 8;
 
 /** A whole command or reply. */
 export interface RespValue {
@@ -40,6 +42,7 @@ export class RespParser {
 
   read(bytes: Buffer): void {
     for (let at = 0; at < bytes.length;) {
+      if (this.#missingItems > MANY_ITEMS) at = this.#skipStrings(bytes, at);
       const end = this.#bulkBytes > 0 ? this.#readBulk(bytes, at) : this.#readLine(bytes, at);
       this.#value.bytes += end - at;
       at = end;
@@ -48,6 +51,24 @@ export class RespParser {
       this.#value = newValue();
       this.#missingItems = 1;
     }
+  }
+
+  /** Skips whole bulk strings, but not the last item of the value or the last byte of the chunk. */
+  #skipStrings(bytes: Buffer, start: number): number {
+    if (this.#bulkBytes > 0 || this.#partialLine !== undefined || this.#listener.wantsWord(this.#value)) return start;
+    const { length } = bytes;
+    let missing = this.#missingItems;
+    let at = start;
+    for (; missing > 1 && bytes[at] === DOLLAR; missing--) {
+      let size = 0;
+      let end = at + 1;
+      while (end < length && size < length && (bytes[end] as number) >= ZERO) size = 10 * size + (bytes[end++] as number) - ZERO;
+      if (end + size + 4 >= length || bytes[end] !== RETURN) break;
+      at = end + size + 4;
+    }
+    this.#missingItems = missing;
+    this.#value.bytes += at - start;
+    return at;
   }
 
   #readBulk(bytes: Buffer, start: number): number {

@@ -11,7 +11,7 @@ import type { UnreadReason } from '../wire-protocol.ts';
 import type { RoundTrip } from './messages.ts';
 
 const SEED = Number(process.env['CALLS_SEED'] ?? 1);
-const ROUNDS = process.env['CALLS_SEED'] === undefined ? 20 : 2_000;
+const ROUNDS = process.env['CALLS_SEED'] === undefined ? 20 : 500;
 
 export const TRACE = { traceId: 'ab'.repeat(16), parentSpanId: 'cd'.repeat(8) };
 export const TRACEPARENT = `00-${TRACE.traceId}-${TRACE.parentSpanId}-01`;

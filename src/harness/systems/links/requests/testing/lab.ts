@@ -21,6 +21,7 @@ export async function until(assertion: () => unknown): Promise<void> {
 export async function openLab(member: Server | number, { readsCalls = true } = {}) {
   const table = new LinkTable(systemClock, new Random(1));
   if (readsCalls) table.readCalls({ includesLoad: true, keepsCalls: true });
+  if (readsCalls) table.observeCalls({ services: { api: 'api', pay: 'pay' } });
   const memberPort = typeof member === 'number' ? member : await listen(member, 0, '127.0.0.1');
   const [address = ''] = await table.open([{ ...CALLS, listen: '127.0.0.1:0', upstream: `127.0.0.1:${memberPort}` }]);
   const sockets: Socket[] = [];
