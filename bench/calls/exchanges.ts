@@ -26,13 +26,13 @@ export const EXCHANGES: readonly Exchange[] = [
     pg.parsed + ONE_ROW,
   ]),
   small('PostgreSQL, with literals', [pg.login], (id) => [pg.query(SQL + id), ONE_ROW]),
-  { ...small('PostgreSQL, 40,000 rows', [pg.login], (id) => [pg.query(SQL + id), MANY_ROWS]), calls: 32 },
+  { ...small('PostgreSQL, 40,000 rows', [pg.login], (id) => [pg.query(SQL + id), MANY_ROWS]), calls: 128 },
   small('MySQL, with literals', my.login(), (id) => [
     my.query(SQL + id),
     my.packets(1, '\x01', my.column, my.eof(), '\x01a', my.eof()),
   ]),
   small('Redis GET', [], (id) => [resp('GET', `item:${id}`), '$5\r\nvalue\r\n']),
-  { ...small('Redis, 40,000 elements', [], () => [resp('SMEMBERS', 'items'), MANY_ELEMENTS]), calls: 32 },
+  { ...small('Redis, 40,000 elements', [], () => [resp('SMEMBERS', 'items'), MANY_ELEMENTS]), calls: 128 },
   small('HTTP/1.1', [], (id) => [
     `GET /items/${id} HTTP/1.1\r\nHost: shop\r\nAccept: */*\r\nUser-Agent: bench\r\n\r\n`,
     HTTP_RESPONSE,

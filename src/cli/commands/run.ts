@@ -17,6 +17,7 @@ import {
   flag,
   grouped,
   groupsFirst,
+  type Invocation,
   text,
   UsageError,
   wholeNumber,
@@ -57,6 +58,11 @@ const OPTIONS = groupsFirst(GROUPS, {
       description: 'whether traffic goes through links, which network faults need',
       defaultText: "the scenario's",
     },
+    'read-calls': {
+      placeholder: 'on|off',
+      description: 'whether links read the statements and requests between services',
+      defaultText: "the scenario's, or on",
+    },
   }),
   ...grouped('Load', {
     load: { multiple: true, placeholder: 'NAME', description: 'run only this load; may be repeated', defaultText: 'all loads' },
@@ -89,6 +95,10 @@ const OPTIONS = groupsFirst(GROUPS, {
   'cpu-profile': CPU_PROFILE_OPTION,
   ...RECORDING_OPTIONS,
 });
+
+function readOnOrOff(invocation: Invocation<typeof OPTIONS>, name: 'links' | 'read-calls'): boolean | undefined {
+  return text(invocation, name) === undefined ? undefined : choice(invocation, name, ['on', 'off'], 'on') === 'on';
+}
 
 export const run: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
@@ -151,7 +161,8 @@ More examples:
       durationMs: duration === undefined ? undefined : parseDuration(duration),
       warmupMs: warmup === undefined ? undefined : parseDuration(warmup),
       nodes: wholeNumber(invocation, 'nodes', 1, 9),
-      links: text(invocation, 'links') === undefined ? undefined : choice(invocation, 'links', ['on', 'off'], 'on') === 'on',
+      links: readOnOrOff(invocation, 'links'),
+      readCalls: readOnOrOff(invocation, 'read-calls'),
       generators: generatorsOf(invocation),
       system: systemOf(invocation),
     };

@@ -118,6 +118,12 @@ describe('a fault of the network', () => {
     expect(withOverrides(crash, { links: false }).system).toEqual({ kind: 'reference', nodes: 3, reads: 'any', links: false });
   });
 
+  test('--links off reads no calls either', () => {
+    const valid = validateScenario(scenario([]), 'plain');
+    const overrides = [{}, { links: false }, { readCalls: false }];
+    expect(overrides.map((each) => withOverrides(valid, each).readCalls)).toEqual([undefined, false, false]);
+  });
+
   test('needs links between services too, unless they have a private network', () => {
     const withoutLinks = (system: object) => () => {
       const loads = { pages: { executor: 'constant-vus', vus: 1, duration: '30s', workload: { kind: 'http', url: '/' } } };

@@ -189,6 +189,8 @@ export interface ScenarioOverrides extends LoadOverrides {
   readonly nodes?: number | undefined;
   /** Whether traffic goes through links, which network faults need. */
   readonly links?: boolean | undefined;
+  /** Replaces the scenario's `readCalls`. Default false if `links` is false. */
+  readonly readCalls?: boolean | undefined;
   /** Number of threads that issue the load, 1 to 16. */
   readonly generators?: number | undefined;
   /** Replacement system. If both systems are clusters, the node count carries over. */
@@ -216,10 +218,12 @@ export function withOverrides(whole: ValidScenario, overrides: ScenarioOverrides
   const isShortened = durationMs !== undefined || overrides.loads !== undefined;
   // If the duration or the loads are overridden, shorten the warm-up, so that at least half of each load is still measured.
   const ownWarmupMs = Math.min(scenario.warmupMs, ...(isShortened ? Object.values(loads).map(middleMs) : []));
+  const readCalls = overrides.readCalls ?? (overrides.links === false ? false : undefined);
   const { skipsWarmupPhase: _, ...withGivenWarmup } = scenario;
   return checked(
     {
       ...(overrides.warmupMs === undefined ? scenario : withGivenWarmup),
+      ...(readCalls !== undefined && { readCalls }),
       system,
       generators: overrides.generators ?? generatorsFor(whole, loads, overrides),
       warmupMs: overrides.warmupMs ?? ownWarmupMs,

@@ -32,6 +32,7 @@ test.each<[string, Record<string, ModelService>, string[]]>([
     { a: redis('--cluster-enabled yes'), init: { command: 'redis-cli --cluster create a:6379' } },
     [],
   ],
+  ['a store on another port is known by its image', { a: { image: 'redis:7', expose: [7000] }, b: redis('') }, ['api: a b']],
   ['numbered services that name each other are peers', { n1: peer, n2: peer }, ['api: n1 n2']],
   ['a collector of spans has no links', { jaeger: { expose: [16_686, 4318] } }, []],
 ])('%s', (_, services, links) => expect(choose(services).links).toEqual(links));

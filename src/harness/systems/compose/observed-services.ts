@@ -19,6 +19,7 @@ const READABLE_STORE_PORTS = new Set([3306, 5432, 6379, 6432, 9200, 26_257]);
 const COLLECTOR_PORTS = new Set([4317, 4318, 9411, 14_268]);
 const UNREADABLE_IMAGE =
   /(?:^|[/-])(?:kafka|redpanda|zookeeper|rabbitmq|nats|mongo(?:db)?|cassandra|scylla|memcached|\w*ftpd?)(?:$|[:@])/;
+const STORE_IMAGE = /(?:^|\/)(?:redis|valkey|postgres(?:ql)?|mysql|mariadb)(?:$|[:@])/;
 const CLUSTER_IMAGE = /sentinel|(?:redis|valkey)-cluster|(?:^|\/)(?:consul|hazelcast|spark|flink|hadoop)(?:$|[:@])/;
 const CLUSTER_SETTING =
   /cluster-enabled\W+yes|--cluster\s+create|--sentinel\b|sentinel\s+monitor|^(?:command|entrypoint)=\S*-sentinel\b|^RELEASE_NODE=|\bjgroups|seed[-_.]?(?:nodes|hosts)/i;
@@ -53,7 +54,7 @@ export function chooseObservedServices(
   const obstacles = new Map(candidates.map((service) => [service, findObstacle(service)]));
   const linkable = candidates.filter((service) => obstacles.get(service) === undefined);
   // A store calls only its peers, as a replica does. Its primary would take the link's address for that of the replica.
-  const callers = linkable.filter((service) => service.name === front || !isStore(service));
+  const callers = linkable.filter((service) => !isStore(service) && !STORE_IMAGE.test(service.image ?? ''));
   const targets = callers.flatMap((caller) => {
     const called = linkable.filter(
       (to) => to !== caller && !arePeers(caller, to) && (to.name !== front || mayCallFront(caller, front)),

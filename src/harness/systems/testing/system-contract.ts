@@ -42,6 +42,7 @@ export function systemContract(name: string, { launch, remains }: SystemUnderTes
         clock: systemClock,
         random: new Random(freshSeed()),
         links: { seed: 1 },
+        observesCalls: true,
       });
     }, TIMEOUT_MS);
 
@@ -69,6 +70,9 @@ export function systemContract(name: string, { launch, remains }: SystemUnderTes
       expect(events('started').toSorted()).toEqual(['front-1', 'front-2', 'store']);
       expect(await ask('front-1', '/peer')).toBe('fresh');
       expect(await ask('front-2', '/peer')).toBe('fresh');
+      expect((await system.calls?.take())?.totals).toMatchObject(
+        ['front-1', 'front-2'].map((from) => ({ from, to: 'store', name: 'GET /value', calls: 1 })),
+      );
     });
 
     test('a member that leads is known', async () => {

@@ -17,7 +17,7 @@ export class SqlLabels {
   readonly unknown: CallLabel;
   readonly #protocol: string;
   readonly #byMaskedText = cacheByText((masked): CallLabel => {
-    const isControl = masked.split(';').every((statement) => CONTROL.test(statement.trim()));
+    const isControl = masked.split(';').every((statement) => CONTROL.test(statement.trim().replace(/\s+/, ' ')));
     return this.#create(nameMaskedSql(masked) || '(empty)', isControl ? 'control' : undefined);
   });
 

@@ -105,7 +105,7 @@ test("the counts equal a gRPC server's log, and the client sees gRPC statuses", 
   const port = await new Promise<number>((resolve) =>
     server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, bound) => resolve(bound)),
   );
-  const { address, apply, lift, routes, counters } = await openLab(port);
+  const { table, address, apply, lift, routes, counters } = await openLab(port);
   const client = new Client(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
   onTestFinished(() => (client.close(), server.forceShutdown()));
   const charge = () =>
@@ -132,4 +132,5 @@ test("the counts equal a gRPC server's log, and the client sees gRPC statuses", 
   await until(() => expect(applied).toBe(103));
   expect(routes().find(({ route }) => route === 'POST /shop.v1.Pay/Charge')).toMatchObject({ calls: 104, answered: 1, lost });
   expect(counters()).toMatchObject({ connectionsTotal: 1, calls: { protocols: ['grpc'] } });
+  expect(table.takeReport().totals[0]).toMatchObject({ name: 'shop.v1.Pay/Charge', calls: 104, errors: 1 + lost });
 });

@@ -68,6 +68,7 @@ test.skipIf(program === undefined).each(['http1', 'http2'])(
     expect(Math.min(count(200), count(503), count(undefined))).toBeGreaterThan(20);
     expect(routes()).toMatchObject([{ route: 'POST /pay', calls: 300, answered: count(503), lost: count(undefined) }]);
     expect(counters()?.calls?.protocols).toEqual([protocol]);
+    expect(table.takeReport().totals).toMatchObject([{ name: 'POST /pay', calls: 300, errors: 300 - count(200) }]);
     const passed = statuses.flatMap((status, at) => (status === 503 ? [] : [`/pay m${at}`]));
     await until(() => expect(log().toSorted()).toEqual(passed.toSorted()));
   },

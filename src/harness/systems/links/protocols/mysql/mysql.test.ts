@@ -71,6 +71,14 @@ testTranscripts({
     ],
     calls: [{ role: 'control' }, { name: 'DO f(?)' }],
   },
+  'a refused connection is a failed call': {
+    trips: [['', packets(0, '\xff\x10\x04Too many')]],
+    calls: [{ name: 'CONNECT', error: '1040' }],
+  },
+  "a driver's own query is no work": {
+    trips: [...login(), [query('/* driver */SELECT  @@version'), respond(ok())]],
+    calls: [{ role: 'control' }],
+  },
   'TLS is not read': { trips: login(0x800), calls: [], unread: 'tls' },
   'compression is not read': { trips: login(0x20), calls: [], unread: 'unreadable' },
 });

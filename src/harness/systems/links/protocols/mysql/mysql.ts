@@ -52,8 +52,8 @@ const CONTROL_COMMANDS: Readonly<Record<number, readonly [name: string, phase: R
 const LAST_PREPARED = 0xffff_ffff;
 
 export const mysql: WireProtocol = {
-  // The first packet is short, and begins with the protocol's version 10 and the server's version.
-  matches: (_request, greeting) => greeting.startsWith('\0\0\0\n', 1) && /\d/.test(greeting.charAt(5)),
+  // The first packet is short, and begins with the protocol's version 10 and the server's version, or is an error.
+  matches: (_request, greeting) => greeting.startsWith('\0\0\0', 1) && /^(?:\n\d|\xff)/.test(greeting.slice(4)),
   createDecoder: (sink) => new MysqlDecoder(sink),
 };
 
@@ -145,8 +145,15 @@ class MysqlDecoder implements CallDecoder {
     if (this.#pending.last !== undefined) this.#pending.last.call.requestBytes += size;
   }
 
+  /** A server that has too many connections sends an error in place of its greeting. */
+  #onGreeting(packet: Packet): void {
+    if (packet.marker !== MARKER.error) return void (this.#offer = readGreeting(packet));
+    this.#sink.report({ ...this.#sink.begin(LOGIN, 0), error: String(packet.skip(1).integer(2)) });
+    throw new StopReading('no-calls');
+  }
+
   #onResponse(packet: Packet): void {
-    if (this.#offer === undefined) return void (this.#offer = readGreeting(packet));
+    if (this.#offer === undefined) return this.#onGreeting(packet);
     const response = this.#pending.first;
     // The server sends an error before it closes an idle connection.
     if (response === undefined) return expectReadable(packet.marker === MARKER.error);
