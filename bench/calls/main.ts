@@ -89,9 +89,11 @@ async function measure(exchange: Exchange): Promise<string> {
     if (round >= 0) rounds.push([plain.cpuUs, reading.cpuUs, reading.cpuUs / plain.cpuUs, reading.tripUs - directUs]);
   }
   const cells = [1, 1, 2, 0].map((digits, at) => medianOf(rounds.map((round) => round[at] as number)).toFixed(digits));
-  return `| ${exchange.name} | ${cells.join(' | ')} |`;
+  return `| ${exchange.name} | ${cells.join(' | ')} |\n`;
 }
 
-console.log('| call | CPU, forwarding (µs) | CPU, reading (µs) | ratio | added round trip (µs) |\n|---|---|---|---|---|');
-for (const exchange of EXCHANGES.filter(({ name }) => name.includes(NAME))) console.log(await measure(exchange));
+process.stdout.write(
+  '| call | CPU, forwarding (µs) | CPU, reading (µs) | ratio | added round trip (µs) |\n|---|---|---|---|---|\n',
+);
+for (const exchange of EXCHANGES.filter(({ name }) => name.includes(NAME))) process.stdout.write(await measure(exchange));
 server.close();
