@@ -3,6 +3,7 @@
 import { MAX_OPERATIONS } from '../../../harness/load/statistics/name-limit.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { UsageError } from '../../command.ts';
+import type { OpenApiChoices } from '../../options/openapi-options.ts';
 import { asList, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
 import { type FlowCode, writeFlow } from './flow-source.ts';
 import type { ApiOperation, LeftOutOperation } from './operations.ts';
@@ -11,9 +12,15 @@ import { chooseServer } from './servers.ts';
 
 const MAX_LISTED = 5;
 
-export interface OpenApiFlowOptions {
+export interface OpenApiFlowOptions extends OpenApiChoices {
   /** Whether the source has type annotations. Without them it is JavaScript. */
   readonly isTypeScript: boolean;
+  /** Whether the run did not start the system. The flow then only reads, unless `writes` is set. */
+  readonly isExternal?: boolean;
+  /** Names of the headers that the user sends with every request. The flow asks for no credential that is among them. */
+  readonly headerNames?: readonly string[];
+  /** Operations that are known to fail. */
+  readonly leaveOut?: readonly LeftOutOperation[];
 }
 
 export interface OpenApiFlow extends FlowCode {
@@ -21,6 +28,8 @@ export interface OpenApiFlow extends FlowCode {
   readonly origin: string | undefined;
   /** The names of the requests, such as 'GET /notes/{id}', in their order. */
   readonly operations: readonly string[];
+  /** The names of those requests that need credentials. */
+  readonly secured: readonly string[];
   /** Each text is one line that is safe to print, or to put in a comment. */
   readonly leftOut: readonly LeftOutOperation[];
   readonly warnings: readonly string[];
@@ -62,6 +71,7 @@ export function createOpenApiFlow(
     ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript),
     origin: server.origin,
     operations,
+    secured: plan.steps.filter(({ credentials }) => credentials.length > 0).map(({ operation }) => operation.name),
     leftOut,
     warnings: [
       ...(kept === '' ? [] : [`the flow does not delete what it creates with ${kept}`]),
