@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { formatBytes } from '../../../runtime/numbers.ts';
 import { BUILT_LABEL } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
 
@@ -17,6 +18,11 @@ export interface EngineFiles {
   mayBeOurs(): Promise<boolean>;
   /** Copies `name` from the local `folder` to the engine's machine, with owners. Resolves with its path there. */
   send(folder: string, name: string): Promise<string>;
+  /**
+   * Lets the engine copy a path of its own machine, with owners, which this user may not be able to do. Resolves with the path of
+   * the copy. Rejects if the copy would exceed `maxBytes`.
+   */
+  copy(source: string, name: string, maxBytes: number): Promise<string>;
 }
 
 /** A tar archive without files. */
@@ -24,7 +30,7 @@ const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
 /**
  * Returns access to the files of the engine's machine.
- * @param labels labels for the volume, container and image that `send` creates. The system that owns the labels removes those
+ * @param labels labels for the volume, container and image that `send` and `copy` create. The system that owns the labels removes those
  *   resources.
  */
 export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Record<string, string>>): EngineFiles {
@@ -62,6 +68,32 @@ export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Rec
       }
       return `${path}/${name}`;
     },
+    async copy(source, name, maxBytes) {
+      const { container, path, image } = await (store ??= makeStore(engine, labels));
+      const reader = await dockerode.createContainer({
+        Image: image,
+        Cmd: ['none'],
+        Labels: { ...labels },
+        HostConfig: { Mounts: [{ Type: 'bind', Source: source, Target: `/${name}`, ReadOnly: true }], NetworkMode: 'none' },
+      });
+      let bytes = 0;
+      async function* readArchive() {
+        for await (const chunk of await reader.getArchive({ path: `/${name}` })) {
+          if ((bytes += chunk.length) > maxBytes) return;
+          yield chunk;
+        }
+      }
+      try {
+        // An archive that was cut at the limit fails too, but the limit is the better reason.
+        await container.putArchive(Readable.from(readArchive()), { path: '/copies' }).catch((error: unknown) => {
+          if (bytes <= maxBytes) throw error;
+        });
+      } finally {
+        await reader.remove({ force: true });
+      }
+      if (bytes > maxBytes) throw new RangeError(`the mount is larger than ${formatBytes(maxBytes)}`);
+      return `${path}/${name}`;
+    },
   };
 }
 
@@ -77,5 +109,5 @@ async function makeStore({ container: { dockerode } }: ContainerRuntimeClient, l
     Labels: { ...labels, [BUILT_LABEL]: name },
     HostConfig: { Mounts: [{ Type: 'volume', Source: name, Target: '/copies' }], NetworkMode: 'none' },
   });
-  return { container, path: (await dockerode.getVolume(name).inspect()).Mountpoint };
+  return { container, image: name, path: (await dockerode.getVolume(name).inspect()).Mountpoint };
 }

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { MountCopies } from './mount-copies.ts';
 
@@ -15,11 +15,21 @@ beforeEach(() => {
       has: async (path) => existsSync(path),
       mayBeOurs: async () => true,
       send: () => Promise.reject(new Error('not needed')),
+      copy: async (_source, name) => `/engine/${name}`,
     },
     (note) => notes.push(note),
   );
 });
 afterEach(() => [folder, copies.folder].forEach((path) => rmSync(path, { recursive: true })));
+
+test("the engine copies a folder with another user's files, and this process copies its own", async () => {
+  const [own = '', foreign = ''] = ['src', 'pgdata'].map((name) => join(folder, name));
+  for (const path of [own, foreign]) mkdirSync(path);
+  await copies.add([{ source: own, isReadOnly: false }]);
+  using _user = vi.spyOn(process, 'getuid').mockReturnValue(54_321);
+  await copies.add([{ source: foreign, isReadOnly: false }]);
+  expect([own, foreign].map((path) => copies.placeOf(path))).toEqual([join(copies.folder, 'copies/0'), '/engine/1']);
+});
 
 test('mounts of one place share its copy; what is only read, and devices, stay', async () => {
   const [data, inner, link, missing] = ['data', 'data/inner', 'link', 'missing'].map((name) => join(folder, name)) as [

@@ -1,7 +1,7 @@
 // Copies the files and folders that containers may write to, so that the originals stay unchanged. If the engine does not see
 // this machine's files, read-only mounts are copied too.
 
-import { existsSync, lstatSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -157,6 +157,10 @@ export class MountCopies {
     if (this.#copyOf(source) !== undefined) return;
     let copy = join(this.folder, 'copies', String(this.#copies.size));
     try {
+      if (hasForeignFiles(source) && (await this.#seesFolder())) {
+        this.#copies.set(source, await this.#engine.copy(source, basename(copy), MAX_BYTES));
+        return;
+      }
       mkdirSync(dirname(copy), { recursive: true });
       if (existsSync(source)) {
         const problem = whyTooLarge(source);
@@ -199,15 +203,36 @@ export function isData(path: string): boolean {
   return !NOT_DATA.test(path) && (facts.isFile() || facts.isDirectory());
 }
 
+/**
+ * Whether this user cannot make a true copy, because files belong to another one, such as the user of a database's container.
+ * Only root can read all files, and keep their owners.
+ */
+function hasForeignFiles(source: string): boolean {
+  const user = process.getuid?.() ?? 0;
+  return (
+    user !== 0 &&
+    walk(source)
+      .take(MAX_FILES)
+      .some(({ uid }) => uid !== user)
+  );
+}
+
 function whyTooLarge(source: string): string | undefined {
-  const paths = [source];
-  let bytes = 0;
-  for (const path of paths) {
-    const facts = lstatSync(path, { throwIfNoEntry: false });
-    bytes += facts?.size ?? 0;
-    if (facts?.isDirectory() === true) for (const name of readdirSync(path)) paths.push(join(path, name));
-    if (bytes > MAX_BYTES) return `the mount is larger than ${MAX_BYTES / 2 ** 30} GiB`;
-    if (paths.length > MAX_FILES) return `the mount has more than ${MAX_FILES} files`;
+  let [bytes, files] = [0, 0];
+  for (const { size } of walk(source)) {
+    if ((bytes += size) > MAX_BYTES) return `the mount is larger than ${MAX_BYTES / 2 ** 30} GiB`;
+    if (++files > MAX_FILES) return `the mount has more than ${MAX_FILES} files`;
   }
   return undefined;
+}
+
+/** Yields a folder before it is read, so that the caller can stop at one that it may not read. */
+function* walk(source: string): Generator<Stats> {
+  const paths = [source];
+  for (const path of paths) {
+    const facts = lstatSync(path, { throwIfNoEntry: false });
+    if (facts === undefined) continue;
+    yield facts;
+    if (facts.isDirectory()) for (const name of readdirSync(path)) paths.push(join(path, name));
+  }
 }
