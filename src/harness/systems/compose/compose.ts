@@ -80,7 +80,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
 const projects = new Map<string, ReadProject>();
 
 function readOnce(system: ValidComposeFile, folder: string): ReadProject {
-  const key = JSON.stringify([resolve(folder), system.file, system.profiles, system.env, system.envFile]);
+  const key = JSON.stringify([resolve(folder), system.file, system.profiles, system.without, system.env, system.envFile]);
   const project = projects.get(key) ?? readProject(system, folder);
   projects.set(key, project);
   return project;

@@ -72,9 +72,9 @@ export class ServiceContainer {
       });
   }
 
-  /** Runs a command in the container, as its user. Resolves with the exit code. */
-  async exec(command: readonly string[]): Promise<number> {
-    return (await this.#engine.container.exec(this.#engine.container.getById(this.created.Id), [...command])).exitCode;
+  /** Runs a command in the container, as its user. */
+  exec(command: readonly string[]): Promise<{ readonly exitCode: number; readonly output: string }> {
+    return this.#engine.container.exec(this.#engine.container.getById(this.created.Id), [...command]);
   }
 
   /** Starts the container for the first time. @param by starts it in place of the engine's API. @throws LaunchError */

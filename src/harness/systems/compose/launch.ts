@@ -23,7 +23,7 @@ import type { LaunchContext } from '../system-kind.ts';
 import { arrange } from './arrangement.ts';
 import { buildOrder } from './build-order.ts';
 import { ServiceContainer } from './container.ts';
-import { frontOf } from './front.ts';
+import { frontOf, GUESSED_FRONT } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
 import { leadToLinks, mayConnectByAddress } from './linking.ts';
@@ -173,7 +173,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     signal?.throwIfAborted();
     const isEngineWatched = Object.values(model.services ?? {}).some(mountsEngineSocket);
     const running = new ComposeSystem(
-      { ...attempt, project, front, remove, linkNetworks, relayAddresses, packetFaults, isEngineWatched },
+      { ...attempt, project, front, remove, linkNetworks, relayAddresses, packetFaults, isEngineWatched, setup: system.setup },
       created,
     );
     const start = () =>
@@ -227,6 +227,6 @@ function chosenFront(
   if (portless !== undefined)
     throw new LaunchError(`neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\``);
   if (service !== undefined && isGuessed === true)
-    onNote(`requests by path go to ${service.name}, port ${service.ports[0]}. \`requestsTo\` chooses another service`);
+    onNote(`${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. \`requestsTo\` chooses another service`);
   return service?.name;
 }

@@ -26,6 +26,7 @@ import {
 } from './member-state.ts';
 import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
+import type { CommandEnd, SetupMember } from './setup-commands.ts';
 import { ownVolumes } from './wiping.ts';
 
 export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFile' | 'clock' | 'onEvent'> {
@@ -52,7 +53,7 @@ const ENGINE_PAUSE_MS = 100;
 const GIVE_UP_EARLIER_MS = 1_000;
 const NOT_NAMED = 'The scenario does not list it';
 
-export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
+export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> implements SetupMember {
   readonly #options: ComposeMemberOptions;
   readonly #health: HealthWatch;
   #container: ServiceContainer;
@@ -77,7 +78,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const hasPort = options.member.endpoint !== '' && options.outline.portsFrom !== 'image of another program';
     this.#health = new HealthWatch({
       inspect: () => this.#container.inspect(),
-      exec: (command) => this.#container.exec(command),
+      exec: async (command) => (await this.#container.exec(command)).exitCode,
       checkPort: async () => (hasPort ? this.#askPort() : undefined),
       runsChecks: !options.isEngineWatched,
       clock: options.clock,
@@ -101,6 +102,26 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   get health(): HealthWatch {
     return this.#health;
+  }
+
+  async listensUnready(): Promise<boolean> {
+    if (this.#state.phase !== 'launching' || this.#handle === undefined || this.#options.member.endpoint === '') return false;
+    return this.#askPort().then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Runs a set-up command, and adds its output to the member's log. */
+  async execute(args: readonly string[]): Promise<CommandEnd> {
+    const end = await this.#container.exec(args).catch((error: unknown) => {
+      throw new LaunchError(
+        `a set-up command needs a service that keeps running, and cannot run in ${this.id}: ${errorMessage(error)}`,
+      );
+    });
+    for (const line of end.output.match(/.+/g) ?? []) this.log(line);
+    this.log(`[windtunnel: a set-up command ended with exit code ${end.exitCode}]`);
+    return end;
   }
 
   /** Throws LaunchError if the member was already broken, so that the fault that is about to begin is not blamed. */
@@ -191,6 +212,8 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   protected advice(_outputTail: string, end: ProcessEnd | undefined): string {
     const { outline, member } = this.#options;
+    if (end?.code === 0 && this.#options.isFront)
+      return ' It would get the requests. If it is meant to end, choose another service with `requestsTo`, or give it `job: true`.';
     if (end !== undefined) return end.code === 0 ? ` If it is meant to end, give the service \`job: true\`.` : '';
     return outline.settings.ready === undefined && outline.portsFrom !== 'scenario' && this.#awaitsPort
       ? ` If it does not listen on its port ${member.port}, give the service a \`port\`, or \`ready: 'started'\`.`
@@ -272,11 +295,12 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   #excuseFor({ how, failedStart }: ExitEvent): string | undefined {
     const { outline, isFront } = this.#options;
     // A service may be a one-off job, such as one that fills a database, although the compose file does not mark it as a job.
-    const looksLikeJob =
-      outline.settings.job === undefined && !isFront && outline.portsFrom !== 'scenario' && outline.portsFrom !== 'ports';
+    // A published port says that it is a server only if it has listened there. Test runners publish the port of their report.
+    const isServer = outline.portsFrom === 'scenario' || (outline.portsFrom === 'ports' && this.#isLaunched);
+    const looksLikeJob = outline.settings.job === undefined && !isFront && !isServer;
     const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');
     if (looksLikeJob && staysDown && how === 'exit code 0')
-      return 'If it is meant to, give it `job: true`: then the load waits for it';
+      return 'It counts as a job. If the load must wait for it, give it `job: true` in a scenario';
     const failsToReturn = failedStart !== undefined && this.#isLaunched && this.#comeback === undefined;
     return this.#isBystander && !failsToReturn
       ? `${NOT_NAMED}, so that fails the run only if it happened after a fault had begun`

@@ -43,6 +43,14 @@ export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role
   readonly job?: boolean;
 }
 
+/** A command that prepares a fresh system, such as a migration. */
+export interface SetupCommand {
+  /** The service in whose first container the command runs. */
+  readonly service: string;
+  /** A command line for `sh`. Plain words need no shell in the image. */
+  readonly command: string;
+}
+
 export interface ComposeFiles {
   readonly kind: 'compose-file';
   /**
@@ -59,6 +67,10 @@ export interface ComposeFiles {
   readonly requestsTo?: string;
   /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
+  /** Services that are not started. Other services do not wait for them. */
+  readonly without?: readonly string[];
+  /** Commands that run one after another before the load, for migrations and seed data. Each must end with 0 in ten minutes. */
+  readonly setup?: readonly SetupCommand[];
   /** Values for the variables in the compose file, besides those of the harness's environment. */
   readonly env?: Readonly<Record<string, string | number | undefined>>;
   /**
@@ -139,6 +151,13 @@ const written = options({
   services: z.record(z.string(), portOrService, 'must be an object such as { api: 8080 }').default({}),
   requestsTo: text('the name of a service').optional(),
   profiles: z.array(text('the name of a profile'), "must be a list such as ['cache']").optional(),
+  without: z.array(text('the name of a service'), "must be a list such as ['mail']").optional(),
+  setup: z
+    .array(
+      options({ service: text('the name of a service'), command: text('a command line') }),
+      "must be a list such as [{ service: 'api', command: 'npm run migrate' }]",
+    )
+    .optional(),
   env: environment.optional(),
   envFile: text('a path').optional(),
   ports: oneOf('fixed', 'free').optional(),

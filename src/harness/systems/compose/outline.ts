@@ -98,6 +98,7 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
   const running = longRunning(outline).map(({ name }) => name);
   const stranger = (path: string, name: string, among: readonly string[]): string[] => {
     if (among.includes(name)) return [];
+    if (system.without?.includes(name) === true) return [`${path}: '${name}' is left out by \`without\``];
     if (all.includes(name)) return [`${path}: '${name}' is a job, or has no replicas`];
     return [
       `${path}: the compose file has no service '${name}', or only in a profile that is not among \`profiles\`. It starts ${all.join(', ') || 'none'}${didYouMean(name, all)}`,
@@ -108,6 +109,7 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
   return [
     ...Object.keys(system[definition]).flatMap((name) => stranger(`services.${name}`, name, all)),
     ...(system.requestsTo === undefined ? [] : stranger('requestsTo', system.requestsTo, running)),
+    ...(system.setup ?? []).flatMap(({ service }) => stranger('setup', service, running)),
     ...strangersIn(system.metrics, {}).flatMap((name) => stranger(`metrics.${name}`, name, running)),
     ...(running.length === 0 ? ['file: it starts no service that keeps running. Its services may need `profiles`'] : []),
     ...(twice === undefined ? [] : [`file: two members would be called '${twice}': rename that service`]),

@@ -10,8 +10,9 @@ import { rememberSecrets } from '../../../runtime/secrets.ts';
 import { askCompose, type Command, installedCompose, MissingError } from './compose-program.ts';
 import { type ComposeModel, parseComposeModel } from './model.ts';
 import type { ValidComposeFile } from './options.ts';
+import { removeServices } from './without.ts';
 
-export type ComposeSource = Pick<ValidComposeFile, 'file' | 'profiles' | 'env' | 'envFile'>;
+export type ComposeSource = Pick<ValidComposeFile, 'file' | 'profiles' | 'without' | 'env' | 'envFile'>;
 
 export interface ReadProject {
   /** The model, with only the services that will run. */
@@ -54,6 +55,7 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
     keepProfiles(model, { ...saved, ...process.env, ...env }['COMPOSE_PROFILES']?.split(',') ?? []);
   }
   for (const service of Object.values(model.services ?? {})) delete service.profiles;
+  removeServices(model, source.without ?? []);
   delete model.name;
   return { model, program, directory, args, env };
 }

@@ -22,8 +22,10 @@ import { disconnectingOf } from './disconnecting.ts';
 import { hasHealthCheck, healthBudgetMs, healthOf } from './health.ts';
 import { Job, JOB_WITHIN_MS } from './job.ts';
 import { ComposeServiceMember } from './member.ts';
+import type { SetupCommand } from './options.ts';
 import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
+import { runSetupCommands } from './setup-commands.ts';
 import { type Needs, startInOrder } from './startup.ts';
 
 /** A member or a job whose container has been created. */
@@ -38,6 +40,7 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   readonly project: ComposeProject;
   /** The service that receives requests that name only a path. */
   readonly front: string | undefined;
+  readonly setup?: readonly SetupCommand[] | undefined;
   /** Present if the members get the switch. */
   readonly packetFaults?: PacketFaults | undefined;
   /** Present if the members get links. Has the networks of each member's link container. */
@@ -133,11 +136,12 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     return known(this.#containers.get(member), `no such member: ${member}`);
   }
 
-  /** Resolves when all members are ready, and all jobs have succeeded. @throws LaunchError */
+  /** Resolves when all members are ready, and all jobs and set-up commands have succeeded. @throws LaunchError */
   override async start(): Promise<void> {
     await (this.#networkStart = this.#startSwitch().then(() => this.#startLinks()));
     this.#stopping.signal.throwIfAborted();
-    await Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
+    const started = Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
+    await Promise.all([started, this.#setUp(started)]);
     await this.#connectSwitch();
     await this.#connectLinks();
   }
@@ -217,6 +221,17 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
         await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
       throw error;
     }
+  }
+
+  #setUp(started: Promise<unknown>): Promise<void> {
+    const memberOf = (service: string): ComposeServiceMember =>
+      this.server(
+        known(
+          this.#created.find(({ outline }) => outline.name === service),
+          `${service} has a member`,
+        ).name,
+      );
+    return runSetupCommands(this.#options.setup ?? [], { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
   }
 
   /** See `Startable.reach`. */
