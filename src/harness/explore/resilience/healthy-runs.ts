@@ -3,21 +3,25 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { INVALID_URL } from '../../scenario/k6/modules/http/invalid-url.ts';
 import type { Member } from '../../systems/running-system.ts';
+import { GUESSED_FRONT } from '../../systems/compose/front.ts';
 import { findJobs } from './jobs.ts';
+import { chooseLeftOut, describeHealthyFailures, type LeftOut, mostlyFails } from './left-out.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
 import type { ResilienceSession } from './session.ts';
 import { mayBeStarting, timeUntilWorking, withMargin } from './start-time.ts';
 import { commonWindows, readSurvey, type Survey, surveyProblem, type SurveyRun, surveyWindows } from './survey.ts';
 import { surveyVariant } from './variant.ts';
 
-export type Surveyed = { readonly folder: string | undefined; readonly notes: readonly string[] } & (
-  | { readonly problem: string }
-  | {
-      readonly problem?: undefined;
-      readonly survey: Survey;
-      readonly run: SurveyRun;
-    }
-);
+export type Surveyed = { readonly folder: string | undefined; readonly notes: readonly string[]; readonly runs: number } &
+  /** `leftOut` is present if the system may be healthy without some operations. */
+  (
+    | { readonly problem: string; readonly leftOut?: LeftOut | undefined }
+    | {
+        readonly problem?: undefined;
+        readonly survey: Survey;
+        readonly run: SurveyRun;
+      }
+  );
 
 /** Durations of the runs that wait for the operations to work, one after the other. */
 const WAITS_MS = [20_000, 75_000];
@@ -27,11 +31,15 @@ export function playHealthy(session: ResilienceSession, windows: SurveyRun['wind
   return session.play(surveyVariant(session.target, windows), folder, durationMs);
 }
 
-/** Plays the survey. If operations fail at first, plays it again until they work. */
-export async function takeSurvey(session: ResilienceSession, members: readonly Member[]): Promise<Surveyed> {
+/**
+ * Plays the survey. If operations fail at first, plays it again until they work.
+ * @param earlier a survey of the same command, whose notes are kept
+ */
+export async function takeSurvey(session: ResilienceSession, members: readonly Member[], earlier?: Surveyed): Promise<Surveyed> {
   const { valid } = session.target;
   let count = 0;
-  const notes: string[] = [];
+  const earlierRuns = earlier?.runs ?? 0;
+  const notes = [...(earlier?.notes ?? [])];
   // Notes are shown at once, because they may tell why the operations fail.
   const note = (text: string): void => {
     if (notes.includes(text)) return;
@@ -39,15 +47,17 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     session.onProgress(text);
   };
   const attempt = async (windows: SurveyRun['windows']): Promise<Surveyed & { readonly mayWorkLater?: boolean }> => {
-    const folder = ++count === 1 ? 'survey' : `survey-${count}`;
+    const runs = earlierRuns + ++count;
+    const folder = runs === 1 ? 'survey' : `survey-${runs}`;
     const played = await playHealthy(session, windows, folder);
-    const common = { folder: hasReport(played) ? folder : undefined, notes };
+    const common = { folder: hasReport(played) ? folder : undefined, notes, runs };
     for (const text of played.notes ?? []) note(text);
     if ('problem' in played) return { ...common, problem: played.problem };
     const startMs = timeUntilWorking(played.details);
     const run = { ...played, windows, readyMs: startMs ?? 0 };
     const survey = readSurvey(run, valid, members);
-    if (survey.fronts.length > 0) note(`The load goes to \`${survey.fronts.join('`, `')}\`.`);
+    const isFrontNamed = survey.fronts.every((front) => notes.some((text) => text.startsWith(`${GUESSED_FRONT} ${front},`)));
+    if (!isFrontNamed) note(`The load goes to \`${survey.fronts.join('`, `')}\`.`);
     const jobs = findJobs(played.details.exits, survey, members);
     const isJob = (member: string): boolean => jobs.has(member);
     const problem = surveyProblem(run, valid, isJob);
@@ -57,10 +67,15 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
       return { ...common, problem: `the script sent no request: ${invalid.message}. Set the variable that holds its address` };
     const hasDied = played.result.casualties?.some(({ member }) => !isJob(member)) === true;
     const mayWorkLater = startMs === undefined && !hasDied && mayBeStarting(played.details);
-    return problem === undefined ? { ...common, survey, run } : { ...common, problem, mayWorkLater };
+    if (problem !== undefined)
+      return { ...common, problem, mayWorkLater, leftOut: hasDied ? undefined : chooseLeftOut(played.details, valid) };
+    // The flow goes on after these requests, so it may expect their status.
+    for (const each of survey.operations.filter(mostlyFails))
+      note(`\`${each.name}\` fails without any fault, so its column says little: ${describeHealthyFailures(each)}.`);
+    return { ...common, survey, run };
   };
 
-  session.onProgress('finding the dependencies in a healthy run');
+  if (earlier === undefined) session.onProgress('finding the dependencies in a healthy run');
   let surveyed = await attempt(surveyWindows(valid));
   for (const waitMs of WAITS_MS) {
     if (surveyed.mayWorkLater !== true || session.signal.aborted) break;

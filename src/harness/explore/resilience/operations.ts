@@ -2,6 +2,7 @@
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { known } from '../../../runtime/assert.ts';
+import { FLOW_NAME } from '../../report/text/figures/figure-row.ts';
 import type { Call, Details } from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
@@ -49,7 +50,7 @@ export function groupCalls(calls: readonly Call[], loads: Loads): Operation[] {
  */
 export function groupAssertions({ calls, checks = [] }: Pick<Details, 'calls' | 'checks'>, loads: Loads): Operation[] {
   return Object.entries(loads).flatMap(([load, { workload }]) => {
-    const prefix = Object.keys(loads).length === 1 ? '' : `${load}: `;
+    const prefix = prefixOf(load, loads);
     const own = calls.filter((call) => call.load === load);
     const steps = own.filter(({ kind }) => kind === 'step');
     const failedSteps = Map.groupBy(failuresAmong(steps), ({ error }) => error);
@@ -74,15 +75,19 @@ export function groupAssertions({ calls, checks = [] }: Pick<Details, 'calls' | 
       }));
     return [
       ...group('check', samples, (name) => `check ${name}`),
-      ...group('iteration', iterations, (name) => (name === 'function' ? 'the flow' : `flow ${name}`)),
+      ...group('iteration', iterations, (name) => (name === FLOW_NAME ? 'the flow' : `flow ${name}`)),
     ];
   });
+}
+
+function prefixOf(load: string, loads: Loads): string {
+  return Object.keys(loads).length === 1 ? '' : `${load}: `;
 }
 
 function nameOperation(load: string, operation: string, loads: Loads): string {
   const request = requestLine(load, loads);
   const others = Object.keys(loads).filter((other) => other !== load);
-  if (request === undefined) return others.length === 0 ? operation : `${load}: ${operation}`;
+  if (request === undefined) return prefixOf(load, loads) + (operation === FLOW_NAME ? 'the flow' : operation);
   return others.some((other) => requestLine(other, loads) === request) ? `${load}: ${request}` : request;
 }
 

@@ -287,11 +287,63 @@ describe('a row is not tested, and the exit code is 96', () => {
     expect(exitCodeOf(matrix, false)).toBe(96);
   });
 
-  test('if an operation fails in the survey', async () => {
-    const matrix = await testModel([], { respond: ({ load }) => load === 'price' && { error: 'HTTP_404' } });
-    expect(matrix.problem).toBe('`GET /price` fails without any fault: 20 of 20 requests failed (HTTP_404)');
+  test('if all operations fail in the survey, with the remedy for a redirect', async () => {
+    const matrix = await testModel([], { respond: () => ({ error: 'HTTP_307' }) });
+    expect(matrix.problem).toMatch(/^`GET \/orders` fails without any fault: 20 of 20 requests failed \(HTTP_307\).* -L /);
     expect(exitCodeOf(matrix, false)).toBe(96);
   });
+});
+
+describe('an operation that fails without any fault', () => {
+  test('is named and left out, and the others are tested', async () => {
+    const matrix = await testModel(['slow'], { respond: ({ load }) => load === 'price' && { error: 'HTTP_403' } });
+    expect(matrix).toMatchObject({
+      leftOut: [{ operation: 'GET /price', reason: 'without any fault, 20 of 20 requests failed (HTTP_403)' }],
+      operations: ['GET /orders'],
+      operationCount: 1,
+      survey: 'survey-2',
+      rows: [{ outcome: 'passed' }],
+    });
+    expect(Object.keys(matrix.variants.at(-1)?.loads ?? {})).toEqual(['orders']);
+    expect(exitCodeOf(matrix, false)).toBe(96);
+  });
+
+  /** A flow of two requests. It either throws the error of the second, or only checks that response. */
+  const flow = (throws: boolean): Model => ({
+    loads: { orders: { executor: 'constant-vus', vus: 1, duration: '1m', workload: { kind: 'function', async run() {} } } },
+    details(_fault, durationMs) {
+      const times = Array.from({ length: durationMs / 100 }, (_, at) => at * 100);
+      const calls = times.flatMap((startMs) => {
+        const call = { load: 'orders', kind: 'step', startMs, endMs: startMs + 5, tookMs: 5 } as const;
+        return [
+          { ...call, operation: 'GET /orders' },
+          { ...call, operation: 'GET /audits', error: 'HTTP_403' },
+          { ...call, operation: 'function', kind: 'operation' as const, ...(throws && { error: 'HTTP_403' }) },
+        ];
+      });
+      return { calls, checks: times.map((atMs) => ({ load: 'orders', name: 'has audits', atMs, passed: false })) };
+    },
+  });
+
+  test('is not judged, and neither is its check, if its flow goes on', async () => {
+    const matrix = await testModel(['slow'], flow(false));
+    expect(matrix).toMatchObject({
+      leftOut: [{ operation: 'GET /audits' }],
+      operations: ['GET /orders'],
+      rows: [{ weaknesses: [] }],
+    });
+  });
+
+  test('is named in place of the flow that it ends', async () => {
+    expect((await testModel(['slow'], flow(true))).problem).toMatch(/^`GET \/audits` fails without any fault/);
+  });
+});
+
+test('the service that gets the load is named once', async () => {
+  const notes = ['requests by path go to api, port 80'];
+  expect(
+    (await testModel(['slow'], { onPlay: async () => ({ notes }) })).notes.filter((note) => / goe?s? to /.test(note)),
+  ).toEqual(notes);
 });
 
 test('short-lived connections are slowed before a reset, so that it finds some', async () => {

@@ -8,8 +8,10 @@ import { ScenarioError } from '../../options/options.ts';
 import type { MatrixRow } from '../../result/documents/resilience.ts';
 import { operationNames } from '../../scenario/valid-scenario.ts';
 import { factsOf } from '../../systems/registry.ts';
-import { takeSurvey } from './healthy-runs.ts';
+import { type Surveyed, takeSurvey } from './healthy-runs.ts';
 import { Knowledge } from './knowledge.ts';
+import { explainLeftOut, leaveOut } from './left-out.ts';
+import type { OperationId } from './operations.ts';
 import { listOwnFailures } from './own-failures.ts';
 import { RowRunner } from './scheduling/row-runner.ts';
 import { describeJob, RowTester, untestedRow } from './row-tester.ts';
@@ -26,9 +28,19 @@ const NO_DEPENDENCY =
 
 /** @throws ScenarioError if a selector names a row or an operation that the survey did not find */
 export async function testResilience(session: ResilienceSession): Promise<Matrix> {
+  const { members } = factsOf(session.target.valid.system);
+  const surveyed = await takeSurvey(session, members);
+  if (surveyed.problem === undefined || surveyed.leftOut === undefined || session.signal.aborted)
+    return testRows(session, surveyed);
+  const leftOut = explainLeftOut(surveyed.leftOut);
+  for (const { operation, reason } of leftOut) session.onProgress(`${operation} is left out: ${reason}`);
+  const rest = { ...leaveOut(session, surveyed.leftOut), onMatrix: (matrix: Matrix) => session.onMatrix({ ...matrix, leftOut }) };
+  return { ...(await testRows(rest, await takeSurvey(rest, members, surveyed), surveyed.leftOut.operations)), leftOut };
+}
+
+async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut: readonly OperationId[] = []): Promise<Matrix> {
   const { target } = session;
   const { members, services } = factsOf(target.valid.system);
-  const surveyed = await takeSurvey(session, members);
   const runNotes = [...surveyed.notes];
   const empty = { ...(surveyed.folder !== undefined && { survey: surveyed.folder }), operations: [], rows: [], notes: runNotes };
   if (surveyed.problem !== undefined) return { ...empty, problem: surveyed.problem };
@@ -38,7 +50,7 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
   knowledge.addExits(run.details.exits);
   const all = listRows(survey, listOwnFailures(target));
   if (all.length === 0) return { ...empty, problem: NO_DEPENDENCY };
-  checkSelections(session, survey, all);
+  checkSelections(session, survey, all, leftOut);
   const selected = all.filter((row) => session.only.length === 0 || isAmong(row, session.only));
   const chosen = selected.filter((row) => !isAmong(row, session.skip));
   if (chosen.length === 0) throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}`]);
@@ -68,7 +80,8 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
       ...survey.unconnected.filter((service) => !knowledge.isJob(service)).map(describeUnconnected),
       ...listWorkers(withoutJobs(), survey).map(describeWorker),
     ];
-    return { ...empty, operations: columnsOf(rows, survey), rows, notes: [...runNotes, ...notes, ...tester.notes] };
+    const columns = { operations: columnsOf(rows, survey), operationCount: survey.operations.length };
+    return { ...empty, ...columns, rows, notes: [...runNotes, ...notes, ...tester.notes] };
   };
   // Reports are written one after another, so that an older matrix cannot replace a newer one.
   let saved = session.onMatrix(matrix());
@@ -112,14 +125,23 @@ function describeWorker(service: string): string {
   return `No request reaches \`${service}\`, so its cells show the responses of other services. Its tick means that it uses its dependency again. Only a scenario's \`verify\` can show that it loses no work.`;
 }
 
-export function exitCodeOf({ rows, problem }: Matrix, isInterrupted: boolean): number {
+/** An operation that the user chose, and that was left out, counts like a row that was not tested. */
+export function exitCodeOf({ rows, problem, leftOut = [] }: Matrix, isInterrupted: boolean): number {
   if (rows.some(({ outcome }) => outcome === 'weak')) return EXIT.thresholds;
   if (isInterrupted) return EXIT.interrupted;
-  return problem !== undefined || rows.some((row) => row.problem !== undefined) ? EXIT.invalid : EXIT.passed;
+  return problem !== undefined || leftOut.length > 0 || rows.some((row) => row.problem !== undefined)
+    ? EXIT.invalid
+    : EXIT.passed;
 }
 
-function checkSelections({ only, optional, accept, target }: ResilienceSession, survey: Survey, rows: readonly Row[]): void {
+function checkSelections(
+  { only, optional, accept, target }: ResilienceSession,
+  survey: Survey,
+  rows: readonly Row[],
+  leftOut: readonly OperationId[],
+): void {
   const names = [
+    ...leftOut.flatMap(({ name, operation, load }) => [name, operation, load]),
     ...[...survey.operations, ...survey.assertions].flatMap(({ name, operation }) => [name, operation]),
     ...Object.entries(target.valid.loads).flatMap(([load, { workload }]) => [load, ...operationNames(workload)]),
   ];

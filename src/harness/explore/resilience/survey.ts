@@ -10,7 +10,8 @@ import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
 import { callsOn, within } from './call-lists.ts';
-import { countCalls, describeFailures, failuresAmong, groupAssertions, groupCalls, type Operation } from './operations.ts';
+import { describeHealthyFailures, mostlyFails } from './left-out.ts';
+import { failuresAmong, groupAssertions, groupCalls, type Operation } from './operations.ts';
 import type { Played } from './player.ts';
 import type { Dependency } from './row-plan.ts';
 import { exchangedBytes, membersOf, readingAt, totalTraffic, trafficBetween } from './traffic.ts';
@@ -91,11 +92,11 @@ export function surveyProblem(run: SurveyRun, { loads }: ValidScenario, isJob: (
   if (violation !== undefined) return `without any fault, ${describeReason(violation, result)}`;
   const details = sinceReady(run);
   const whole = details.calls.filter(({ kind }) => kind !== 'step');
-  const broken = [...groupCalls(whole, loads), ...groupAssertions(details, loads)].find(({ calls }) => {
-    const { failed, tried } = countCalls(calls);
-    return failed > tried / 2;
-  });
-  return broken && `\`${broken.name}\` fails without any fault: ${describeFailures(broken.calls, broken)}`;
+  const broken = [...groupCalls(whole, loads), ...groupAssertions(details, loads)].find(mostlyFails);
+  if (broken === undefined) return undefined;
+  // A request says more than the flow or the check that fails with it.
+  const cause = groupCalls(details.calls, loads).find((each) => each.load === broken.load && mostlyFails(each)) ?? broken;
+  return `\`${cause.name}\` fails without any fault: ${describeHealthyFailures(cause)}`;
 }
 
 function sinceReady({ details, readyMs }: SurveyRun): Details {

@@ -109,7 +109,7 @@ function executorOptions(load: ValidLoad, givenRate: number | undefined, longest
   const choices = workloadKind(load.workload.kind).choices?.(load.workload).length ?? 1;
   const rate = givenRate ?? (isOpen ? size : Math.min(MAX_USUAL_RATE, USUAL_RATE * choices));
   const maxVUs = Math.min(MAX_VIRTUAL_USERS, Math.ceil((2 * rate * longestMs) / 1_000));
-  const preAllocatedVUs = Math.min(rate, maxVUs);
+  const preAllocatedVUs = Math.min(Math.ceil(rate), maxVUs);
   if (pause === undefined) return { executor: 'constant-arrival-rate', rate, preAllocatedVUs, maxVUs, duration };
   const burstRate = Math.max(rate, BURST.minRate, Math.min(BURST.maxRate, BURST.factor * rate));
   const levels = [

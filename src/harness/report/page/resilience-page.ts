@@ -8,6 +8,7 @@ import {
   matrixCells,
   matrixHeadings,
   resilienceFacts,
+  resilienceNotes,
   resilienceOutcome,
   rowMark,
   type ShownCell,
@@ -52,7 +53,7 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
 ${rows.length > 0 && dataTable('What each operation did in each failure', columns, rows)}
 <p class="note">Each failure ran on a fresh system. A quick error while a required dependency fails is no weakness. Times with an arrow are medians. ${result.survey !== undefined && markup`The dependencies are those of ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
 ${untestedRows(result).map(({ rows: which, problem }) => markup`<p class="alarm doubtful">${which}: ${withNames(problem)}</p>`)}
-${result.notes.map((note) => markup`<p class="note">${withNames(note)}</p>`)}</section>
+${resilienceNotes(result).map((note) => markup`<p class="note">${withNames(note)}</p>`)}</section>
 ${groupWeaknesses(result).map((group) => weaknessPart(group, link))}
 </main>`.text;
   return renderDocument(

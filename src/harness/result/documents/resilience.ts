@@ -62,6 +62,11 @@ export const resilienceSchema = z.strictObject({
   survey: z.string().optional().describe('Folder of the healthy run that found the dependencies'),
   problem: z.string().optional().describe('Why there are no rows'),
   operations: z.array(z.string()).describe('The columns'),
+  operationCount: z.int().optional().describe('Number of operations under test. Checks, flows and a login may add columns'),
+  leftOut: z
+    .array(z.strictObject({ operation: z.string(), reason: z.string() }))
+    .optional()
+    .describe('Operations that have no column, such as those that fail without any fault'),
   rows: z.array(row),
   notes: z.array(z.string()),
   exitCode: z.int().describe('0 no new weakness, 99 a weakness, 96 something was not tested, 105 interrupted'),

@@ -39,6 +39,7 @@ export interface WeaknessGroup {
 const MEMBERS = 'the service itself';
 /** Limit for an operation's name in the matrix of a narrow terminal. */
 const MAX_NAME_LENGTH = 30;
+const MAX_LEFT_OUT = 10;
 const TONES: Readonly<Record<ShownCell['mark'], Tone | undefined>> = {
   '': undefined,
   '✓': 'good',
@@ -106,8 +107,23 @@ export function resilienceOutcome(result: Resilience): Outcome {
     found,
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
     ...(untested > 0 && untested < rows.length ? [`${plural(untested, 'row')} not tested`] : []),
+    ...(result.operationCount !== undefined && rows.some(({ cells }) => cells.length > 0) ? [describeCoverage(result)] : []),
   ].join(', ');
   return outcomeFor(exitCode, words);
+}
+
+function describeCoverage({ operationCount = 0, leftOut = [] }: Resilience): string {
+  const all = plural(operationCount + leftOut.length, 'operation');
+  return `${leftOut.length === 0 ? all : `${operationCount} of ${all}`} tested`;
+}
+
+/** Returns the notes, after one for each operation that was left out. */
+export function resilienceNotes({ leftOut = [], notes }: Resilience, maxLeftOut = Infinity): string[] {
+  return [
+    ...leftOut.slice(0, maxLeftOut).map(({ operation, reason }) => `\`${operation}\` is left out: ${reason}.`),
+    ...(leftOut.length > maxLeftOut ? [`${leftOut.length - maxLeftOut} more are left out. The page lists them.`] : []),
+    ...notes,
+  ];
 }
 
 function outcomeFor(exitCode: number, words: string): Outcome {
@@ -149,7 +165,12 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
       maxLines: 6,
       items: untestedRows(result).map(({ rows, problem }) => ({ text: phrase`${quote(rows)}: ${quote(problem)}` })),
     },
-    { kind: 'list', marker: '-', tone: 'faint', items: result.notes.map((note) => ({ text: withNames(note) })) },
+    {
+      kind: 'list',
+      marker: '-',
+      tone: 'faint',
+      items: resilienceNotes(result, MAX_LEFT_OUT).map((note) => ({ text: withNames(note) })),
+    },
     ...repeatBlocks(groups),
     linkBlock(groups),
     GAP,
