@@ -125,6 +125,8 @@ export interface CommandDefinition<Specs extends OptionSpecs> {
   readonly notes?: string;
   /** Text that only `--help all` and the reference show, below `notes`. */
   readonly moreNotes?: string;
+  /** Rewrites the arguments before they are parsed, for a flag whose meaning depends on the others. */
+  readonly rewriteArgs?: (args: readonly string[]) => readonly string[];
   run(invocation: Invocation<Specs>): Promise<number>;
 }
 
@@ -140,7 +142,7 @@ export class UsageError extends ExpectedError {
  * @throws UsageError that names the wrong flag and, if possible, suggests the right flag
  */
 export function parseInvocation<Specs extends OptionSpecs>(
-  command: Pick<CommandDefinition<Specs>, 'options' | 'elsewhere' | 'everyday'> & Partial<Synopsis>,
+  command: Pick<CommandDefinition<Specs>, 'options' | 'elsewhere' | 'everyday' | 'rewriteArgs'> & Partial<Synopsis>,
   argv: readonly string[],
 ): Invocation<Specs> {
   const accepted = withAliases(command.options);
@@ -153,7 +155,7 @@ export function parseInvocation<Specs extends OptionSpecs>(
   const single = beforeDashes(argv).find((arg) => accepted[/^-([a-z][a-z-]+)(=|$)/.exec(arg)?.[1] ?? ''] !== undefined);
   if (single !== undefined) throw new UsageError(`long options have two dashes: write -${single}`);
   try {
-    const args = withValues(accepted, argv);
+    const args = withValues(accepted, command.rewriteArgs?.(argv) ?? argv);
     const parsed = parseArgs({ args, options, allowPositionals: true, strict: true, tokens: true });
     const typed = parsed.tokens
       .filter((token) => token.kind === 'option')

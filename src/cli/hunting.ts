@@ -1,6 +1,6 @@
 // Runs `windtunnel hunt`: connects the search to child processes, files and the terminal.
 
-import { realpath } from 'node:fs/promises';
+import { realpath, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
@@ -30,14 +30,13 @@ import {
 } from '../harness/explore/hunt/text.ts';
 import { commandLine } from '../harness/report/text/verdict/next-steps.ts';
 import { wrap } from '../harness/report/text/layout/text.ts';
-import { packageFolder } from '../runtime/package-files.ts';
 import { plain } from '../runtime/plain-text.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { createResultFolder, resultId } from '../harness/result/storage/files.ts';
 import { type Hunt, huntSchema } from '../harness/result/documents/hunt.ts';
 import { rememberSecretsOf } from '../harness/result/storage/secrets.ts';
 import { writeWhole } from '../harness/result/storage/whole-file.ts';
-import { loadScenarios, scenarioIn } from '../harness/scenario/discover.ts';
+import { scenarioIn } from '../harness/scenario/discover.ts';
 import { folderOf, secretOptions } from '../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../harness/scenario/variables.ts';
 import { systemKind } from '../harness/systems/registry.ts';
@@ -45,11 +44,12 @@ import { shortPath } from '../runtime/folders.ts';
 import { catchInterrupts } from '../harness/run/process/interrupt.ts';
 import { attemptWrite } from '../harness/run/display/attempt-write.ts';
 import { asArgument, createFile } from './init/scenario-file.ts';
+import type { Inputs } from './inputs/inputs.ts';
+import { type LoadedInputs, loadInputs, printCoverage } from './inputs/load-inputs.ts';
 import { wantsColour, widthOf } from '../runtime/terminal.ts';
 
 export interface HuntOrder extends Wishes {
-  /** Name or path of the scenario. */
-  readonly scenario: string;
+  readonly inputs: Inputs;
   readonly seed: number;
   readonly budgetMs: number;
   readonly shrinkMs: number;
@@ -73,12 +73,17 @@ const COMMENT_WIDTH = 97;
 /** Resolves with the exit code. @throws ScenarioError, ConfigurationError before the hunt has run the scenario at all */
 export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const clock = systemClock;
-  const target = await loadHuntTarget(order.scenario);
-  const { space, notDrawn } = await survey(target, order);
   const id = `hunt-${resultId(clock.wallTime(), undefined).replace(/-.*/, '')}`;
   // Use the folder's real path. Each run of the hunt imports the scenario by a relative path, and Node resolves symbolic links in
   // module paths.
   const folder = await realpath((await createResultFolder(order.results, id)).folder);
+  const removeFolder = async (error: unknown): Promise<never> => {
+    await rm(folder, { recursive: true, force: true });
+    throw error;
+  };
+  await using inputs = await loadInputs(order.inputs, { folder }).catch(removeFolder);
+  const target = await loadHuntTarget(inputs).catch(removeFolder);
+  const { space, notDrawn } = await survey(target, order).catch(removeFolder);
   using interruption = catchInterrupts(() =>
     say('interrupted: stopping, and keeping what was found (press Ctrl-C again to exit at once)'),
   );
@@ -116,6 +121,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   await keep(target, hunted, folder);
   const left = await leave(target, hunted, folder, order.save);
   process.stdout.write(huntText(hunted.hunt, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
+  printCoverage(inputs);
   return exitCodeOf(hunted.hunt);
 }
 
@@ -123,8 +129,8 @@ function say(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-async function loadHuntTarget(name: string): Promise<HuntTarget> {
-  const valid = known((await loadScenarios([name], packageFolder('scenarios')))[0], 'one scenario was loaded');
+async function loadHuntTarget({ scenarios }: LoadedInputs): Promise<HuntTarget> {
+  const valid = known(scenarios[0], 'one scenario was loaded');
   rememberSecretsOf(valid, variablesOf(valid), secretOptions(valid));
   return { valid, written: await scenarioIn(known(valid.module, 'it was loaded from a module')) };
 }

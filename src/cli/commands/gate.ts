@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { every, systemClock } from '../../runtime/clock.ts';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
-import { packageFolder } from '../../runtime/package-files.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/gate/rounds/play-rounds.ts';
@@ -11,21 +10,22 @@ import { writeGate } from '../../harness/gate/gate-files.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
 import type { Shard } from '../../harness/gate/shard.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
-import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
-import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.ts';
-import { renderGate } from '../../harness/report/text/gate/gate-text.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
-import { choice, type CommandDefinition, flag, list, text, UsageError, wholeNumber } from '../command.ts';
-import { resultsFolder, shortPath } from '../../runtime/folders.ts';
-import { FORMATS, GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
+import { choice, type CommandDefinition, firstGiven, flag, list, text, UsageError, wholeNumber } from '../command.ts';
+import { resultsFolder } from '../../runtime/folders.ts';
+import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
+import { readGateReports, writeGateReports } from '../gate/gate-reports.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag } from '../inputs/input-options.ts';
+import { findSizeOverrides, type Inputs } from '../inputs/inputs.ts';
+import { loadInputs, printCoverage } from '../inputs/load-inputs.ts';
+import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
 import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { patternsOf } from '../options/measure-options.ts';
-import { wantsColour, widthOf } from '../../runtime/terminal.ts';
+import { wantsColour } from '../../runtime/terminal.ts';
 import { recordCommand } from '../recorded-command.ts';
 
 /** Time between updates of the progress display. */
@@ -33,7 +33,10 @@ const TICK_MS = 1_000;
 
 export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
   options: GATE_OPTIONS,
+  rewriteArgs: resolveProfileFlag,
   everyday: [
+    ...EVERYDAY_INPUTS,
+    'reporter',
     'base',
     'head',
     'filter',
@@ -50,9 +53,11 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
     'strict',
     'results',
   ],
-  notes: `Examples:
+  notes: `${INPUT_NOTE}
+
+Examples:
   windtunnel gate --base main
-  windtunnel gate --base main --scenarios ./shop.scenario.ts
+  windtunnel gate compose.yaml --script load.js --base main
   windtunnel gate --base main --command 'go test -bench . -run NONE' --format markdown`,
   moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
 side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
@@ -99,15 +104,15 @@ Examples:
   windtunnel gate --base main --instructions --shard 2/4
   windtunnel gate --validate --gates 20 --budget 2h --filter raft/`,
   async run(invocation) {
-    if (invocation.positionals.length > 0)
-      throw new UsageError(`gate takes no arguments, not '${invocation.positionals.join(' ')}'`);
+    if (flag(invocation, 'validate') && invocation.positionals.length > 0)
+      throw new UsageError('--validate measures benchmarks, so it takes no system or scenario');
     if (flag(invocation, 'validate')) return runValidation(invocation);
     for (const name of ['gates', 'from'] as const)
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} requires --validate`);
     const base = text(invocation, 'base');
     if (base === undefined || base === '')
       throw new UsageError('gate needs --base REF, the commit to compare with, such as --base main');
-    const format = choice(invocation, 'format', FORMATS, 'text');
+    const reports = await readGateReports(invocation);
     const budget = text(invocation, 'budget');
     const budgetMs = budget === undefined ? undefined : parseDuration(budget);
     if (budgetMs === 0) throw new UsageError('--budget must be above 0');
@@ -118,7 +123,14 @@ Examples:
     if (instructions && flag(invocation, 'cpu-profile'))
       throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
     const shard = shardOf(invocation);
-    const { patterns, scenarios, commands } = await subjectsOf(invocation);
+    const inputs = await readGateInputs(invocation);
+    const { patterns, commands } = subjectsOf(invocation, inputs);
+    // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
+    await using loaded = await loadInputs(inputs, { leavesOut: 'refused', sharesBuilds: false });
+    for (const scenario of loaded.scenarios) await checkMachineFor(scenario);
+    const size = findSizeOverrides(inputs);
+    const overrides = { ...size, durationMs: windowMs(invocation) ?? size.durationMs };
+    const scenarios = loaded.scenarios.map((scenario) => withOverrides(scenario, overrides));
     const results = text(invocation, 'results') ?? resultsFolder();
     const progress = gateProgress();
     // The Ctrl-C handler stays installed until the result is written, so that a late Ctrl-C does not lose the result.
@@ -163,19 +175,17 @@ Examples:
       progress.end();
     }
     const { path, gate: written } = await writeGate(results, measured);
-    const out = process.stdout;
-    if (format === 'json') out.write(`${JSON.stringify(written, null, 2)}\n`);
-    else if (format === 'markdown') out.write(renderGateMarkdown(written));
-    else out.write(renderGate(written, { colour: wantsColour(out), width: widthOf(out), path: shortPath(path) }));
-    return written.exit.code;
+    const areWritten = await writeGateReports(reports, written, path);
+    printCoverage(loaded);
+    return written.exit.code === EXIT.passed && !areWritten ? EXIT.error : written.exit.code;
   },
 };
 
 /**
- * Reads the flags that select benchmarks, scenarios and commands.
- * @throws UsageError or ScenarioError
+ * Reads the flags that select benchmarks and commands.
+ * @throws UsageError
  */
-async function subjectsOf(invocation: GateInvocation) {
+function subjectsOf(invocation: GateInvocation, inputs: Inputs) {
   const patterns = patternsOf(invocation);
   const isOff = patterns?.includes('off') === true;
   const commands = list(invocation, 'command');
@@ -187,27 +197,32 @@ async function subjectsOf(invocation: GateInvocation) {
     for (const name of ['filter', 'inject'] as const)
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} cannot be used with --benchmarks off`);
   }
-  const scenarios = await scenariosOf(invocation);
-  if (isOff && scenarios.length + commands.length === 0)
+  if (isOff && !hasScenario(inputs) && commands.length === 0)
     throw new UsageError('--benchmarks off needs --scenarios or --command: without them, the gate has nothing to measure');
-  return { patterns: isOff ? [] : patterns, scenarios, commands };
+  // A system as the argument is all that is measured, unless a flag asks for benchmarks.
+  const isAlone =
+    invocation.positionals.length > 0 &&
+    firstGiven(invocation, ['benchmarks', 'filter', 'inject', 'instructions', 'all']) === undefined;
+  return { patterns: isOff || isAlone ? [] : patterns, commands };
 }
 
 /** @throws UsageError or ScenarioError */
-async function scenariosOf(invocation: GateInvocation): Promise<ValidScenario[]> {
-  const names = text(invocation, 'scenarios');
-  const durationMs = windowMs(invocation);
-  if (names === undefined) {
-    if (durationMs !== undefined) throw new UsageError('--window requires --scenarios');
-    if (flag(invocation, 'restart')) throw new UsageError('--restart requires --scenarios');
-    return [];
-  }
-  const scenarios = await loadScenarios(
-    names.split(',').map((name) => name.trim()),
-    packageFolder('scenarios'),
-  );
-  for (const scenario of scenarios) await checkMachineFor(scenario);
-  return scenarios.map((scenario) => withOverrides(scenario, { durationMs }));
+async function readGateInputs(invocation: GateInvocation): Promise<Inputs> {
+  const names = text(invocation, 'scenarios')?.split(',') ?? [];
+  const inputs = await readInputs({
+    ...invocation,
+    positionals: [...invocation.positionals, ...names.map((name) => name.trim())],
+  });
+  refuseRunningSystem(inputs, 'gate starts the system of each commit');
+  const stray = hasScenario(inputs)
+    ? undefined
+    : firstGiven(invocation, ['window', 'restart', 'rate', 'vus', 'duration', 'warmup']);
+  if (stray !== undefined) throw new UsageError(`--${stray} requires a scenario or a compose file`);
+  return inputs;
+}
+
+function hasScenario(inputs: Inputs): boolean {
+  return inputs.kind === 'described' || inputs.names.length > 0;
 }
 
 function windowMs(invocation: GateInvocation): number | undefined {

@@ -6,7 +6,7 @@ import { isMethod } from '../../harness/workloads/http/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { type CommandDefinition, flag, groupsFirst, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
-import { CURL_OPTIONS, hostsOf, proxyOf, ROUTE_OPTIONS } from '../options/curl-options.ts';
+import { CURL_OPTIONS, EXPECT_STATUS_OPTION, hostsOf, proxyOf, ROUTE_OPTIONS } from '../options/curl-options.ts';
 import { refuseAmbiguousFlags } from '../options/http-ambiguous-flags.ts';
 import { contentOf } from '../options/http-content.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
@@ -14,12 +14,7 @@ import { asScenarioName } from '../init/scenario-file.ts';
 
 const OPTIONS = groupsFirst(REQUEST_GROUPS, {
   ...CURL_OPTIONS,
-  'expect-status': {
-    group: 'Request',
-    placeholder: 'LIST',
-    description: "response statuses that count as successes: '2xx,404'",
-    defaultText: '2xx',
-  },
+  'expect-status': EXPECT_STATUS_OPTION,
   ...ROUTE_OPTIONS,
   ...CONNECTION_OPTIONS,
   ...LOAD_OPTIONS,

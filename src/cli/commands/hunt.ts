@@ -19,6 +19,9 @@ import {
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { scenarioNameOf } from '../init/scenario-file.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
+import { findSizeOverrides } from '../inputs/inputs.ts';
+import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
 
 const DEFAULT_BUDGET_MS = 10 * 60_000;
 const DEFAULT_REPEATS = 5;
@@ -26,7 +29,7 @@ const MAX_REPEATS = 1_000;
 /** Shortest allowed try (one run of the hunt). It needs time for a warm-up, a fault that causes an election, and the recovery. */
 const SHORTEST_TRY_MS = 10_000;
 
-const OPTIONS = {
+const HUNT_OPTIONS = {
   ...grouped('Search', {
     budget: {
       short: 'b',
@@ -60,24 +63,42 @@ const OPTIONS = {
   results: RESULTS_OPTION,
 } satisfies OptionSpecs;
 
+const OPTIONS = {
+  ...HUNT_OPTIONS,
+  ...INPUT_OPTIONS,
+  ...SIZE_OPTIONS,
+  duration: HUNT_OPTIONS.duration,
+  'compose-profile': PROFILE_OPTION,
+};
+
 type HuntInvocation = Invocation<typeof OPTIONS>;
 
 export const hunt: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `Exit codes: 95 a check failed, 99 a member did not survive, 0 nothing was found, 96 nothing was tested.
+  everyday: [...Object.keys(HUNT_OPTIONS), ...EVERYDAY_INPUTS],
+  notes: `${INPUT_NOTE}
+
+Exit codes: 95 a check failed, 99 a member did not survive, 0 nothing was found, 96 nothing was tested.
 
 Examples:
-  windtunnel hunt ./my.scenario.ts --budget 10m
+  windtunnel hunt compose.yaml --script load.js --budget 10m
   windtunnel hunt ./my.scenario.ts --faults partition,pause
   windtunnel hunt ./my.scenario.ts --faults usual,wipe
   windtunnel hunt ./my.scenario.ts --save bug.scenario.ts`,
   async run(invocation) {
-    const [scenario, ...others] = invocation.positionals;
-    if (scenario === undefined || others.length > 0)
-      throw new UsageError('hunt takes one scenario: a name from windtunnel run --list, or the path of a module');
+    const inputs = await readInputs(invocation);
+    if (inputs.kind === 'scenarios' && inputs.names.length !== 1)
+      throw new UsageError('hunt takes one scenario: a compose file, the path of a module, or a name from windtunnel run --list');
+    refuseRunningSystem(inputs, 'hunt starts and breaks a fresh system for each try');
+    const { ratePerSecond: rate, vus, warmupMs: warmup } = findSizeOverrides(inputs);
+    const [resized] = Object.entries({ rate, vus, warmup }).find(([, value]) => value !== undefined) ?? [];
+    if (resized !== undefined)
+      throw new UsageError(
+        `a hunt varies and shrinks the load as its file has it: change the file instead of giving --${resized}`,
+      );
     const budgetMs = durationOf(invocation, 'budget', 1) ?? DEFAULT_BUDGET_MS;
     const order = {
-      scenario,
+      inputs,
       budgetMs,
       shrinkMs: durationOf(invocation, 'shrink', 0) ?? budgetMs,
       durationMs: durationOf(invocation, 'duration', SHORTEST_TRY_MS),

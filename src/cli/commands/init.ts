@@ -1,18 +1,26 @@
 // `windtunnel init`: writes a scenario to start from, with comments on its options.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { type CommandDefinition, firstGiven, flag, optionNames, parseInvocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, firstGiven, flag, list, optionNames, parseInvocation, text, UsageError } from '../command.ts';
 import { grpc, grpcRequest } from './grpc.ts';
 import { http, httpRequest } from './http.ts';
 import { LOAD_OPTIONS, type Request, requestScenario, saveRequest } from '../request-scenario.ts';
-import { INIT_OPTIONS, type InitInvocation } from '../init/init-options.ts';
-import { asArgument, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../init/scenario-file.ts';
+import { INIT_OPTIONS, type InitInvocation, refuseOtherFlags } from '../init/init-options.ts';
+import { asArgument, chooseNewFile, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../init/scenario-file.ts';
 import type { PlainScenario } from '../init/scenario-source.ts';
 import { referenceTemplate, serviceTemplate } from '../init/scenario-template.ts';
+import { classifyArgument } from '../inputs/argument-kind.ts';
+import { EVERYDAY_INPUTS, TRAFFIC_OPTIONS } from '../inputs/input-options.ts';
+import { readInputs } from '../inputs/read-inputs.ts';
+import { loadEnvFiles } from '../options/env-file.ts';
+import { setVariables } from '../options/script-options.ts';
 
 export const init: CommandDefinition<typeof INIT_OPTIONS> = {
   options: INIT_OPTIONS,
-  notes: `FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without a
+  everyday: ['example', 'http', 'grpc', 'compose', 'reference', ...EVERYDAY_INPUTS],
+  notes: `With a system and a load, init writes the scenario that run, resilience, hunt and gate make of the same arguments.
+
+FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without a
 flag the scenario starts a server and its database, and breaks them: put your own programs there.
 
 It imports ${PACKAGE} where that is installed, and else this program's own files.
@@ -24,41 +32,56 @@ Examples:
   windtunnel init items.scenario.ts --grpc localhost:50051 shop.Items/Get
   windtunnel init --har recording.har shop.scenario.ts
   windtunnel init --openapi http://localhost:3000/openapi.json
-  windtunnel init --compose compose.yaml
+  windtunnel init compose.yaml --script load.js
   windtunnel init --reference store.scenario.ts
   windtunnel run ./store.scenario.ts`,
   async run(invocation) {
     if (flag(invocation, 'example')) {
-      const other = firstGiven(
-        invocation,
-        optionNames(INIT_OPTIONS).filter((name) => name !== 'example'),
-      );
-      if (other !== undefined) throw new UsageError(`init takes --example or --${other}, not both`);
+      refuseOtherFlags(invocation, 'example');
       const [name, ...others] = invocation.positionals;
       if (others.length > 0) throw new UsageError(`--example takes one name, not also '${others.join("', '")}'`);
       return (await import('../init/init-example.ts')).initFromExample(name);
     }
-    const openapi = text(invocation, 'openapi');
-    if (openapi !== undefined) return (await import('../init/openapi/init-openapi.ts')).initFromOpenApi(openapi, invocation);
-    if (invocation.options['compose'] !== undefined)
-      return (await import('../init/compose/init-compose.ts')).initFromCompose(invocation);
-    if (invocation.options['compose-profile'] !== undefined) throw new UsageError('--compose-profile requires --compose');
-    const har = text(invocation, 'har');
-    if (har !== undefined) return (await import('../init/har/init-har.ts')).initFromHar(har, invocation);
-    const request = await requestOf(invocation);
-    const files = invocation.positionals.filter((word) => word !== request?.method);
-    const [file = `${request?.name ?? 'my'}.scenario.ts`, ...more] = files;
-    if (more.length > 0) throw new UsageError(`init takes one file, not also '${more.join("', '")}'`);
-    if (request !== undefined && flag(invocation, 'reference'))
-      throw new UsageError('--reference cannot be used with --http or --grpc');
-    const template = flag(invocation, 'reference') ? referenceTemplate : serviceTemplate;
-    if (request === undefined)
-      await createFile(file, template({ name: scenarioNameOf(file, 'init'), module: moduleFor(file), file }));
-    else await saveRequest(request.scenario(file), file);
-    process.stdout.write(`wrote ${file}\nrun it: npx --no-install windtunnel run ${asArgument(file)}\n`);
-    return EXIT.passed;
+    const hasLoadFlag = firstGiven(invocation, optionNames(TRAFFIC_OPTIONS)) !== undefined;
+    const args = Object.groupBy(invocation.positionals, (arg) => classifyArgument(arg, hasLoadFlag));
+    const { scenario: files = [], running = [], script = [], openapi = [], har = [] } = args;
+    const projects = [...list(invocation, 'compose'), ...(args.compose ?? [])];
+    const positionals = [...projects, ...running, ...script, ...openapi, ...har];
+    if (positionals.length > projects.length || (projects.length > 0 && hasLoadFlag)) {
+      const other = firstGiven(invocation, ['http', 'grpc', 'reference', 'proto']);
+      if (other !== undefined) throw new UsageError(`init takes a system with its load, or --${other}, not both`);
+      const inputs = await readInputs({ ...invocation, positionals });
+      if (inputs.kind === 'scenarios')
+        throw new UsageError(`${script[0]} is a k6 script, which runs as it is. To give it a system, name a compose file too`);
+      return (await import('../init/init-inputs.ts')).initFromInputs(inputs, files);
+    }
+    setVariables(invocation);
+    await loadEnvFiles(invocation);
+    const options = { ...invocation.options, compose: projects.length === 0 ? undefined : projects };
+    return writeTemplate({ options, positionals: files });
   },
 };
+
+/** Writes a scenario to edit, for arguments that lack a system or a load. */
+async function writeTemplate(invocation: InitInvocation): Promise<number> {
+  const { openapi, compose, har } = invocation.options;
+  if (openapi !== undefined) return (await import('../init/openapi/init-openapi.ts')).initFromOpenApi(openapi, invocation);
+  if (compose !== undefined) return (await import('../init/compose/init-compose.ts')).initFromCompose(invocation);
+  if (invocation.options['compose-profile'] !== undefined) throw new UsageError('--compose-profile requires --compose');
+  if (har !== undefined) return (await import('../init/har/init-har.ts')).initFromHar(har, invocation);
+  refuseOtherFlags(invocation, undefined, ['http', 'grpc', 'proto', 'reference']);
+  const request = await requestOf(invocation);
+  const files = invocation.positionals.filter((word) => word !== request?.method);
+  const file = chooseNewFile(files, request?.name ?? 'my');
+  if (request !== undefined && flag(invocation, 'reference'))
+    throw new UsageError('--reference cannot be used with --http or --grpc');
+  const template = flag(invocation, 'reference') ? referenceTemplate : serviceTemplate;
+  if (request === undefined)
+    await createFile(file, template({ name: scenarioNameOf(file, 'init'), module: moduleFor(file), file }));
+  else await saveRequest(request.scenario(file), file);
+  process.stdout.write(`wrote ${file}\nrun it: npx --no-install windtunnel run ${asArgument(file)}\n`);
+  return EXIT.passed;
+}
 
 interface Requested {
   readonly name: string;

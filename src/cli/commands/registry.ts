@@ -17,16 +17,16 @@ export const COMMANDS: readonly Entry[] = [
   ...everyday('Load a service', [
     listed('http', 'URL', 'Load an HTTP service, without a scenario file', async () => (await import('./http.ts')).http),
     listed('grpc', 'HOST:PORT package.Service/Method', 'Load a gRPC service, without a scenario file', async () => (await import('./grpc.ts')).grpc),
-    listed('run', 'SCENARIO...', 'Run a scenario or a k6 script', async () => (await import('./run.ts')).run),
-    listed('init', '[FILE]', 'Write a scenario: from an example, OpenAPI, a recording or a compose file', async () => (await import('./init.ts')).init),
+    listed('run', 'SYSTEM...', 'Run a scenario or a k6 script, or load a compose project', async () => (await import('./run.ts')).run),
+    listed('init', '[SYSTEM] [FILE]', 'Write a scenario: from an example, OpenAPI, a recording or a compose file', async () => (await import('./init.ts')).init),
   ]),
   ...everyday('Break it, and check its responses', [
-    listed('resilience', 'SCENARIO', 'Fail each dependency of a service in each way, and name its weaknesses', async () => (await import('./resilience.ts')).resilience),
-    listed('hunt', 'SCENARIO', 'Search for faults that break a system, and shrink what is found', async () => (await import('./hunt.ts')).hunt),
+    listed('resilience', 'SYSTEM', 'Fail each dependency of a service in each way, and name its weaknesses', async () => (await import('./resilience.ts')).resilience),
+    listed('hunt', 'SYSTEM', 'Search for faults that break a system, and shrink what is found', async () => (await import('./hunt.ts')).hunt),
     listed('check', 'HISTORY...', 'Check recorded histories', async () => (await import('./check.ts')).check),
   ]),
   ...everyday('Compare commits', [
-    listed('gate', '--base REF', 'Measure two commits side by side, and say whether anything got slower', async () => (await import('./gate.ts')).gate),
+    listed('gate', '[SYSTEM] --base REF', 'Measure two commits side by side, and say whether anything got slower', async () => (await import('./gate.ts')).gate),
     listed('micro', '[PATTERN]', 'Run microbenchmarks', async () => (await import('./micro.ts')).micro),
     listed('compare', 'BASE HEAD [HEAD...]', 'Compare two recorded results', async () => (await import('./compare.ts')).compare),
     listed('history', '[FILE...]', 'Show how results moved over time, and where they seem to have changed', async () => (await import('./history.ts')).history),

@@ -1,14 +1,11 @@
 // `windtunnel run SCENARIO...`: runs single scenarios, shipped ones or the user's own.
 
-import { perSecondOf } from '../../runtime/amount.ts';
-import { parseDuration } from '../../runtime/duration.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
-import { checkFiles, listScenarios, loadScenarios } from '../../harness/scenario/discover.ts';
+import { checkFiles, listScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
-import { MAX_VIRTUAL_USERS } from '../../harness/workloads/executors/arrival-rate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
 import {
   choice,
@@ -21,9 +18,11 @@ import {
   UsageError,
   wholeNumber,
 } from '../command.ts';
-import { ENV_FILE_OPTION, loadEnvFiles } from '../options/env-file.ts';
-import { ENV_OPTION, FLAGS_OF_K6, passLoadToScripts, SCRIPT_OPTIONS, setVariables } from '../options/script-options.ts';
-import { countOf, rateOf } from '../options/load-options.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag } from '../inputs/input-options.ts';
+import { findSizeOverrides, listPossibleScripts } from '../inputs/inputs.ts';
+import { loadInputs, printCoverage } from '../inputs/load-inputs.ts';
+import { readInputs } from '../inputs/read-inputs.ts';
+import { FLAGS_OF_K6, passLoadToScripts, SCRIPT_OPTIONS } from '../options/script-options.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from '../options/measure-options.ts';
@@ -41,8 +40,7 @@ const OPTIONS = groupsFirst(GROUPS, {
     description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
   },
   once: { description: 'run one iteration of each load, and print each request and response' },
-  'env-file': ENV_FILE_OPTION,
-  env: ENV_OPTION,
+  ...INPUT_OPTIONS,
   ...SCRIPT_OPTIONS,
   ...SYSTEM_OPTIONS,
   ...grouped('System', {
@@ -95,10 +93,11 @@ export const run: CommandDefinition<typeof OPTIONS> = {
   elsewhere: {
     ...FLAGS_OF_K6,
     '--users': '--vus',
-    '--json': '--reporter json',
     '--out': '--reporter NAME=FILE, or --requests FILE',
   },
+  rewriteArgs: resolveProfileFlag,
   everyday: [
+    ...EVERYDAY_INPUTS,
     'once',
     'env-file',
     'env',
@@ -114,14 +113,14 @@ export const run: CommandDefinition<typeof OPTIONS> = {
     'reporter',
     'ui',
   ],
-  notes: `SCENARIO is the path of a module or of a k6 script. windtunnel init writes a module to begin with.
+  notes: `${INPUT_NOTE} A k6 script also runs alone.
 
 Examples:
-  windtunnel run ./shop.scenario.ts
+  windtunnel run compose.yaml --openapi /openapi.json
   windtunnel run ./shop.scenario.ts --once
   windtunnel run ./shop.scenario.ts --env-file staging.env --load buyers --vus 200 --duration 5m
   windtunnel run ./load.js -e BASE_URL=http://localhost:3000 --vus 20 --duration 1m`,
-  moreNotes: `SCENARIO may also be a name from --list. Those scenarios load the reference cluster, or etcd.
+  moreNotes: `SYSTEM may also be a name from --list. Those scenarios load the reference cluster, or etcd.
 
 More examples:
   windtunnel run leader-crash
@@ -138,27 +137,27 @@ More examples:
       out.write((await scenarioList(folder, options)) + kindList(options));
       return EXIT.passed;
     }
-    if (invocation.positionals.length === 0) {
-      throw new UsageError(`run takes a scenario: the path of a module, or one of ${(await listScenarios(folder)).join(', ')}`);
-    }
-    setVariables(invocation);
-    await loadEnvFiles(invocation);
-    const [duration, warmup, rate] = (['duration', 'warmup', 'rate'] as const).map((name) => text(invocation, name));
+    const inputs = await readInputs(invocation);
+    if (inputs.kind === 'scenarios' && inputs.names.length === 0)
+      throw new UsageError(
+        `run takes a compose file, a URL, a k6 script or a scenario: the path of a module, or one of ${(await listScenarios(folder)).join(', ')}`,
+      );
+    const replacing = inputs.kind === 'described' ? firstGiven(invocation, ['target', 'nodes', 'links']) : undefined;
+    if (replacing !== undefined)
+      throw new UsageError(`--${replacing} changes the system of a scenario, not a compose file or a URL`);
     const overrides = {
       loads: invocation.options['load']?.flatMap((names) => names.split(',')),
-      vus: countOf(invocation, 'vus', MAX_VIRTUAL_USERS),
-      ratePerSecond: rate === undefined ? undefined : perSecondOf(rateOf(rate)),
-      durationMs: duration === undefined ? undefined : parseDuration(duration),
-      warmupMs: warmup === undefined ? undefined : parseDuration(warmup),
+      ...findSizeOverrides(inputs),
       nodes: wholeNumber(invocation, 'nodes', 1, 9),
       links: text(invocation, 'links') === undefined ? undefined : choice(invocation, 'links', ['on', 'off'], 'on') === 'on',
       generators: generatorsOf(invocation),
       system: systemOf(invocation),
     };
     const recording = recordingOf(invocation);
-    passLoadToScripts(invocation, overrides);
-    const loaded = await loadScenarios(invocation.positionals, folder);
-    const scenarios = loaded.map((scenario) => {
+    passLoadToScripts({ ...invocation, positionals: listPossibleScripts(inputs) }, inputs.size);
+    const isMeasured = firstGiven(invocation, ['once', 'dry-run']) === undefined;
+    await using loaded = await loadInputs(inputs, { leavesOut: isMeasured ? 'failing' : 'none' });
+    const scenarios = loaded.scenarios.map((scenario) => {
       const { script } = scenario;
       if (script?.onlyThresholds !== true) return withOverrides(scenario, overrides);
       // The script has already applied the users and the duration, by the rules of k6.
@@ -166,7 +165,8 @@ More examples:
       return withOverrides(judged, { ...overrides, vus: undefined, durationMs: undefined });
     });
     // More users may need more rows than a data file has.
-    if ((overrides.vus ?? rate) !== undefined) for (const scenario of scenarios) await checkFiles(scenario, scenario.name);
+    if ((overrides.vus ?? overrides.ratePerSecond) !== undefined)
+      for (const scenario of scenarios) await checkFiles(scenario, scenario.name);
     const loadMs = sum(scenarios, ({ totalDurationMs }) => totalDurationMs);
     if (flag(invocation, 'dry-run')) {
       process.stdout.write(await manifestsOf(invocation, loadMs));
@@ -184,12 +184,14 @@ More examples:
     }
     const agents = await agentsOf(invocation, loadMs);
     const { measure } = await import('../measure.ts');
-    return measure(invocation, {
+    const code = await measure(invocation, {
       agents,
       seed,
       scenarios,
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,
     });
+    printCoverage(loaded);
+    return code;
   },
 };

@@ -3,6 +3,8 @@
 import { FORMATS as RUNNERS } from '../../harness/benchmarks/formats/registry.ts';
 import { INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
 import type { Invocation, OptionSpecs } from '../command.ts';
+import { INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
+import { REPORTER_OPTION } from '../reports.ts';
 import { BENCHMARKS_OPTION, RESULTS_OPTION } from '../options/measure-options.ts';
 
 export const FORMATS = ['text', 'json', 'markdown'] as const;
@@ -105,6 +107,13 @@ export const GATE_OPTIONS = {
     description: 'with --validate: judge recorded validations again, from a file or a whole folder',
   },
   results: RESULTS_OPTION,
+  reporter: {
+    ...REPORTER_OPTION,
+    group: 'Result',
+    description: `make a report: ${FORMATS.join(', ')}; FILE - prints; may be repeated`,
+  },
+  ...INPUT_OPTIONS,
+  ...SIZE_OPTIONS,
 } satisfies OptionSpecs;
 
 export type GateInvocation = Invocation<typeof GATE_OPTIONS>;

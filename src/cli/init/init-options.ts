@@ -1,26 +1,20 @@
 // The flags of `windtunnel init`.
 
-import type { Invocation, OptionSpecs } from '../command.ts';
+import { firstGiven, type Invocation, optionNames, type OptionSpecs, UsageError } from '../command.ts';
+import { INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
 
-export const INIT_OPTIONS = {
+/** The flags that only `init` has. */
+const OWN_OPTIONS = {
   example: { description: 'copy the example whose name follows to examples/NAME; without a name, list the examples' },
   http: { placeholder: 'URL', description: 'load a running HTTP service' },
   grpc: {
     placeholder: 'HOST:PORT',
     description: 'load a running gRPC service; the method follows: package.Service/Method',
   },
-  har: { placeholder: 'FILE', description: "turn a browser's recording into a user flow" },
-  openapi: { placeholder: 'FILE|URL', description: 'turn an OpenAPI or Swagger document into a user flow' },
   compose: {
     placeholder: 'FILE',
     multiple: true,
     description: 'start, load and crash the services of a compose file, or of the project in a folder; may be repeated',
-  },
-  'compose-profile': {
-    aliases: ['profile'],
-    placeholder: 'NAME',
-    multiple: true,
-    description: 'with --compose: also the services of this profile; may be repeated',
   },
   reference: { description: "load on three nodes of Windtunnel's own store, with a crash of their leader" },
   proto: {
@@ -30,4 +24,16 @@ export const INIT_OPTIONS = {
   },
 } satisfies OptionSpecs;
 
+export const INIT_OPTIONS = { ...OWN_OPTIONS, ...INPUT_OPTIONS, ...SIZE_OPTIONS, 'compose-profile': PROFILE_OPTION };
+
 export type InitInvocation = Invocation<typeof INIT_OPTIONS>;
+
+/** Refuses the flags that a template would ignore. @param form the flag that chose the template @throws UsageError */
+export function refuseOtherFlags(invocation: InitInvocation, form: string | undefined, allowed: readonly string[] = []): void {
+  const others = optionNames(INIT_OPTIONS).filter((name) => ![form, ...allowed, 'env', 'env-file'].includes(name));
+  const other = firstGiven(invocation, others);
+  if (other === undefined) return;
+  if (form !== undefined && (other in OWN_OPTIONS || other === 'har' || other === 'openapi'))
+    throw new UsageError(`init takes --${form} or --${other}, not both`);
+  throw new UsageError(`--${other} requires a system and a load, as in: windtunnel init compose.yaml --url /orders`);
+}

@@ -59,6 +59,21 @@ export function isInstalledFor(path: string): boolean {
   return folders.some((folder) => existsSync(join(folder, dirname(PACKAGE), 'package.json')));
 }
 
+/**
+ * Returns the module that `init` is to write.
+ * @param args the arguments that may name it
+ * @param stem gives the default name
+ * @throws UsageError if the file exists, or is no module
+ */
+export function chooseNewFile(args: readonly string[], stem: string): string {
+  const [file = `${stem}.scenario.ts`, ...more] = args;
+  if (more.length > 0) throw new UsageError(`init takes one file, not also '${more.join("', '")}'`);
+  scenarioNameOf(file, 'init');
+  if (!existsSync(file)) return file;
+  const how = args.length === 0 ? `, and add it to the command, such as ${stem}-2.scenario.ts` : '';
+  throw new UsageError(`${file} exists already; nothing is overwritten: choose another name${how}`);
+}
+
 /** @throws UsageError if the file exists or cannot be written */
 export async function createFile(file: string, text: string): Promise<void> {
   try {

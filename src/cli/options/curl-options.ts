@@ -61,6 +61,13 @@ export const CURL_OPTIONS = {
   }),
 } satisfies OptionSpecs;
 
+export const EXPECT_STATUS_OPTION = {
+  group: 'Request',
+  placeholder: 'LIST',
+  description: "response statuses that count as successes: '2xx,404'",
+  defaultText: '2xx',
+};
+
 export const ROUTE_OPTIONS = grouped('Connection', {
   http2: { description: 'speak HTTP/2, without TLS as well' },
   'unix-socket': { placeholder: 'PATH', description: 'connect to this unix socket' },

@@ -55,6 +55,11 @@ export async function contentOf(invocation: CurlInvocation, { url, user, http2 }
     return { headers: withHeaders(headers, { 'content-type': multipart }), body: readable(body) };
   }
   if (bytes === undefined) return { headers, body: undefined };
+  // As with curl, the body is sent all the same, because a test may want the service to refuse it.
+  if (invocation.options['json'] !== undefined && !isJson(decodeSavedText(bytes)))
+    process.stderr.write(
+      `windtunnel: the body of --json is not valid JSON, and is sent as it is. Check its quotes: '{"item":"tea"}'\n`,
+    );
   if (flag(invocation, 'get')) return { headers, body: undefined, query: bytes.toString() };
   const needsType = type === undefined && !removed.has('content-type');
   return { headers: needsType ? { ...headers, 'content-type': contentTypeOf(bytes) } : headers, body: readable(bytes) };

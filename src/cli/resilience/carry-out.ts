@@ -39,7 +39,10 @@ import { isPrinted, type Report } from '../../harness/run/display/make-report.ts
 import { attemptWrite } from '../../harness/run/display/attempt-write.ts';
 import { asArgument } from '../init/scenario-file.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
-import { adviseScenario, type ComposeLoad, describeFiles, describeTraffic } from './compose-scenario.ts';
+import { adviseScenario, describeFiles } from '../inputs/compose-files.ts';
+import { nameFlags } from '../inputs/generated-scenario.ts';
+import type { ComposeInput } from '../inputs/inputs.ts';
+import { loadInputs } from '../inputs/load-inputs.ts';
 import { createPlayer } from './play.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder } from './target.ts';
 
@@ -60,14 +63,17 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const created = await createResultFolder(join(order.results, RESILIENCE_FOLDER), resultId(startedWallMs, git));
   // Runs import the scenario by a relative path, and Node resolves symbolic links in the paths of modules.
   const folder = await realpath(created.folder);
-  const loaded = await loadTarget(order, folder).catch(async (error: unknown) => {
-    await rm(folder, { recursive: true, force: true });
-    throw error;
-  });
-  const { target } = loaded;
-  const { compose } = order;
   const say = (line: string): void =>
     void process.stderr.write(`${formatDuration(Math.max(1_000, clock.now() - startedMs)).padStart(6)}  ${plain(line)}\n`);
+  const removeFolder = async (error: unknown): Promise<never> => {
+    await rm(folder, { recursive: true, force: true });
+    throw error;
+  };
+  const compose = order.inputs.kind === 'described' && order.inputs.system.kind === 'compose' ? order.inputs.system : undefined;
+  await using inputs = await loadInputs(order.inputs, { folder, say }).catch(removeFolder);
+  const loaded = await loadTarget(order, known(inputs.scenarios[0], 'one scenario was loaded')).catch(removeFolder);
+  const { target } = loaded;
+  const { leftOut = [], warnings = [] } = inputs.flow ?? {};
   using interruption = catchInterrupts(() =>
     say('interrupted: stopping, and keeping the finished rows (press Ctrl-C again to exit at once)'),
   );
@@ -83,7 +89,9 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     timeoutMs: target.timeoutMs,
     recoveryMs: target.recoveryMs,
     ...matrix,
-    ...(compose && { notes: composeNotes(compose, matrix, status) }),
+    ...(compose && { notes: [...composeNotes(compose, matrix, status), ...warnings.map((warning) => `OpenAPI: ${warning}.`)] }),
+    ...(inputs.flow && { operationCount: inputs.flow.operations.filter((name) => matrix.operations.includes(name)).length }),
+    ...(leftOut.length > 0 && { leftOut: [...(matrix.leftOut ?? []), ...leftOut] }),
     exitCode: exitCodeOf(matrix, status !== 'complete'),
   });
   const context = { resultPath: join(folder, RESILIENCE_FILE), page: shortPath(join(folder, html.defaultFile)) };
@@ -99,7 +107,8 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   for (const risk of risks) say(risk);
   // Containers get copies of the folders that they mount.
   const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : undefined;
-  await using builds = await systemKind(target.valid.system).shareBuilds?.();
+  await using ownBuilds = inputs.builds === undefined ? await systemKind(system).shareBuilds?.() : undefined;
+  const builds = inputs.builds ?? ownBuilds;
   const matrix = await testResilience({
     ...loaded,
     signal,
@@ -111,7 +120,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
       // Later runs need not build again.
       const overheadMs = Math.max(0, (played.overheadMs ?? 0) - ((builds?.spentMs() ?? 0) - builtMs));
       // The run names the scenario's option, which the user of a compose file sets with a flag.
-      const notes = played.notes?.map((note) => (compose === undefined ? note : note.replace('`requestsTo`', '--service')));
+      const notes = played.notes?.map((note) => (compose === undefined ? note : nameFlags(note)));
       return { ...played, overheadMs, ...(notes && { notes }) };
     },
     writeRepeat: repeatWriter(target, folder),
@@ -131,9 +140,9 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   return result.exitCode === EXIT.passed && written.includes(false) ? EXIT.error : result.exitCode;
 }
 
-function composeNotes(compose: ComposeLoad, { notes, problem, rows }: Matrix, status: Resilience['status']): string[] {
+function composeNotes(compose: ComposeInput, { notes, problem, rows }: Matrix, status: Resilience['status']): string[] {
   const isDeadEnd = status === 'complete' && (problem !== undefined || rows.some((row) => row.problem !== undefined));
-  return [describeFiles(compose), ...describeTraffic(compose), ...notes, ...(isDeadEnd ? [adviseScenario(compose.files)] : [])];
+  return [describeFiles(compose), ...notes, ...(isDeadEnd ? [adviseScenario(compose.files)] : [])];
 }
 
 async function render(format: string, result: Resilience, context: ReportContext): Promise<string> {

@@ -1,7 +1,5 @@
-// Loads the scenario of `windtunnel resilience`, and checks what can be checked before anything runs.
+// Checks the scenario and the selectors of `windtunnel resilience` before any row runs.
 
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { WEAKNESS_DETECTORS } from '../../harness/explore/resilience/detectors/registry.ts';
 import { FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
@@ -10,21 +8,15 @@ import { BASIC, parseSelector, type RowSelector } from '../../harness/explore/re
 import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
 import { ScenarioError } from '../../harness/options/options.ts';
 import { rememberSecretsOf } from '../../harness/result/storage/secrets.ts';
-import { loadScenarioFile, loadScenarios, scenarioIn } from '../../harness/scenario/discover.ts';
+import { scenarioIn } from '../../harness/scenario/discover.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { secretOptions, type ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { factsOf } from '../../harness/systems/registry.ts';
-import { packageFolder } from '../../runtime/package-files.ts';
-import { adviseScenario, type ComposeLoad, composeScenarioSource } from './compose-scenario.ts';
-import { provideValues } from './request-variables.ts';
+import type { Inputs } from '../inputs/inputs.ts';
 
 export interface TargetOrder {
-  /** Path of a scenario's module, or of the first compose file. */
-  readonly scenario: string;
-  /** Present for a compose file. */
-  readonly compose: ComposeLoad | undefined;
-  readonly rate: number | undefined;
+  readonly inputs: Inputs;
   readonly timeoutMs: number | undefined;
   readonly recoveryMs: number | undefined;
   readonly warmupMs: number | undefined;
@@ -38,21 +30,21 @@ export const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_RECOVERY_MS = 5_000;
 const DEFAULT_WARMUP_MS = 500;
 
-/** @param folder gets the scenario of a compose file. @throws ScenarioError, ConfigurationError */
+/** @throws ScenarioError, ConfigurationError */
 export async function loadTarget(
   order: TargetOrder,
-  folder: string,
+  valid: ValidScenario,
 ): Promise<Selections & { readonly target: ResilienceTarget }> {
-  const valid = await loadScenario(order, folder);
+  const origin = order.inputs.kind === 'scenarios' ? order.inputs.names.join() : valid.name;
   rememberSecretsOf(valid, variablesOf(valid), secretOptions(valid));
   const { isLaunched, offers, name, services, members } = factsOf(valid.system);
   if (valid.script?.onlyThresholds === true)
     throw new ScenarioError([
-      `${order.scenario} is a k6 script, which starts no system: use windtunnel resilience compose.yaml --script ${order.scenario}, or a scenario with k6Script()`,
+      `${origin} is a k6 script, which starts no system: use windtunnel resilience compose.yaml --script ${origin}, or a scenario with k6Script()`,
     ]);
   if (!isLaunched || offers.network !== true || services.length === 0)
     throw new ScenarioError([
-      `${order.scenario}: resilience requires a system of processes(), containers() or compose(), whose traffic it can see and disturb, not ${name}`,
+      `${origin}: resilience requires a system of processes(), containers() or compose(), whose traffic it can see and disturb, not ${name}`,
     ]);
   await checkMachineFor(valid);
   const written = await scenarioIn(known(valid.module, 'it was loaded from a module'));
@@ -61,7 +53,7 @@ export async function loadTarget(
   const taken = ownRows.find((row) => takenWords.includes(row) || /^survey(-\d+)?$/.test(row));
   if (taken !== undefined)
     throw new ScenarioError([
-      `${order.scenario}: resilience.rows.${taken} has the name of a service, or of a built-in row or run: choose another one`,
+      `${origin}: resilience.rows.${taken} has the name of a service, or of a built-in row or run: choose another one`,
     ]);
   const rowWords = [...new Set([...takenWords, ...ownRows])];
   const kinds = [...new Set(WEAKNESS_DETECTORS.map(({ kind }) => kind))];
@@ -80,7 +72,7 @@ export async function loadTarget(
     target: {
       valid,
       written,
-      rate: order.rate,
+      rate: order.inputs.size.ratePerSecond,
       timeoutMs: order.timeoutMs ?? Math.max(DEFAULT_TIMEOUT_MS, valid.operationTimeoutMs),
       recoveryMs: order.recoveryMs ?? (written.recovery === undefined ? DEFAULT_RECOVERY_MS : valid.recoveryMs),
       warmupMs: order.warmupMs ?? (written.warmup === undefined ? DEFAULT_WARMUP_MS : valid.warmupMs),
@@ -90,19 +82,4 @@ export async function loadTarget(
     optional: [...(valid.resilience?.optional ?? []), ...order.optional].map((text) => parseSelector(text, 'optional', services)),
     accept,
   };
-}
-
-async function loadScenario({ scenario, compose }: TargetOrder, folder: string): Promise<ValidScenario> {
-  if (compose === undefined)
-    return known((await loadScenarios([scenario], packageFolder('scenarios')))[0], 'one scenario was loaded');
-  const file = join(folder, 'compose.scenario.ts');
-  const { source, variables } = composeScenarioSource(compose, file);
-  Object.assign(process.env, provideValues(variables));
-  await writeFile(file, source);
-  try {
-    return await loadScenarioFile(file, scenario);
-  } catch (error) {
-    if (!(error instanceof ScenarioError)) throw error;
-    throw new ScenarioError([...error.problems, adviseScenario(compose.files)], { cause: error });
-  }
 }

@@ -4,10 +4,10 @@ import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path
 import { longRunning, outlineOf } from '../../../harness/systems/compose/outline.ts';
 import { readProject, unusedOverride } from '../../../harness/systems/compose/read-model.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { firstGiven, list, UsageError } from '../../command.ts';
-import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
+import { list, UsageError } from '../../command.ts';
+import { asArgument, asScenarioName, chooseNewFile, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
 import { composeSource } from './compose-source.ts';
-import type { InitInvocation } from '../init-options.ts';
+import { type InitInvocation, refuseOtherFlags } from '../init-options.ts';
 
 /**
  * Runs `init --compose`, which needs Docker Compose, but no running Docker engine. Resolves with the exit code.
@@ -15,20 +15,14 @@ import type { InitInvocation } from '../init-options.ts';
  */
 export async function initFromCompose(invocation: InitInvocation): Promise<number> {
   const { positionals } = invocation;
-  const other = firstGiven(invocation, ['http', 'grpc', 'har', 'reference', 'proto']);
-  if (other !== undefined) throw new UsageError(`init takes --compose or --${other}, not both`);
+  refuseOtherFlags(invocation, 'compose', ['compose-profile']);
   const [files, profiles] = [[...list(invocation, 'compose')], [...list(invocation, 'compose-profile')]];
-  const [given, ...more] = positionals;
-  if (more.length > 0 || /\.ya?ml$/.test(given ?? ''))
-    throw new UsageError(
-      `init writes one module, not '${positionals.join("', '")}'; each compose file needs a --compose of its own`,
-    );
   const { model, directory } = readProject({ file: files, ...(profiles.length > 0 && { profiles }) }, process.cwd());
   const outline = outlineOf(model);
   const running = longRunning(outline);
   if (running.length === 0)
     throw new UsageError(`${files.join(' with ')} starts no service that keeps running: its services may need --compose-profile`);
-  const file = given ?? `${asScenarioName(basename(directory)) || 'compose'}.scenario.ts`;
+  const file = chooseNewFile(positionals, asScenarioName(basename(directory)) || 'compose');
   const { source, load } = composeSource({
     name: scenarioNameOf(file, 'init'),
     module: moduleFor(file),

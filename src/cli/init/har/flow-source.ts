@@ -1,5 +1,6 @@
 // Generates a scenario module with one flow from a browser recording.
 
+import { type FlowCode, indent } from '../openapi/flow-source.ts';
 import { quote } from '../scenario-source.ts';
 import type { Recording } from './recording.ts';
 import { requestSource } from './request-source.ts';
@@ -23,20 +24,16 @@ export interface FlowSource {
  */
 export function flowSource(recording: Recording, name: string, module: string): FlowSource {
   const { origin, visits, recorded, otherHosts } = recording;
-  // Generate the code twice, and let the first pass only collect secrets. A value may first be sent under a harmless name, and
-  // only later be recognised as a secret.
-  const values = new Values(visits, statementsOf(recording, new Values(visits)).values.variables.keys());
-  const { statements } = statementsOf(recording, values);
-  const variables = [...values.variables.values()];
+  const { imports, declarations, workload, variables } = writeRecordedFlow(recording);
   const hosts = `${otherHosts.slice(0, MAX_HOSTS).join(', ')}${otherHosts.length > MAX_HOSTS ? ' and more' : ''}`;
   const source = [
     `// Made from a browser's recording: ${visits.length} of its ${recorded} requests. Static files are left out, and`,
     '// `http` keeps cookies and follows redirects by itself. Read it before you commit it.',
     ...(hosts === '' ? [] : [`// Other sites are left out too: ${hosts}.`]),
     '',
-    `import { ${['defineScenario', 'external', ...[...values.imports].sort()].join(', ')} } from ${quote(module)};`,
+    `import { ${['defineScenario', 'external', ...imports].join(', ')} } from ${quote(module)};`,
     '',
-    ...secretLines(variables),
+    ...(declarations === '' ? [] : [declarations]),
     'export default defineScenario({',
     `  name: ${quote(name)},`,
     "  description: 'Users repeat a visit that a browser has recorded.',",
@@ -57,20 +54,38 @@ export function flowSource(recording: Recording, name: string, module: string): 
     "      executor: 'per-vu-iterations',",
     '      vus: 1,',
     '      iterations: 3,',
-    '      workload: {',
-    "        kind: 'function',",
-    `        async run({ http${statements.some((line) => line.startsWith('await pause(')) ? ', pause' : ''} }) {`,
-    '          // Every iteration is a new visitor.',
-    '          http.cookies.clear();',
-    ...statements.flatMap((statement) => statement.split('\n')).map((line) => `          ${line}`.trimEnd()),
-    '        },',
-    '      },',
+    `${indent(`workload: ${workload}`, 6)},`,
     '    },',
     '  },',
     '});',
     '',
   ].join('\n');
   return { source, variables };
+}
+
+/** Writes the flow alone, for any scenario. @param preamble statements that begin each iteration */
+export function writeRecordedFlow(
+  recording: Recording,
+  preamble: readonly string[] = [],
+): Pick<FlowCode, 'imports' | 'declarations' | 'workload' | 'variables'> {
+  const { visits } = recording;
+  // Generate the code twice, and let the first pass only collect secrets. A value may first be sent under a harmless name, and
+  // only later be recognised as a secret.
+  const values = new Values(visits, statementsOf(recording, new Values(visits)).values.variables.keys());
+  const { statements } = statementsOf(recording, values);
+  const variables = [...values.variables.values()];
+  const parameters = [
+    'http',
+    ...(preamble.some((line) => line.includes('httpEndpoints')) ? ['httpEndpoints'] : []),
+    ...(statements.some((line) => line.startsWith('await pause(')) ? ['pause'] : []),
+  ];
+  const body = [...preamble, '// Every iteration is a new visitor.', 'http.cookies.clear();', ...statements].join('\n');
+  return {
+    imports: [...values.imports].sort(),
+    declarations: secretLines(variables).join('\n'),
+    workload: `{\n  kind: 'function',\n  async run({ ${parameters.join(', ')} }) {\n${indent(body, 4)}\n  },\n}`,
+    variables,
+  };
 }
 
 function statementsOf({ origin, visits }: Recording, values: Values): { readonly statements: string[]; readonly values: Values } {

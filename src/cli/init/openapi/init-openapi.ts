@@ -3,9 +3,10 @@
 import { basename } from 'node:path';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { firstGiven, optionNames, UsageError } from '../../command.ts';
-import { INIT_OPTIONS, type InitInvocation } from '../init-options.ts';
-import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
+import { optionNames } from '../../command.ts';
+import { OPENAPI_OPTIONS, readOpenApiOptions } from '../../options/openapi-options.ts';
+import { type InitInvocation, refuseOtherFlags } from '../init-options.ts';
+import { asArgument, asScenarioName, chooseNewFile, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
 import { quote } from '../scenario-source.ts';
 import { parseDocumentUrl } from './document.ts';
 import { indent, writeVariables } from './flow-source.ts';
@@ -16,16 +17,11 @@ const MAX_PRINTED = 20;
 
 /** Resolves with the exit code. @throws UsageError */
 export async function initFromOpenApi(place: string, invocation: InitInvocation): Promise<number> {
-  const other = firstGiven(
-    invocation,
-    optionNames(INIT_OPTIONS).filter((name) => name !== 'openapi'),
-  );
-  if (other !== undefined) throw new UsageError(`init takes --openapi or --${other}, not both`);
+  refuseOtherFlags(invocation, 'openapi', optionNames(OPENAPI_OPTIONS));
   const stem = parseDocumentUrl(place) === undefined ? asScenarioName(basename(place).replace(/\.(json|ya?ml)$/i, '')) : '';
-  const [file = `${stem || 'api'}.scenario.ts`, ...more] = invocation.positionals;
-  if (more.length > 0) throw new UsageError(`init takes one file, not also '${more.join("', '")}'`);
+  const file = chooseNewFile(invocation.positionals, stem || 'api');
   const name = scenarioNameOf(file, 'init');
-  const flow = await readOpenApiFlow(place, { isTypeScript: file.endsWith('ts') });
+  const flow = await readOpenApiFlow(place, { ...readOpenApiOptions(invocation), isTypeScript: file.endsWith('ts') });
   await createFile(file, writeScenario(flow, name, moduleFor(file)));
   const { operations, leftOut, origin, variables, warnings } = flow;
   process.stdout.write(

@@ -4,8 +4,10 @@ import { isUtf8 } from 'node:buffer';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shownBody, shownHeader, shownQuery } from '../../runtime/hidden-values.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
+import type { Field } from '../init/literals.ts';
 import { property, quote } from '../init/scenario-source.ts';
 
 /** A larger value goes into a file, because the operating system limits the size of the environment. */
@@ -47,6 +49,16 @@ export class RequestVariables {
       ...(headers === undefined ? [] : [`headers: { ${fields.join(', ')} }`]),
     ];
     return `{ ${options.join(', ')} }`;
+  }
+
+  writeHeaders(headers: Readonly<Record<string, string>>): Field[] {
+    return Object.entries(headers).map(([name, value]) => [name, this.#writeHeader(name, value)]);
+  }
+
+  /** Returns a set-up command as an expression. Its secrets must have been remembered. */
+  writeCommand(command: string): string {
+    const shown = hideSecrets(command);
+    return shown === command ? quote(command) : this.#declare('SETUP_COMMAND', command, `the command ${shown} with your values`);
   }
 
   /** Returns the statements that the expressions need. They throw an error that names all missing variables. */

@@ -1,0 +1,46 @@
+// `windtunnel init SYSTEM LOAD`: writes the scenario that the other commands would run with the same arguments.
+
+import { existsSync } from 'node:fs';
+import { EXIT, ExpectedError } from '../../runtime/exit-code.ts';
+import { plural } from '../../runtime/numbers.ts';
+import { UsageError } from '../command.ts';
+import { nameScenario, writeInputSource } from '../inputs/input-source.ts';
+import { type DescribedInputs, findSizeOverrides } from '../inputs/inputs.ts';
+import { printNote } from '../inputs/load-inputs.ts';
+import { resolveInputs } from '../inputs/resolve-inputs.ts';
+import { asArgument, chooseNewFile, createFile, moduleFor } from './scenario-file.ts';
+
+/** @param files the arguments that name the new module. Resolves with the exit code. @throws ExpectedError */
+export async function initFromInputs(inputs: DescribedInputs, files: readonly string[]): Promise<number> {
+  const { system, traffic } = inputs;
+  const file = chooseNewFile(files, nameScenario(system));
+  if (findSizeOverrides(inputs).ratePerSecond !== undefined)
+    throw new UsageError('a scenario cannot change the rate of a script: give --rate to the command that runs the scenario');
+  const missing = system.kind === 'compose' ? system.files.find((path) => !existsSync(path)) : undefined;
+  if (missing !== undefined) throw new UsageError(`there is no file ${missing}`);
+  const options = { isTypeScript: file.endsWith('ts'), say: printNote };
+  const resolved = await resolveInputs(inputs, { ...options, leavesOut: 'failing' }).catch(async (error: unknown) => {
+    const canSkipTrial = error instanceof ExpectedError && error.exitCode !== EXIT.interrupted;
+    if (!canSkipTrial || traffic.kind !== 'openapi' || traffic.isServed) throw error;
+    // A scenario is how the user repairs what the flags cannot describe, so it is written all the same.
+    const untried = await resolveInputs(inputs, { ...options, leavesOut: 'none' });
+    process.stderr.write(
+      `warning: the scenario also has operations that may fail, because the trial ended early: ${error.message}\n`,
+    );
+    return untried;
+  });
+  const { source, values, variables } = writeInputSource(resolved, file, moduleFor(file));
+  await createFile(file, source);
+  const needed = [...variables, ...Object.keys(values)];
+  const flow = resolved.traffic.kind === 'openapi' ? resolved.traffic.flow : undefined;
+  const coverage =
+    flow && `, with ${flow.operations.length} of ${plural(flow.operations.length + flow.leftOut.length, 'operation')}`;
+  process.stdout.write(
+    [
+      `wrote ${file}${coverage ?? ''}`,
+      ...(needed.length === 0 ? [] : [`secrets are left out: set ${needed.join(', ')} in the environment`]),
+      `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,
+    ].join('\n'),
+  );
+  return EXIT.passed;
+}

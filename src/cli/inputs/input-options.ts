@@ -1,0 +1,106 @@
+// The flags that describe a system and its load. `run`, `resilience`, `hunt`, `gate` and `init` all take them.
+
+import { grouped, type Invocation, type OptionSpec } from '../command.ts';
+import { CURL_OPTIONS, EXPECT_STATUS_OPTION } from '../options/curl-options.ts';
+import { ENV_FILE_OPTION } from '../options/env-file.ts';
+import { OPENAPI_OPTIONS } from '../options/openapi-options.ts';
+import { ENV_OPTION } from '../options/script-options.ts';
+
+export const TRAFFIC_OPTIONS = grouped('Load', {
+  url: { multiple: true, placeholder: 'PATH', description: 'a path to request; may be repeated' },
+  script: { placeholder: 'FILE', description: 'a k6 script to run' },
+  openapi: { placeholder: 'FILE|URL', description: 'an OpenAPI document to call, or the path at which the system serves it' },
+  har: { placeholder: 'FILE', description: "a browser's recording to repeat" },
+});
+
+export const COMPOSE_OPTIONS = grouped('Compose', {
+  service: { placeholder: 'NAME', description: 'the service that gets the requests', defaultText: 'the front' },
+  port: {
+    placeholder: 'N',
+    description: 'with --service: the port inside its container',
+    defaultText: 'the first that it publishes',
+  },
+  setup: {
+    multiple: true,
+    placeholder: 'COMMAND',
+    description: "run this in a service before the load: 'api: npm run migrate'; may be repeated",
+  },
+  'compose-profile': {
+    multiple: true,
+    placeholder: 'NAME',
+    description: 'also start the services of this profile; --profile works too; may be repeated',
+  },
+  without: { multiple: true, placeholder: 'NAMES', description: 'do not start these services; may be repeated' },
+});
+
+/** Flags that add headers to the requests of any load but a script. */
+export const HEADER_OPTIONS = grouped('Request', {
+  header: CURL_OPTIONS.header,
+  cookie: withoutShortName(CURL_OPTIONS.cookie),
+  user: withoutShortName(CURL_OPTIONS.user),
+});
+
+/** The other flags of `windtunnel http` that describe the requests of --url. */
+export const URL_OPTIONS = grouped('Request', {
+  request: CURL_OPTIONS.request,
+  data: withoutShortName(CURL_OPTIONS.data),
+  'data-raw': CURL_OPTIONS['data-raw'],
+  'data-binary': CURL_OPTIONS['data-binary'],
+  json: CURL_OPTIONS.json,
+  form: CURL_OPTIONS.form,
+  location: CURL_OPTIONS.location,
+  'expect-status': EXPECT_STATUS_OPTION,
+});
+
+/** A command may replace these descriptions with its own. */
+export const SIZE_OPTIONS = grouped('Load', {
+  rate: { placeholder: 'R', description: "iterations a second of every load: '200', '30/min'" },
+  vus: { placeholder: 'N', description: 'virtual users of every load' },
+  duration: { placeholder: 'D', description: "how long every load lasts: '30s', '5m'" },
+  warmup: { placeholder: 'D', description: 'length of the warm-up, which is measured separately' },
+});
+
+export const INPUT_OPTIONS = {
+  'env-file': ENV_FILE_OPTION,
+  env: ENV_OPTION,
+  ...TRAFFIC_OPTIONS,
+  ...COMPOSE_OPTIONS,
+  ...HEADER_OPTIONS,
+  ...URL_OPTIONS,
+  ...OPENAPI_OPTIONS,
+};
+
+export type InputInvocation = Invocation<typeof INPUT_OPTIONS>;
+
+/** A command declares those flags of `SIZE_OPTIONS` that make sense for it. */
+export type SizeInvocation = {
+  readonly options: Partial<Invocation<typeof SIZE_OPTIONS>['options']>;
+};
+
+/** The flags that a short help text shows. */
+export const EVERYDAY_INPUTS: readonly string[] = [...Object.keys(TRAFFIC_OPTIONS), 'setup', 'without', 'header'];
+
+export const INPUT_NOTE =
+  'SYSTEM is compose files, their folder or a URL, with --url, --script, --openapi or --har as its load. It may also be a scenario, which has both.';
+
+/** For commands in which --profile has no other meaning. */
+export const PROFILE_OPTION = { ...COMPOSE_OPTIONS['compose-profile'], aliases: ['profile'] };
+
+/** In `run` and `gate`, --profile is also the former name of --cpu-profile. Beside a load flag or a YAML file, it is Compose's. */
+export function resolveProfileFlag(args: readonly string[]): readonly string[] {
+  const isYaml = (arg: string): boolean => /\.ya?ml$/i.test(arg);
+  const hasProject = args.some((arg, at) => {
+    const isValue = args[at - 1]?.startsWith('-') === true;
+    return /^--(url|script|openapi|har)(=|$)/.test(arg) || (!isValue && (arg === '.' || isYaml(arg)));
+  });
+  return args.map((arg, at) => {
+    const next = args[at + 1] ?? '-';
+    const hasName = arg === '--profile' && hasProject && /^\w[\w.-]*$|^\*$/.test(next) && !isYaml(next);
+    return hasName || arg.startsWith('--profile=') ? arg.replace('--', '--compose-') : arg;
+  });
+}
+
+/** The short names -b, -d and -u of curl mean other things in `run` and `hunt`. */
+function withoutShortName<Spec extends OptionSpec>({ short: _, ...spec }: Spec): Omit<Spec, 'short'> {
+  return spec;
+}

@@ -1,0 +1,61 @@
+// Turns the inputs of a command into its scenarios.
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { loadScenarios } from '../../harness/scenario/discover.ts';
+import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
+import { shareBuilds } from '../../harness/systems/docker/share-builds.ts';
+import type { SharedBuilds } from '../../harness/systems/system-kind.ts';
+import { plural } from '../../runtime/numbers.ts';
+import { packageFolder } from '../../runtime/package-files.ts';
+import { plain } from '../../runtime/plain-text.ts';
+import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import type { OpenApiFlow } from '../init/openapi/openapi-flow.ts';
+import type { Inputs } from './inputs.ts';
+import type { ResolveOptions } from './resolve-inputs.ts';
+
+export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say'>> {
+  /** The folder for a generated scenario. Default: a temporary one. */
+  readonly folder?: string;
+  /** Whether the command's runs may use the images that were built to try the operations. Default true. */
+  readonly sharesBuilds?: boolean;
+}
+
+/** Disposing removes the temporary folder and the shared images. */
+export interface LoadedInputs extends AsyncDisposable {
+  readonly scenarios: readonly ValidScenario[];
+  /** Present for a load from an OpenAPI document. */
+  readonly flow?: OpenApiFlow | undefined;
+  readonly builds?: SharedBuilds | undefined;
+}
+
+export function printNote(line: string): void {
+  process.stderr.write(`${plain(line)}\n`);
+}
+
+/** For an OpenAPI document, this starts the system once. @throws ExpectedError */
+export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}): Promise<LoadedInputs> {
+  if (inputs.kind === 'scenarios')
+    return { scenarios: await loadScenarios(inputs.names, packageFolder('scenarios')), async [Symbol.asyncDispose]() {} };
+  const { leavesOut = 'failing', say = printNote, sharesBuilds = true } = options;
+  const { resolveInputs } = await import('./resolve-inputs.ts');
+  const { loadGeneratedScenario } = await import('./generated-scenario.ts');
+  await using cleanup = new AsyncDisposableStack();
+  const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
+  const builds = startsTwice && sharesBuilds ? cleanup.use(await shareBuilds()) : undefined;
+  const resolved = await resolveInputs(inputs, { leavesOut, say, isTypeScript: true });
+  const folder =
+    options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => rm(path, { recursive: true, force: true }));
+  const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));
+  const flow = resolved.traffic.kind === 'openapi' ? resolved.traffic.flow : undefined;
+  const kept = cleanup.move();
+  return { scenarios: [scenario], flow, builds, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** Prints a command's last line, so that a pass is not mistaken for one of the whole OpenAPI document. */
+export function printCoverage({ flow }: LoadedInputs): void {
+  if (flow === undefined) return;
+  const { operations, leftOut, secured } = flow;
+  const behindLogin = secured.length === 0 ? '' : `, ${new Set(secured).size} of them behind the login`;
+  printNote(`The load tested ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')}${behindLogin}.`);
+}

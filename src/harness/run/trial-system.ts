@@ -1,0 +1,87 @@
+// Starts a system so that flows can be tried on it, one iteration at a time. Nothing is measured or saved.
+
+import { known } from '../../runtime/assert.ts';
+import { freshSeed, Random } from '../../runtime/random.ts';
+import { abortable } from '../../runtime/wait.ts';
+import { connectDrivers } from '../load/generators/connect.ts';
+import { followMovedPorts } from '../load/generators/moved-ports.ts';
+import { planOf } from '../load/users/plan.ts';
+import { rememberSecretsOf } from '../result/storage/secrets.ts';
+import { givenNames } from '../scenario/k6/given-variables.ts';
+import { secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { variablesOf } from '../scenario/variables.ts';
+import type { Launched } from '../systems/system-kind.ts';
+import type { Measures } from '../workloads/measures.ts';
+import { RunMembers } from './run-members.ts';
+import { type RunScenarioOptions, startSystem } from './run.ts';
+
+export interface TrialFailure {
+  readonly code?: string | undefined;
+  readonly message?: string | undefined;
+}
+
+export interface TrialIteration {
+  readonly requests: readonly { readonly name: string; readonly failure: TrialFailure | undefined }[];
+  /** The failure of the iteration as a whole. */
+  readonly failure: TrialFailure | undefined;
+}
+
+export interface TrialUser extends AsyncDisposable {
+  readonly iterate: () => Promise<TrialIteration>;
+}
+
+/** Disposing stops the system. */
+export interface TrialSystem extends AsyncDisposable {
+  /** host:port of a member that gets the requests by path. */
+  readonly endpoint: string | undefined;
+  /** Connects one user of a scenario's first load. The scenario's own system and hooks are not used. */
+  connect(scenario: ValidScenario): Promise<TrialUser>;
+}
+
+/** `folder` gets the logs of the members. */
+type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'onStep'>;
+
+/** @throws LaunchError */
+export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions): Promise<TrialSystem> {
+  rememberSecrets(scenario);
+  await using cleanup = new AsyncDisposableStack();
+  const runOptions = { ...options, seed: freshSeed(), onProgress: () => {} };
+  const members = cleanup.adopt(new RunMembers(scenario, runOptions), (each) => each.close());
+  const { addresses } = await startSystem(scenario, options.folder, runOptions, { traces: undefined, members }, cleanup);
+  cleanup.use(followMovedPorts(addresses.movedPorts));
+  const kept = cleanup.move();
+  return {
+    endpoint: addresses.httpEndpoints[0],
+    connect: (other) => connectUser(other, addresses, options),
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
+}
+
+function rememberSecrets(scenario: ValidScenario): void {
+  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
+}
+
+async function connectUser(
+  scenario: ValidScenario,
+  addresses: Launched['addresses'],
+  { clock, signal }: TrialOptions,
+): Promise<TrialUser> {
+  rememberSecrets(scenario);
+  const requests: TrialIteration['requests'][number][] = [];
+  const measures: Measures = {
+    request: (_load, name, _startMs, _endMs, answer) =>
+      requests.push({ name, failure: answer.outcome === 'ok' ? undefined : answer }),
+    sample() {},
+  };
+  const random = new Random(freshSeed());
+  const drivers = await connectDrivers({ ...addresses, scenario, clock, random, measures, setup: { value: undefined } });
+  const [name, { workload }] = known(Object.entries(scenario.loads)[0], 'a scenario has a load');
+  const plan = planOf(name, workload, random.fork('operations'), { index: 0, of: 1 });
+  return {
+    async iterate() {
+      const answer = await abortable(drivers.invoke(plan.next(), signal), signal);
+      return { requests: requests.splice(0), failure: answer.outcome === 'ok' ? undefined : answer };
+    },
+    [Symbol.asyncDispose]: async () => drivers.close(),
+  };
+}
