@@ -64,6 +64,7 @@ export type * from '../workloads/inputs.ts';
 export type * from './hook-inputs.ts';
 export type * from '../workloads/clients/inputs.ts';
 export { htmlField, required, submitForm } from '../workloads/clients/html/submit-form.ts';
+export { logIn, type LoginOptions } from '../workloads/clients/login/log-in.ts';
 export { openWebSocket } from '../workloads/clients/open-websocket.ts';
 export { k6Script, type K6ScriptOptions } from './k6/k6-script.ts';
 export type * from '../workloads/users/inputs.ts';

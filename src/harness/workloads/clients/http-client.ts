@@ -15,7 +15,7 @@ import type { Answer } from '../operation.ts';
 import { nameIn } from '../tags.ts';
 import { withTags } from '../measures.ts';
 import type { FlowWebSocket, WebSocketOptions } from '../websocket/inputs.ts';
-import type { ClientUse } from './client-use.ts';
+import { ClientUse } from './client-use.ts';
 import { ClientWebSocket } from './client-websocket.ts';
 import { UserCookies } from './cookies.ts';
 import { EventStream, FORMATS } from './event-stream.ts';
@@ -24,6 +24,9 @@ import { IS_FORM_ACTION } from './form-action.ts';
 import { findGraphqlError, findOperationName, GRAPHQL_ERROR, GRAPHQL_HINT, hasUnjudgedErrors } from './graphql.ts';
 import { Hop } from './hop.ts';
 import type { Cookies, FlowHttp, FlowReply, RequestOptions, StreamOptions, StreamReply } from './inputs.ts';
+import { LOG_IN, type LoginClient, type LoginOptions } from './login/log-in.ts';
+import { asksForLogin, LoginSession } from './login/session.ts';
+import { findMediaTypeProblem, UNEXPECTED_MEDIA_TYPE } from './media-type.ts';
 import { OPEN_WEBSOCKET, type WebSocketOpener } from './open-websocket.ts';
 import { ClientReply, toTimings } from './reply.ts';
 import { refuseUnknown, RequestError, unsendable, unsent } from './request-error.ts';
@@ -43,6 +46,7 @@ const REQUEST_OPTIONS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'expect',
   'redirects',
   'expectRedirect',
+  'expectType',
   'graphql',
   'timeout',
   'service',
@@ -81,7 +85,7 @@ interface Received {
   readonly stream: EventStream | undefined;
 }
 
-export class ClientHttp implements FlowHttp, WebSocketOpener {
+export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   readonly headers: Record<string, string | undefined> = {};
   readonly #shared: SharedHttp;
   readonly #use: ClientUse;
@@ -89,6 +93,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
   readonly #jar = new UserCookies();
   /** A URL of each origin that the user's code has sent a request to. Only these origins get the user's headers with a form. */
   readonly #namedOrigins = new Map<string, URL>();
+  #session: LoginSession | undefined = undefined;
 
   /** @param pools provides the connections. Default: those of the generator */
   constructor(shared: SharedHttp, use: ClientUse, pools: Pick<SharedHttp, 'connectionsTo'> = shared) {
@@ -120,6 +125,20 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
     return { shared: this.#shared, use: this.#use, pools: this.#pools };
   }
 
+  async [LOG_IN](options: LoginOptions): Promise<void> {
+    const shared = this.#shared;
+    const { load, timeoutMs } = this.#use;
+    const createClient = () => {
+      const client = new ClientHttp(shared, new ClientUse({ load: undefined, timeoutMs, isFlow: true }));
+      Object.assign(client.headers, this.headers);
+      return client;
+    };
+    const session = shared.logins.get(load) ?? new LoginSession(options, shared.context.clock, createClient);
+    shared.logins.set(load, session);
+    await session.open();
+    this.#session = session;
+  }
+
   [OPEN_WEBSOCKET](given: string | URL, options: WebSocketOptions): Promise<FlowWebSocket> {
     if (this.#use.isCancelled) throw unsent('the WebSocket was not opened, because its operation was cancelled', CANCELLED);
     refuseUnknown(options, WEBSOCKET_OPTIONS);
@@ -135,10 +154,15 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
   async #send<T>(
     method: string,
     given: string,
-    options: StreamOptions,
+    ownOptions: StreamOptions,
     isStream: boolean,
     reply: (received: Received) => T,
+    isRepeated = false,
   ): Promise<T> {
+    // A whole URL may name another site, which must not get the login.
+    const session = this.#session !== undefined && typeof given === 'string' && given.startsWith('/') ? this.#session : undefined;
+    const grant = session?.takeGrant();
+    const options = (grant && session?.authorize(ownOptions, grant)) ?? ownOptions;
     const use = this.#use;
     const { clock, clients } = this.#shared.context;
     let target = this.#firstTarget(method, given, options, isStream);
@@ -163,6 +187,8 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
       const headers = this.#headersOf(target, options, isStream);
       if (chain === undefined && target.isForeign) addHeaders(headers, withoutCredentials(options.headers));
       const site = this.#siteOf(origin, headers['host']);
+      // A later response, such as that to a sign-up, must not replace the cookies of the login.
+      for (const cookie in grant?.cookies) this.#jar.remove(site + pathname, cookie);
       const outgoing = this.#outgoingOf(target, options, headers, this.#jar.headerFor(site, pathname));
       if (chain === undefined) missingValue = outgoing.findMissingValue();
       const hop = new Hop(this.#shared, this.#pools.connectionsTo(origin), outgoing, hopOptions);
@@ -189,6 +215,16 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
         chain?.mayHaveWritten === true || answer.outcome === 'info' || (answer.outcome === 'ok' && target.method !== 'GET');
       use.mayHaveWritten ||= answer.outcome === 'fail' && (chain !== undefined || mayHaveActed(hop));
       if (answer.outcome === 'ok' && options !== NO_OPTIONS) answer = this.#judge(answer, hop, options, first.url, chain);
+      if (session !== undefined && grant !== undefined) {
+        const key = name ?? first.method;
+        const isRefused = answer.outcome !== 'ok' && asksForLogin(hop.status, chain?.target.url);
+        if (answer.outcome === 'ok') session.noteSuccess(key);
+        else if (isRefused && isRepeated) session.noteSecondRefusal(key);
+        else if (isRefused && (await session.replaceGrant(grant, key)) && outgoing.canResendBody)
+          return this.#send(method, given, ownOptions, isStream, reply, true);
+        if (isRepeated && !isRefused)
+          use.hints?.add(key, 'the server refused the login, so the flow logged in again and repeated the request', 'login');
+      }
       if (name !== undefined) this.#addHints(name, first, options, { hop, stream }, missingValue);
       if (chain !== undefined && use.isFlow) answer = withRedirects(answer, chain, first, options, outgoing);
       if (name !== undefined && use.load !== undefined) measures?.request(use.load, name, startMs, hop.endMs, answer);
@@ -216,11 +252,11 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
     if (options.graphql === undefined && hasUnjudgedErrors(url, options.json, hop.body)) hints.add(name, GRAPHQL_HINT);
   }
 
-  /** Applies the options `expectRedirect` and `graphql` to a response with an expected status. */
+  /** Applies the options `expectRedirect`, `expectType` and `graphql` to a response with an expected status. */
   #judge(
     answer: Answer,
     hop: Hop,
-    { expectRedirect, graphql }: RequestOptions,
+    { expectRedirect, expectType, graphql }: RequestOptions,
     firstUrl: URL,
     chain: RedirectChain | undefined,
   ): Answer {
@@ -234,6 +270,8 @@ export class ClientHttp implements FlowHttp, WebSocketOpener {
       const problem = findRedirectProblem(expectRedirect, last, ownOrigin);
       if (problem !== undefined) return fail(UNEXPECTED_REDIRECT, problem);
     }
+    const mismatch = expectType === undefined ? undefined : findMediaTypeProblem(expectType, hop);
+    if (mismatch !== undefined) return fail(UNEXPECTED_MEDIA_TYPE, mismatch);
     const error = graphql === true ? findGraphqlError(decodeBodyText(hop.body, hop.headers)) : undefined;
     return error === undefined ? answer : fail(GRAPHQL_ERROR, error);
   }

@@ -41,6 +41,8 @@ export interface RequestOptions {
    * for any text within one segment or parameter. Otherwise the request fails with UNEXPECTED_REDIRECT.
    */
   readonly expectRedirect?: string | true;
+  /** Media types that a response body may have, such as 'image/*'. Others fail with UNEXPECTED_MEDIA_TYPE. */
+  readonly expectType?: string | readonly string[];
   /**
    * Fails a response that has `errors` with GRAPHQL_ERROR, and adds the operation to the default name, as in 'POST /graphql
    * GetCart'. Default: such a response succeeds, with a hint. False leaves out the hint.

@@ -7,6 +7,7 @@ import type { HttpConnections } from '../http/connections.ts';
 import { Outgoing } from '../http/outgoing.ts';
 import { createRedirectScope, type RedirectScope } from '../http/redirect-scope.ts';
 import { HttpTransport } from '../http/transport.ts';
+import type { LoginSession } from './login/session.ts';
 import { unsendable } from './request-error.ts';
 import { defaultName } from './request-parts.ts';
 
@@ -20,6 +21,8 @@ export class SharedHttp {
   readonly context: SharedContext;
   readonly transport: HttpTransport;
   readonly isInScope: RedirectScope;
+  /** The sessions of `logIn`, by load. */
+  readonly logins = new Map<string | undefined, LoginSession>();
   readonly #nextBase: (() => string) | undefined;
   readonly #address: (service: string) => string;
   /** Maps the origin of each member to the origin of the first member in the same service. */

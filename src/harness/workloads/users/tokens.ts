@@ -6,7 +6,7 @@ import { rememberValue } from '../../../runtime/hidden-values.ts';
 import type { Token, TokenOptions } from './inputs.ts';
 
 /** Share of a token's lifetime after which it is renewed, so that no request carries an expired token. */
-const RENEW_AFTER = 0.9;
+export const RENEW_AFTER = 0.9;
 
 interface Held {
   readonly promise: Promise<string>;
