@@ -1,5 +1,7 @@
 // Maps the security schemes of a document to environment variables.
 
+import { attempt } from '../../../runtime/attempt.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { Field } from '../literals.ts';
 import { quote } from '../scenario-source.ts';
 import { asList, asObject, asText, type JsonObject } from './document.ts';
@@ -8,25 +10,56 @@ import type { ApiOperation } from './operations.ts';
 import { LeftOutError, type Schemas } from './schemas.ts';
 
 export interface Credential {
+  readonly kind: 'basic' | 'bearer' | 'key';
   /** 'header', 'query' or 'cookie'. */
   readonly place: string;
   readonly field: Field & readonly [string, string];
   readonly variables: readonly string[];
 }
 
-/** Returns the credentials of the simplest alternative that an operation accepts. @throws LeftOutError */
-export function chooseCredentials(document: JsonObject, schemas: Schemas, operation: ApiOperation): Credential[] {
-  const schemes = asObject(asObject(document['components'])['securitySchemes'] ?? document['securityDefinitions']);
+export interface AvailableCredentials {
+  readonly hasLogin: boolean;
+  /** Whether the user has set the credential's variables, or gives it as a header. */
+  readonly isAvailable: (credential: Credential) => boolean;
+}
+
+export function listSecuritySchemes(document: JsonObject, schemas: Schemas): JsonObject {
+  return (
+    attempt(() =>
+      schemas.resolve(schemas.resolve(document['components'])['securitySchemes'] ?? document['securityDefinitions']),
+    ) ?? {}
+  );
+}
+
+/** Returns the source of the header `authorization` for basic authentication. Both arguments are source too. */
+export function writeBasic(user: string, password: string): string {
+  return `\`Basic \${Buffer.from(\`\${${user}}:\${${password}}\`).toString('base64')}\``;
+}
+
+/**
+ * Returns the credentials of the simplest alternative that an operation accepts, preferring those that the user has.
+ * @throws LeftOutError
+ */
+export function chooseCredentials(
+  document: JsonObject,
+  schemas: Schemas,
+  operation: ApiOperation,
+  { hasLogin, isAvailable }: AvailableCredentials,
+): Credential[] {
+  const schemes = listSecuritySchemes(document, schemas);
+  const unknown = hasLogin ? keyCredential('authorization', 'header') : undefined;
   const alternatives = asList(operation.definition['security'] ?? document['security']).map((each) =>
     // Real documents name schemes that they do not define.
-    Object.keys(asObject(each)).map((name) =>
-      Object.hasOwn(schemes, name) ? readScheme(schemas.resolve(schemes[name])) : undefined,
+    Object.keys(asObject(each)).map(
+      (name) => (Object.hasOwn(schemes, name) ? readScheme(schemas.resolve(schemes[name])) : undefined) ?? unknown,
     ),
   );
   const usable = alternatives.filter((each): each is Credential[] => !each.includes(undefined));
   if (alternatives.length > 0 && usable.length === 0)
     throw new LeftOutError('its security scheme is not defined or not supported');
-  const cost = (each: readonly Credential[]) => each.length + each.filter(({ place }) => place !== 'header').length / 2;
+  const costOfOne = (each: Credential) =>
+    isAvailable(each) ? 0.1 : hasLogin && each.kind === 'bearer' ? 0.5 : each.place === 'header' ? 1 : 1.5;
+  const cost = (each: readonly Credential[]) => sum(each.map(costOfOne));
   const declared = usable.toSorted((a, b) => cost(a) - cost(b))[0] ?? [];
   const undeclared = operation.parameters
     .filter(({ name, isRequired, place }) => isRequired && place !== 'path' && isCredentialName(name))
@@ -42,16 +75,17 @@ export function isCredentialName(name: string): boolean {
 
 function readScheme(definition: JsonObject): Credential | undefined {
   const [type, scheme] = [asText(definition['type']), asText(definition['scheme']).toLowerCase()];
-  const authorization = (source: string, ...variables: string[]): Credential => ({
+  const authorization = (kind: Credential['kind'], source: string, ...variables: string[]): Credential => ({
+    kind,
     place: 'header',
     field: ['authorization', source],
     variables,
   });
   if (type === 'apiKey') return keyCredential(asText(definition['name']), asText(definition['in']));
   if (type === 'basic' || scheme === 'basic')
-    return authorization("`Basic ${Buffer.from(`${API_USER}:${API_PASSWORD}`).toString('base64')}`", 'API_USER', 'API_PASSWORD');
+    return authorization('basic', writeBasic('API_USER', 'API_PASSWORD'), 'API_USER', 'API_PASSWORD');
   return scheme === 'bearer' || type === 'oauth2' || type === 'openIdConnect'
-    ? authorization('`Bearer ${API_TOKEN}`', 'API_TOKEN')
+    ? authorization('bearer', '`Bearer ${API_TOKEN}`', 'API_TOKEN')
     : undefined;
 }
 
@@ -62,6 +96,7 @@ function keyCredential(name: string, place: string): Credential {
     .replace(/^(x_)?(api_?)?/, '')
     .toUpperCase();
   const variable = `API_${stem === '' || stem === 'URL' ? 'KEY' : stem}`;
-  if (place === 'cookie') return { place, field: [name, `${quote(`${name}=`)} + ${variable}`], variables: [variable] };
-  return { place, field: [place === 'header' ? name.toLowerCase() : name, variable], variables: [variable] };
+  if (place === 'cookie')
+    return { kind: 'key', place, field: [name, `${quote(`${name}=`)} + ${variable}`], variables: [variable] };
+  return { kind: 'key', place, field: [place === 'header' ? name.toLowerCase() : name, variable], variables: [variable] };
 }

@@ -1,4 +1,4 @@
-// Reads an OpenAPI or Swagger document from a file or a URL, within limits. Nothing that the document names is read.
+// Reads an OpenAPI or Swagger document from a file or a URL, within limits.
 
 import { createReadStream } from 'node:fs';
 import { unescape } from 'node:querystring';
@@ -40,19 +40,35 @@ export function parseDocumentUrl(place: string): URL | undefined {
 export async function readDocument(place: string): Promise<JsonObject> {
   const url = parseDocumentUrl(place);
   try {
-    const chunks: Uint8Array[] = [];
-    let bytes = 0;
-    for await (const chunk of url === undefined ? (createReadStream(place) as AsyncIterable<Buffer>) : await download(url)) {
-      bytes += chunk.length;
-      if (bytes > MAX_BYTES) throw new Error(`it is larger than ${MAX_BYTES >> 20} MiB`);
-      chunks.push(chunk);
-    }
-    return parseDocument(decodeSavedText(Buffer.concat(chunks)));
+    return parseDocument(await readText(url ?? place, createBudget()));
   } catch (error) {
     // The message of fetch is always 'fetch failed'. The credentials and the query of a URL may be secret.
     const reason = errorMessage(error instanceof TypeError ? (error.cause ?? error) : error);
     throw new UsageError(`cannot read ${url === undefined ? place : url.origin + url.pathname}: ${fit(plain(reason), 300)}`);
   }
+}
+
+/** What is left of the limits. The files that a document refers to share one budget. */
+export interface ReadBudget {
+  bytes: number;
+  values: number;
+}
+
+export function createBudget(): ReadBudget {
+  return { bytes: MAX_BYTES, values: MAX_VALUES };
+}
+
+/** @param place a path or an HTTP URL */
+export async function readText(place: string | URL, budget: ReadBudget): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of typeof place === 'string'
+    ? (createReadStream(place) as AsyncIterable<Buffer>)
+    : await download(place)) {
+    budget.bytes -= chunk.length;
+    if (budget.bytes < 0) throw new Error(`it is larger than ${MAX_BYTES >> 20} MiB`);
+    chunks.push(chunk);
+  }
+  return decodeSavedText(Buffer.concat(chunks));
 }
 
 async function download(start: URL): Promise<AsyncIterable<Uint8Array> | []> {
@@ -79,14 +95,19 @@ async function download(start: URL): Promise<AsyncIterable<Uint8Array> | []> {
 /** Parses JSON or YAML. @throws Error that says why the text is not a document of a known version */
 export function parseDocument(text: string): JsonObject {
   if (/^\s*</.test(text)) throw new Error('it is HTML or XML; name the JSON or YAML document, such as /openapi.json');
-  const parsed = jsonObjectIn(text) ?? parseYaml(text);
-  checkSize(parsed);
-  const document = asObject(parsed);
+  const document = asObject(parseData(text, createBudget()));
   const version = document['openapi'] ?? document['swagger'];
   if (typeof version !== 'string' && typeof version !== 'number')
     throw new Error("it is not an OpenAPI document, because it has no field 'openapi' or 'swagger'");
   if (!/^[23](\.|$)/.test(String(version))) throw new Error(`its version is ${version}; use OpenAPI 3 or Swagger 2`);
   return document;
+}
+
+/** Parses JSON or YAML. */
+export function parseData(text: string, budget: ReadBudget): unknown {
+  const parsed = jsonObjectIn(text) ?? parseYaml(text);
+  checkSize(parsed, budget);
+  return parsed;
 }
 
 function parseYaml(text: string): unknown {
@@ -112,10 +133,9 @@ function parseYaml(text: string): unknown {
 }
 
 /** Counts what a YAML alias stands for each time that it is used. */
-function checkSize(document: unknown): void {
-  let values = 0;
+function checkSize(document: unknown, budget: ReadBudget): void {
   const visit = (value: unknown, depth: number): void => {
-    if (++values > MAX_VALUES) throw new Error(`it has more than ${formatCount(MAX_VALUES)} values`);
+    if (--budget.values < 0) throw new Error(`it has more than ${formatCount(MAX_VALUES)} values`);
     if (typeof value !== 'object' || value === null) return;
     if (depth > MAX_DEPTH) throw new Error(TOO_DEEP);
     for (const each of Object.values(value)) visit(each, depth + 1);

@@ -4,6 +4,7 @@ import { type Field, objectOf } from '../literals.ts';
 import { quote } from '../scenario-source.ts';
 import type { Credential } from './credentials.ts';
 import { helperSources } from './helpers.ts';
+import type { LoginCode } from './login/login-source.ts';
 import type { ApiOperation } from './operations.ts';
 import { PARAMETER } from './routes.ts';
 import { type FlowStep, PHASES } from './steps.ts';
@@ -28,6 +29,7 @@ export function writeFlow(
   steps: readonly FlowStep[],
   basePathOf: (operation: ApiOperation) => string,
   isTypeScript: boolean,
+  { login, asksForNothing }: { readonly login: LoginCode | undefined; readonly asksForNothing: boolean },
 ): FlowCode {
   const variables = [...new Set(steps.flatMap(({ credentials }) => credentials.flatMap((each) => each.variables)))];
   const shared = findSharedHeaders(steps);
@@ -40,7 +42,8 @@ export function writeFlow(
     );
   const statements = [
     ...shared.map(([name, source]) => `http.headers[${quote(name)}] = ${source};`),
-    ...(variables.length > 0
+    ...(login === undefined ? [] : [login.statement]),
+    ...(!asksForNothing
       ? []
       : [
           '// The document asks for no credentials. If the service does, set this to the whole header.',
@@ -53,13 +56,20 @@ export function writeFlow(
     '',
     'if (errors.length > 0) throw errors[0];',
   ].join('\n');
-  const { imports, sources } = helperSources(statements, isTypeScript);
+  const declared = login?.declared ?? [];
+  const { imports, sources } = helperSources(statements + (login?.declarations ?? ''), isTypeScript);
   return {
     imports,
-    declarations: [...sources, ...writeVariables(variables)].join('\n\n'),
+    declarations: [
+      ...sources,
+      ...(login === undefined ? [] : [login.declarations]),
+      ...writeVariables(variables.filter((name) => !declared.includes(name))),
+    ].join('\n\n'),
     workload: `{\n  kind: 'function',\n  async run({ http }) {\n${indent(statements, 4)}\n  },\n}`,
-    variables,
-    optionalVariables: variables.length > 0 ? [] : ['API_AUTHORIZATION'],
+    variables: [...new Set([...(login?.isOptional === true ? [] : declared), ...variables])],
+    optionalVariables: [...(login?.isOptional === true ? declared : []), ...(asksForNothing ? ['API_AUTHORIZATION'] : [])].concat(
+      login?.tokenVariable ?? [],
+    ),
   };
 }
 
@@ -133,7 +143,7 @@ function writeReader({ result: { fields, firstItem }, operation }: FlowStep): st
 
 /** Returns source such as `.get('/notes', { ... })`. */
 function writeRequest(step: FlowStep, basePath: string, credentials: readonly Credential[]): string {
-  const { name, method, statuses } = step.operation;
+  const { name, method, statuses, promisedTypes } = step.operation;
   const secretsIn = (place: string) => credentials.filter((each) => each.place === place).map(({ field }) => field);
   const cookies = [...step.cookies, ...secretsIn('cookie').map(([, source]) => source)];
   const query = [...step.query, ...secretsIn('query')];
@@ -151,12 +161,20 @@ function writeRequest(step: FlowStep, basePath: string, credentials: readonly Cr
     headers.length > 0 ? ['headers', objectOf(headers)] : undefined,
     step.body,
     redirect === undefined ? undefined : ['expect', `['2xx', ${redirect}]`],
+    writeExpectedTypes(promisedTypes),
   ];
   const start = ['GET', 'PUT', 'POST', 'PATCH', 'DELETE'].includes(method) ? `${method.toLowerCase()}(` : `request('${method}', `;
   const path = writePath(basePath, step);
   const object = objectOf(options.filter((option) => option !== undefined));
   const isLong = !object.includes('\n') && path.length + object.length > MAX_ARGUMENTS_LENGTH;
   return `.${start}${path}, ${isLong ? `{\n  ${object.slice(2, -2)},\n}` : object})`;
+}
+
+/** Documents write application/octet-stream for a file of any type. */
+function writeExpectedTypes(types: readonly string[]): Field | undefined {
+  if (types.length === 0 || types.some((type) => !type.includes('/') || /^\*\/\*|octet-stream/.test(type))) return undefined;
+  const list = types.map((type) => quote(type)).join(', ');
+  return ['expectType', types.length === 1 ? list : `[${list}]`];
 }
 
 function writePath(basePath: string, { operation, pathValues }: FlowStep): string {

@@ -35,7 +35,11 @@ function idOf(reply${typed('FlowReply')}, field = 'id') {
   const calls = (start: string) => statements.includes(start);
   const random = [...(calls('unique(') ? ['randomInt'] : []), ...(calls('randomUUID(') ? ['randomUUID'] : [])];
   return {
-    imports: [...(calls('idOf(') && isTypeScript ? ['type FlowReply'] : []), ...(calls('required(') ? ['required'] : [])],
+    imports: [
+      ...(calls('idOf(') && isTypeScript ? ['type FlowReply'] : []),
+      ...(calls('required(') ? ['required'] : []),
+      ...(calls('logIn(') ? ['logIn'] : []),
+    ],
     sources: [
       ...(random.length === 0 ? [] : [`import { ${random.join(', ')} } from 'node:crypto';`]),
       ...Object.entries(helpers).flatMap(([start, source]) => (calls(start) ? [source] : [])),

@@ -280,13 +280,13 @@ test('operations that cannot be filled are listed with the reason', () => {
     '/events': { get: { responses: { 200: { content: { 'text/event-stream': {} } } } } },
   };
   expect(reasons(generate(documentOf(paths, { components: { schemas } })))).toEqual({
-    'POST /files': expect.stringContaining('other files are not read'),
+    'POST /files': expect.stringContaining('other.yaml#/File, which was not read'),
     'GET /files/{id}': '{id} comes from POST /files, which is left out',
     'POST /loops': expect.stringContaining('requires itself'),
     'POST /texts': 'it needs a text of more than 10,000 characters',
     'POST /lists': 'its request needs more than 1,000 values',
     'POST /slows': expect.stringContaining('takes too long'),
-    'GET /jobs/{id}': 'no operation creates or lists {id}, and it has no example',
+    'GET /jobs/{id}': 'no operation creates or lists {id}, and it has no example; give one with --param',
     'GET /far': 'it belongs to another server, https://other.example',
     'GET /events': expect.stringContaining('stream'),
   });

@@ -36,11 +36,16 @@ export interface ApiOperation {
   readonly parameters: readonly ApiParameter[];
   readonly body: ApiBody | undefined;
   readonly statuses: readonly string[];
+  /** The media types of all successful responses. */
+  readonly promisedTypes: readonly string[];
   /** The successful response. */
   readonly response: { readonly mediaTypes: readonly string[]; readonly schema: unknown; readonly definition: JsonObject };
   /** The operation as the document has it, with the `servers` of its path. */
   readonly definition: JsonObject;
 }
+
+/** What is known even of an operation that cannot be read in full. */
+export type ListedOperation = Pick<ApiOperation, 'name' | 'method' | 'path' | 'definition'>;
 
 export interface LeftOutOperation {
   /** Such as 'DELETE /notes'. */
@@ -52,7 +57,8 @@ export interface LeftOutOperation {
 export function listOperations(
   document: JsonObject,
   schemas: Schemas,
-): { operations: ApiOperation[]; leftOut: LeftOutOperation[] } {
+): { operations: ApiOperation[]; leftOut: LeftOutOperation[]; listed: ListedOperation[] } {
+  const listed: ListedOperation[] = [];
   const operations: ApiOperation[] = [];
   const leftOut: LeftOutOperation[] = [];
   const tryTo = (operation: string, work: () => unknown) => {
@@ -67,33 +73,41 @@ export function listOperations(
       leftOut.push({ operation, reason: error.message });
     }
   };
-  for (const [path, value] of Object.entries(asObject(document['paths']))) {
+  let paths: JsonObject = {};
+  tryTo('paths', () => (paths = schemas.resolve(document['paths'])));
+  for (const [path, value] of Object.entries(paths)) {
     if (path.startsWith('x-')) continue;
     tryTo(path, () => {
-      const item = schemas.resolve(value);
-      for (const method of METHODS.filter((each) => each in item))
-        tryTo(`${method.toUpperCase()} ${path}`, () => operations.push(readOperation(document, schemas, path, item, method)));
+      const item = { ...schemas.resolve(value), ...asObject(value) };
+      for (const method of METHODS.filter((each) => each in item)) {
+        const name = `${method.toUpperCase()} ${path}`;
+        listed.push({ name, method: method.toUpperCase(), path, definition: attempt(() => schemas.resolve(item[method])) ?? {} });
+        tryTo(name, () => operations.push(readOperation(document, schemas, path, item, method)));
+      }
     });
   }
-  return { operations, leftOut };
+  return { operations, leftOut, listed };
 }
 
 function readOperation(document: JsonObject, schemas: Schemas, path: string, item: JsonObject, method: string): ApiOperation {
   if (path.length > MAX_PATH_LENGTH) throw new LeftOutError(`its path has more than ${formatCount(MAX_PATH_LENGTH)} characters`);
   if (!path.startsWith('/') || /[\\\p{Cc}]|\/(\.|%2e){1,2}([/?#]|$)/iu.test(path))
     throw new LeftOutError('its path is not valid');
-  const definition: JsonObject = { servers: item['servers'], ...asObject(item[method]) };
-  const declared = [...asList(item['parameters']), ...asList(definition['parameters'])].map((each) =>
+  const definition: JsonObject = { servers: item['servers'], ...schemas.resolve(item[method]), ...asObject(item[method]) };
+  const declared = [...schemas.resolveList(item['parameters']), ...schemas.resolveList(definition['parameters'])].map((each) =>
     readParameter(schemas, each),
   );
   const parameters = [...new Map(declared.map((each) => [`${each.place} ${each.name}`, each])).values()];
   const mediaTypes = (key: string) => asList(definition[key] ?? document[key]).map(asText);
-  const responses = asObject(definition['responses']);
+  const responses = attempt(() => schemas.resolve(definition['responses'])) ?? {};
   const statuses = Object.keys(responses);
-  // A request can be sent even if its response is described in another file.
+  // A request can be sent even if its response is described in a file that was not read.
   const response =
     attempt(() => schemas.resolve(responses[statuses.find((status) => status.startsWith('2')) ?? 'default'])) ?? {};
   const content = asObject(response['content']);
+  const promised = statuses
+    .filter((status) => status.startsWith('2') || statuses.join() === 'default')
+    .flatMap((status) => Object.keys(asObject(attempt(() => schemas.resolve(responses[status])['content']))));
   return {
     name: `${method.toUpperCase()} ${path}`,
     method: method.toUpperCase(),
@@ -104,6 +118,7 @@ function readOperation(document: JsonObject, schemas: Schemas, path: string, ite
       ? undefined
       : (readBody(schemas, definition['requestBody']) ?? readSwaggerBody(parameters, mediaTypes('consumes'))),
     statuses,
+    promisedTypes: [...new Set([...promised, ...mediaTypes('produces')])],
     response: {
       mediaTypes: [...Object.keys(content), ...mediaTypes('produces')],
       schema: response['schema'] ?? asObject(content[chooseMediaType(Object.keys(content)) ?? ''])['schema'],
@@ -129,7 +144,8 @@ function readParameter(schemas: Schemas, value: unknown): ApiParameter {
 
 function readExample(schemas: Schemas, owner: JsonObject): unknown {
   const [first] = Object.values(asObject(owner['examples']));
-  return owner['example'] ?? owner['x-example'] ?? attempt(() => schemas.resolve(first)['value']);
+  const example = owner['example'] ?? owner['x-example'] ?? attempt(() => schemas.resolve(first)['value']);
+  return '$ref' in asObject(example) ? attempt(() => schemas.resolve(example)) : example;
 }
 
 function chooseMediaType(types: readonly string[]): string | undefined {

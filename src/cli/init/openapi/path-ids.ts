@@ -43,9 +43,19 @@ export class PathIds {
       const sameNoun = hasCreator ? undefined : ids.fromSameNoun(wanted, reader, parents, isUnread);
       for (const [at, id] of wanted.entries()) {
         const collection = start + group.slice(0, matches[at]?.index);
-        this.bindings.push((wanted.length > 1 ? sameNoun?.[at] : undefined) ?? this.#bind(id, collection, sameNoun?.[at]));
+        this.bindings.push(
+          this.#fromUser(id, collection) ??
+            (wanted.length > 1 ? sameNoun?.[at] : undefined) ??
+            this.#bind(id, collection, sameNoun?.[at]),
+        );
       }
     }
+  }
+
+  /** The user may name the parameter alone, or with its path, as in '/users/{id}'. */
+  #fromUser({ name }: WantedId, collection: string): IdBinding | undefined {
+    const source = [`${collection}{${name}}`, name].flatMap((key) => this.#context.given.find(key, 'string') ?? [])[0];
+    return source === undefined ? undefined : { use: () => source, isOwned: false };
   }
 
   /** @param collection the path before the parameter */
@@ -78,7 +88,7 @@ export class PathIds {
     if (example !== undefined || asText(keywords['format']).startsWith('date')) return fromExample(false);
     throw new LeftOutError(
       creator === undefined
-        ? `no operation creates or lists {${name}}, and it has no example`
+        ? `no operation creates or lists {${name}}, and it has no example; give one with --param`
         : `{${name}} comes from ${creator.name}, which is left out`,
     );
   }

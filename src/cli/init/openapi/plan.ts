@@ -3,18 +3,16 @@
 // 1. A step comes after every step whose result it uses.
 // 2. A request that changes or deletes an object gets the id of one that the same iteration created.
 
-import { chooseCredentials } from './credentials.ts';
-import type { JsonObject } from './document.ts';
+import { type AvailableCredentials, chooseCredentials } from './credentials.ts';
 import { IdSources } from './id-sources.ts';
 import { VariableNames } from './names.ts';
-import { type ApiOperation, type LeftOutOperation, listOperations } from './operations.ts';
+import type { ApiOperation, LeftOutOperation } from './operations.ts';
 import { findNeverDeleted, orderSteps } from './order.ts';
 import { PathIds } from './path-ids.ts';
 import { writeRequestParts } from './request-parts.ts';
-import { isDelete, isDisruptive, isRead, lastSegmentWords, nounOf, PARAMETER, routeOf, Routes } from './routes.ts';
-import { Scalars } from './scalars.ts';
-import { LeftOutError, Schemas } from './schemas.ts';
-import type { FlowStep, IdBinding, PlanContext } from './steps.ts';
+import { isDelete, isDisruptive, isRead, lastSegmentWords, managesLogin, nounOf, PARAMETER, routeOf, Routes } from './routes.ts';
+import { LeftOutError } from './schemas.ts';
+import type { Api, FlowStep, IdBinding, PlanContext } from './steps.ts';
 import { createValueRules } from './value-rules.ts';
 import { isIdName } from './values.ts';
 
@@ -32,16 +30,16 @@ export interface FlowPlan {
 type ProblemFinder = (operation: ApiOperation) => string | undefined;
 
 /** @throws UsageError if the document exceeds a limit */
-export function planFlow(document: JsonObject, findProblem: ProblemFinder): FlowPlan {
-  return new Planner(document, findProblem).plan();
+export function planFlow(api: Api, credentials: AvailableCredentials, findProblem: ProblemFinder): FlowPlan {
+  return new Planner(api, credentials, findProblem).plan();
 }
 
 class Planner {
-  readonly #document: JsonObject;
+  readonly #credentials: AvailableCredentials;
   readonly #findProblem: ProblemFinder;
   readonly #context: PlanContext;
   readonly #ids: IdSources;
-  readonly #leftOut: LeftOutOperation[];
+  readonly #leftOut: LeftOutOperation[] = [];
   readonly #planned = new Map<ApiOperation, FlowStep | undefined>();
   /** In the order in which their planning ended, so each comes after those that it needs. */
   readonly #steps: FlowStep[] = [];
@@ -49,17 +47,12 @@ class Planner {
   readonly #deletions = new Map<FlowStep, FlowStep>();
   #chain = 0;
 
-  constructor(document: JsonObject, findProblem: ProblemFinder) {
-    this.#document = document;
+  constructor(api: Api, credentials: AvailableCredentials, findProblem: ProblemFinder) {
+    this.#credentials = credentials;
     this.#findProblem = findProblem;
-    const schemas = new Schemas(document);
-    const { operations, leftOut } = listOperations(document, schemas);
-    this.#leftOut = leftOut;
     this.#context = {
-      operations,
-      schemas,
-      scalars: new Scalars(),
-      routes: new Routes(operations, schemas),
+      ...api,
+      routes: new Routes(api.operations, api.schemas),
       names: new VariableNames(),
       plan: (operation) => operation && this.#planOnce(operation),
     };
@@ -93,10 +86,10 @@ class Planner {
 
   /** @throws LeftOutError */
   #planStep(operation: ApiOperation): FlowStep {
-    const { routes, schemas } = this.#context;
+    const { document, routes, schemas } = this.#context;
     const problem = this.#findProblem(operation) ?? findUnsuitable(operation);
     if (problem !== undefined) throw new LeftOutError(problem);
-    const credentials = chooseCredentials(this.#document, schemas, operation);
+    const credentials = chooseCredentials(document, schemas, operation, this.#credentials);
     const { bindings, chosenId } = new PathIds(operation, this.#context, this.#ids);
     const { rules, used } = createValueRules(operation, bindings, this.#context, this.#ids);
     const parts = writeRequestParts(operation, rules);
@@ -163,6 +156,7 @@ function findUnsuitable(operation: ApiOperation): string | undefined {
   if (statuses.includes('101') || response.mediaTypes.join() === 'text/event-stream')
     return 'it responds with a stream that may not end; use http.stream or openWebSocket';
   if (/^(login|signin|authenticate)$/.test(words.join(''))) return 'it needs the credentials of an account';
+  if (managesLogin(operation)) return 'it manages a login, and needs more than the document tells';
   const lastName = [...path.matchAll(PARAMETER)].at(-1)?.[1] ?? 'id';
   if (!isRead(operation) && /^(rename|move|transfer)$/.test(words.at(-1) ?? '') && !isIdName(lastName))
     return 'it would change the name by which the flow deletes the object';

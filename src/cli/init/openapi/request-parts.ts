@@ -21,6 +21,7 @@ export function writeRequestParts(
   rules: ValueRules,
 ): Pick<FlowStep, 'query' | 'headers' | 'cookies' | 'body'> {
   const isSent = ({ name, place, isRequired, example, schema }: ApiParameter) => {
+    if (rules.findGiven(name, '', 0) !== undefined) return true;
     if (isCredentialName(name) || (place === 'header' && /^(accept|content-type|content-length|host)$/i.test(name))) return false;
     if (isRequired) return true;
     if (place !== 'query' || rules.isWrite || POSITION.test(name) || isIdName(name)) return false;

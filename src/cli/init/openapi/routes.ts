@@ -33,6 +33,25 @@ export function isDisruptive(operation: ApiOperation): boolean {
   return [words.join(''), words[0], words.at(-1)].some((word) => DISRUPTIVE.test(word ?? ''));
 }
 
+/** Whether the path may be that of a login. The operation is one only if it also takes a password. */
+export function isLoginPath({ path }: ApiOperation): boolean {
+  const text = splitWords(path).join(' ');
+  return (
+    !/regist|sign ?up|reset|change|refresh/.test(text) &&
+    /\b(log ?in|sign ?in)\b|\b(auth(enticate|entication)?|tokens?|sessions?|jwt)( create| pair| obtain)?$/.test(text)
+  );
+}
+
+/** Whether the operation needs a token from an e-mail or another site, or would change the flow's own login. */
+export function managesLogin({ path, method }: ApiOperation): boolean {
+  const text = splitWords(path).join(' ');
+  if (/\b(o?auth2?|login) (\w+ )?(google|github|facebook|apple|twitter|callback)\b/.test(text)) return true;
+  if (method === 'GET' || path.includes('{')) return false;
+  return /\b(refresh tokens?|(tokens?|auth|jwt) refresh|(change|reset|forgot|update) password|password (change|reset)|(verify|confirm) email|email (verify|confirm))\b/.test(
+    text,
+  );
+}
+
 export function isRead(operation: ApiOperation): boolean {
   if (operation.method !== 'POST') return !['PUT', 'PATCH', 'DELETE'].includes(operation.method);
   return READING.test(lastSegmentWords(operation).at(-1) ?? '') && !operation.statuses.includes('201');

@@ -18,6 +18,8 @@ const MIN_RANDOM_CHARACTERS = 3;
 
 /** The default of the flow's function `unique`, which replaces '?' and '^' with a letter, and '#' with a digit. */
 export const DEFAULT_TEMPLATE = 'wt??????????';
+/** Has each kind of character that rules for passwords ask for. */
+export const PASSWORD_TEMPLATE = '^?#!????????????';
 const PLACEHOLDERS: Readonly<Record<string, string>> = {
   '?': 'abcdefghijklmnopqrstuvwxyz',
   '^': 'ABCDEFGHIJKLMNOPQRSTUVWXYZ',
@@ -111,7 +113,7 @@ export class Scalars {
     const templates =
       format === 'email'
         ? [DEFAULT_TEMPLATE + domain]
-        : [...(format === 'password' ? [sized('^?#-????????????')] : []), sized(maxLength < 10 ? '?????????' : DEFAULT_TEMPLATE)];
+        : [...(format === 'password' ? [sized(PASSWORD_TEMPLATE)] : []), sized(maxLength < 10 ? '?????????' : DEFAULT_TEMPLATE)];
     const template =
       this.#limitTime(keywords, () => templates.find((each) => allFit(each, keywords))) ??
       this.#generalize(asText(example) || this.text(name, schema), keywords);

@@ -3,6 +3,7 @@
 import { unescape } from 'node:querystring';
 import { UsageError } from '../../command.ts';
 import { asList, asObject, asText, isObject, type JsonObject } from './document.ts';
+import { FILES_FIELD } from './referenced-files.ts';
 
 const MAX_NESTING = 50;
 /** A small document can refer to a large schema many times, so the work has a limit of its own. A unit is about one field. */
@@ -75,14 +76,34 @@ export class Schemas {
     return result;
   }
 
+  /** Returns the list that a `$ref` leads to, or the value itself. @throws LeftOutError */
+  resolveList(value: unknown): readonly unknown[] {
+    const { $ref } = asObject(value);
+    return asList(typeof $ref === 'string' ? this.#follow($ref, 0) : value);
+  }
+
   #target(reference: string): JsonObject {
-    if (!reference.startsWith('#'))
-      throw new LeftOutError(`it refers to ${reference}, and other files are not read; bundle the document into one file`);
+    return asObject(this.#follow(reference, 0));
+  }
+
+  #follow(reference: string, hops: number): unknown {
+    if (!reference.startsWith('#')) throw new LeftOutError(`it refers to ${reference}, which was not read`);
+    if (hops === MAX_NESTING) throw new LeftOutError(`the reference ${reference} leads in a circle`);
+    this.spend(hops);
+    const keys = parsePointer(reference);
     let found: unknown = this.#document;
-    for (const key of parsePointer(reference))
+    for (const key of keys) {
+      // A whole section, such as `components.schemas`, may be in another file.
+      const { $ref } = asObject(found);
+      if (typeof $ref === 'string' && !Object.hasOwn(asObject(found), key)) found = this.#follow($ref, hops + 1);
       found = typeof found === 'object' && found !== null && Object.hasOwn(found, key) ? (found as JsonObject)[key] : undefined;
-    if (found === undefined || !reference.startsWith('#/')) throw new LeftOutError(`the document does not have ${reference}`);
-    return asObject(found);
+    }
+    if (found !== undefined && reference.startsWith('#/')) return found;
+    throw new LeftOutError(
+      keys[0] === FILES_FIELD
+        ? `${keys[1]} does not have #/${keys.slice(2).join('/')}`
+        : `the document does not have ${reference}`,
+    );
   }
 }
 
@@ -106,6 +127,10 @@ function merge(parts: readonly FlatSchema[], own: JsonObject): FlatSchema {
 function withDiscriminator(flat: FlatSchema, own: JsonObject, chosen: string): FlatSchema {
   const { propertyName, mapping } = asObject(own['discriminator']);
   if (typeof propertyName !== 'string' || chosen === '') return flat;
-  const value = Object.entries(asObject(mapping)).find(([, target]) => target === chosen)?.[0] ?? parsePointer(chosen).at(-1);
+  const value =
+    Object.entries(asObject(mapping)).find(([, target]) => target === chosen)?.[0] ??
+    parsePointer(chosen)
+      .at(-1)
+      ?.replaceAll(/^.*\/|\.(json|ya?ml)$/g, '');
   return merge([flat], { required: [propertyName], properties: { [propertyName]: { default: value } } });
 }

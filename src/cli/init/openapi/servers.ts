@@ -28,6 +28,12 @@ export function chooseServer(owner: JsonObject, source: URL | undefined): ApiSer
   return { origin: origin === UNKNOWN ? undefined : origin, basePath: url?.pathname.replace(/\/+$/, '') ?? '' };
 }
 
+/** Whether a URL is on one of the API's servers. A document without servers is taken to mean this machine. */
+export function isOwnServer({ host, hostname }: URL, document: JsonObject, source: URL | undefined): boolean {
+  const hosts = listServers(document, source).flatMap((url) => URL.parse(url)?.host ?? []);
+  return host === source?.host || hosts.includes(host) || (hosts.length === 0 && isLoopback(hostname));
+}
+
 function listServers(owner: JsonObject, source: URL | undefined): string[] {
   if ('swagger' in owner) {
     const [host, schemes] = [asText(owner['host']), asList(owner['schemes'])];

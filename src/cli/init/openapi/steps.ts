@@ -2,6 +2,8 @@
 
 import type { Field } from '../literals.ts';
 import type { Credential } from './credentials.ts';
+import type { JsonObject } from './document.ts';
+import type { GivenValues } from './given-values.ts';
 import type { VariableNames } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import type { Routes } from './routes.ts';
@@ -38,11 +40,20 @@ export interface ChosenId {
   readonly source: string;
 }
 
-/** The state that the parts of the planner share. */
-export interface PlanContext {
+/** A document, and the means to write values for it. */
+export interface Api {
+  readonly document: JsonObject;
+  /** The URL that the document came from. */
+  readonly source: URL | undefined;
+  readonly basePath: string;
   readonly operations: readonly ApiOperation[];
   readonly schemas: Schemas;
   readonly scalars: Scalars;
+  readonly given: GivenValues;
+}
+
+/** The state that the parts of the planner share. */
+export interface PlanContext extends Api {
   readonly routes: Routes;
   readonly names: VariableNames;
   /** Plans an operation once. Returns undefined if it is left out, or is being planned. */

@@ -6,11 +6,11 @@ import { normalize } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import { isRead, nounOf, PARAMETER, routeOf } from './routes.ts';
 import { type FlatSchema, LeftOutError } from './schemas.ts';
-import type { ChosenId, IdBinding, PlanContext } from './steps.ts';
+import type { Api, ChosenId, IdBinding, PlanContext } from './steps.ts';
 import { isIdName, type ValueRules } from './values.ts';
 
 /** Returns the rules for a value that needs no id and is not stored. */
-export function plainRules({ schemas, scalars }: PlanContext): ValueRules {
+export function plainRules({ schemas, scalars }: Api): ValueRules {
   return {
     schemas,
     scalars,
@@ -20,6 +20,7 @@ export function plainRules({ schemas, scalars }: PlanContext): ValueRules {
     isIdentifier: () => false,
     needsIdentifier: false,
     findKnown: () => undefined,
+    findGiven: () => undefined,
   };
 }
 
@@ -101,6 +102,11 @@ export function createValueRules(
       isIdentifier,
       needsIdentifier,
       findKnown,
+      // A write with a given id would overwrite an object that exists.
+      findGiven: (name, type, depth) => {
+        const source = context.given.find(name, type);
+        return !isRead(operation) && (isIdentifier(name, depth) || (depth <= 1 && name === 'id')) ? undefined : source;
+      },
     },
   };
 }

@@ -34,6 +34,10 @@ export interface ValueRules {
   readonly needsIdentifier: boolean;
   /** Returns the source of a value that the flow already has, such as the id of an object that it created. */
   readonly findKnown: (name: string, schema: FlatSchema, depth: number) => string | undefined;
+  /** Returns the source of a value that the user has given. Such a field is sent even if it is optional. */
+  readonly findGiven: (name: string, type: string, depth: number) => string | undefined;
+  /** Fields of the body that are not sent. */
+  readonly omitted?: ReadonlySet<string>;
 }
 
 export class ValueWriter {
@@ -50,6 +54,8 @@ export class ValueWriter {
     if (depth > MAX_DEPTH) throw new LeftOutError(`its request is nested more than ${MAX_DEPTH} levels deep, or requires itself`);
     const schema = this.#rules.schemas.flatten(definition);
     const { type, keywords } = schema;
+    const own = this.#rules.findGiven(name, isObject(given) ? 'object' : type, depth);
+    if (own !== undefined) return own;
     if (this.#rules.isForm && isFile(schema)) return "new File(['sample'], 'sample.txt', { type: 'text/plain' })";
     const found = given === undefined ? findExample(keywords) : given;
     // Some documents give the example of an object as a text with JSON.
@@ -120,10 +126,12 @@ export class ValueWriter {
   }
 
   #fields({ properties, required, keywords }: FlatSchema, example: JsonObject | undefined, depth: number): Field[] {
-    const { schemas, isIdentifier, needsIdentifier } = this.#rules;
+    const { schemas, isIdentifier, needsIdentifier, findGiven, omitted } = this.#rules;
     const flatten = (name: string) => schemas.flatten(properties.get(name));
     const isInExample = (name: string) => example !== undefined && Object.hasOwn(example, name);
     const isWanted = (name: string) => {
+      if (findGiven(name, '', depth + 1) !== undefined) return true;
+      if (omitted?.has(name) === true) return false;
       if (required.has(name) || (needsIdentifier && isIdentifier(name, depth + 1))) return true;
       // An id from an example may name an object that exists, which the request would then overwrite.
       if (isIdName(name) && (isIdentifier(name, depth + 1) || (normalize(name) === 'id' && depth === 0))) return false;

@@ -1,0 +1,57 @@
+// Finds the fields of a request that take the user's name and password.
+
+import { attempt } from '../../../../runtime/attempt.ts';
+import { asObject } from '../document.ts';
+import { normalize } from '../names.ts';
+import type { ApiOperation } from '../operations.ts';
+import type { Schemas } from '../schemas.ts';
+import { findExample } from '../values.ts';
+
+const MAX_DEPTH = 3;
+/** Names of the field for the user, the most certain first. */
+const USER_NAMES = [
+  /^(username|login(name|id)?|identi(fier|ty))$/,
+  /e?mail/,
+  /^(user|account)(name|id)?$/,
+  /^(phone|mobile|(nick)?name$|clientid$)/,
+];
+
+export interface AccountField {
+  readonly name: string;
+  readonly isRequired: boolean;
+  readonly isEmail: boolean;
+}
+
+export interface AccountFields {
+  /** The fields that may name the user, the most likely first. */
+  readonly users: readonly AccountField[];
+  readonly password: AccountField | undefined;
+}
+
+/** Whether a field takes a password, or its confirmation. */
+export function isPasswordName(name: string): boolean {
+  return /passw(or)?d(\d|confirm(ation)?|repeat|again)?$|^(pass|pwd?|passphrase)$/.test(normalize(name));
+}
+
+export function findAccountFields({ body, parameters }: ApiOperation, schemas: Schemas): AccountFields {
+  const list = (name: string, isRequired: boolean, schema: unknown, given: unknown, depth: number): AccountField[] => {
+    const { type, properties, required, keywords } = schemas.flatten(schema);
+    const example = asObject(given ?? findExample(keywords));
+    const names = [...new Set([...properties.keys(), ...Object.keys(example)])];
+    if (names.length > 0)
+      return depth === MAX_DEPTH
+        ? []
+        : names.flatMap((key) => list(key, required.has(key), properties.get(key), example[key], depth + 1));
+    return type === 'string' || type === ''
+      ? [{ name, isRequired, isEmail: keywords['format'] === 'email' || /mail/i.test(name) }]
+      : [];
+  };
+  const fields = [{ name: '', isRequired: false, ...body }, ...parameters].flatMap(
+    ({ name, isRequired, schema, example }) => attempt(() => list(name, isRequired, schema, example, 0)) ?? [],
+  );
+  const named = (pattern: RegExp) => fields.filter(({ name }) => pattern.test(normalize(name)));
+  return {
+    users: USER_NAMES.flatMap(named).toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired)),
+    password: fields.find(({ name }) => isPasswordName(name)) ?? named(/secret$|^apikey$/)[0],
+  };
+}
