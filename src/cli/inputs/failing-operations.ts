@@ -55,9 +55,8 @@ export async function findFailingOperations(
     const elapsedMs = clock.now() - startMs;
     const errors = requests.filter((request) => isServerError(request.failure)).length;
     const isLockedOut = failure?.code === LOGIN_FAILED;
-    // A job may still be creating the account, so a refused login gets the shorter time.
     const isDown = isLockedOut ? !/\b4\d\d\b/.test(failure.message ?? '') : 2 * errors >= requests.length;
-    if (mayBeStarting && (errors > 0 || isLockedOut) && elapsedMs < (isDown ? MOST_ERRORS_MS : FEW_ERRORS_MS)) {
+    if (mayBeStarting && (isLockedOut ? isDown : errors > 0) && elapsedMs < (isDown ? MOST_ERRORS_MS : FEW_ERRORS_MS)) {
       await sleep(clock, RETRY_MS, signal);
       continue;
     }

@@ -30,10 +30,14 @@ const visit = (url: string) => ({
   response: { status: 200, headers: [], content: { mimeType: 'text/html', text: 'a page' } },
 });
 const operation = { responses: { 200: { description: 'fine' } } };
+const creation = {
+  requestBody: { content: { 'application/json': { schema: { type: 'object', properties: { text: { type: 'string' } } } } } },
+  responses: { 201: { description: 'created' } },
+};
 const FILES = {
   'shop/compose.yaml': 'services:\n  swagger: { image: a }\n',
   'load.js': "import http from 'k6/http';\nexport default () => http.get('http://localhost:3000/');",
-  'api.json': JSON.stringify({ openapi: '3.0.3', paths: { '/notes': { get: operation, post: operation } } }),
+  'api.json': JSON.stringify({ openapi: '3.0.3', paths: { '/notes': { get: operation, post: creation } } }),
   'visit.har': JSON.stringify({
     log: { entries: ['shop.test/', 'shop.test/cart', 'pay.shop.test/'].map((url) => visit(`https://${url}`)) },
   }),

@@ -209,12 +209,13 @@ export function isData(path: string): boolean {
  */
 function hasForeignFiles(source: string): boolean {
   const user = process.getuid?.() ?? 0;
-  return (
-    user !== 0 &&
-    walk(source)
-      .take(MAX_FILES)
-      .some(({ uid }) => uid !== user)
-  );
+  if (user === 0) return false;
+  let files = 0;
+  for (const { uid } of walk(source)) {
+    if (uid !== user) return true;
+    if (++files > MAX_FILES) break;
+  }
+  return false;
 }
 
 function whyTooLarge(source: string): string | undefined {
