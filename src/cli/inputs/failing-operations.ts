@@ -55,7 +55,7 @@ export async function findFailingOperations(
     const elapsedMs = clock.now() - startMs;
     const errors = requests.filter((request) => isServerError(request.failure)).length;
     const isLockedOut = failure?.code === LOGIN_FAILED;
-    const isDown = isLockedOut ? !/\b4\d\d\b/.test(failure.message ?? '') : 2 * errors >= requests.length;
+    const isDown = isLockedOut ? !/[ _(]4\d\d\b/.test(failure.message ?? '') : 2 * errors >= requests.length;
     if (mayBeStarting && (isLockedOut ? isDown : errors > 0) && elapsedMs < (isDown ? MOST_ERRORS_MS : FEW_ERRORS_MS)) {
       await sleep(clock, RETRY_MS, signal);
       continue;

@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { startTrialSystem } from '../../harness/run/trial-system.ts';
+import { systemKind } from '../../harness/systems/registry.ts';
 import { LaunchError } from '../../harness/systems/running-system.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -24,6 +25,12 @@ export interface OpenApiTrialOptions {
   /** 'refused' keeps operations with server errors in the load. 'none' tries nothing. */
   readonly leavesOut: 'failing' | 'refused' | 'none';
   readonly say: (line: string) => void;
+}
+
+interface TrialContext extends OpenApiTrialOptions {
+  readonly folder: string;
+  readonly signal: AbortSignal;
+  readonly onNote: (note: string) => void;
 }
 
 /** The system did not start, or has nothing that the load could test. */
@@ -60,9 +67,11 @@ export async function findWorkingFlow(
   using interruption = catchInterrupts(() => options.say('interrupted: stopping (press Ctrl-C again to exit at once)'));
   const { signal } = interruption;
   const folder = makeTemporaryFolder('trial');
+  // The runs that follow print the same notes, so they are shown here only to explain a failure.
+  const notes: string[] = [];
   let keepsLogs = false;
   try {
-    const { flow, failing } = await tryOperations(inputs, api, { ...options, folder, signal });
+    const { flow, failing } = await tryOperations(inputs, api, { ...options, folder, signal, onNote: (note) => notes.push(note) });
     signal.throwIfAborted();
     const others = flow.leftOut.filter(({ operation }) => !failing.some((each) => each.operation === operation));
     for (const { operation, reason } of others.slice(0, MAX_PRINTED)) options.say(`${operation} is left out: ${reason}.`);
@@ -72,6 +81,7 @@ export async function findWorkingFlow(
     return flow;
   } catch (error) {
     if (signal.aborted) throw new TrialInterruptedError('interrupted before the load began');
+    for (const note of notes) options.say(note);
     if (!(error instanceof LaunchError || error instanceof TrialError)) throw error;
     keepsLogs = inputs.system.kind === 'compose';
     const logs = keepsLogs ? `\nThe logs of the services are in ${folder}` : '';
@@ -84,13 +94,7 @@ export async function findWorkingFlow(
 async function tryOperations(
   inputs: DescribedInputs,
   { place, isServed, choices, headers }: OpenApiInput,
-  {
-    isTypeScript,
-    leavesOut,
-    say,
-    folder,
-    signal,
-  }: OpenApiTrialOptions & { readonly folder: string; readonly signal: AbortSignal },
+  { isTypeScript, leavesOut, say, folder, signal, onNote }: TrialContext,
 ): Promise<{ readonly flow: OpenApiFlow; readonly failing: readonly LeftOutOperation[] }> {
   const { system } = inputs;
   const isExternal = system.kind === 'running';
@@ -108,8 +112,11 @@ async function tryOperations(
   let flow = isServed && !isExternal ? undefined : await plan();
   if (flow !== undefined && leavesOut === 'none') return { flow, failing };
   const scenario = await load(flow);
+  for (const risk of systemKind(scenario.system).describeRisks?.(scenario.system, folder) ?? []) say(risk);
   say(isExternal ? 'trying each operation' : `starting the system to ${flow ? 'try each operation' : `read ${place}`}`);
-  await using running = await startTrialSystem(scenario, { folder, signal, clock: systemClock, onStep: (step) => say(step) });
+  // The list of members that are not ready yet would take a line for each change.
+  const onStep = (step: string): void => (step.startsWith('waiting for') ? undefined : say(step));
+  await using running = await startTrialSystem(scenario, { folder, signal, onNote, clock: systemClock, onStep });
   if (flow === undefined) {
     if (running.endpoint === undefined)
       throw new UsageError(`no service has a port at which to read ${place}: use --service and --port`);

@@ -23,7 +23,7 @@ export const LIBRARY_FLAGS: readonly string[] = ['--profile', 'store', '--withou
 
 /** @param image an image with Node @param delayMs the time that the database needs for a response */
 export function writeLibraryProject(folder: string, image: string, delayMs = 0): void {
-  const db = `http.createServer((_, response) => timers.setTimeout(() => response.end(), ${delayMs})).listen(7000)`;
+  const db = `http.createServer((_, response) => require('timers/promises').scheduler.wait(${delayMs}).then(() => response.end())).listen(7000)`;
   const services = {
     db: { image, command: ['node', '-e', db], expose: [7000], profiles: ['store'] },
     api: { image, command: ['node', '-e', API], ports: ['8000'], depends_on: ['mail'] },

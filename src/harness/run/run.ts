@@ -53,6 +53,7 @@ export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
   readonly folder: string;
   readonly onStep: StepListener;
+  readonly onNote?: LaunchContext['onNote'];
   /** Awaited when system and generators are ready. Delays the start of the scenario. */
   readonly beforeLoad?: () => Promise<void>;
   /** Returns extra environment variables for a member. Used to start deliberately faulty variants of a node. */
@@ -323,6 +324,7 @@ export async function startSystem(
     faults: [...faults, ...(nemesis?.mix ?? [])].map(({ kind, target }) => ({ kind, target, needs: faultKind(kind).needs })),
     signal: options.signal,
     onStep: (text) => options.onStep(text, 'starting'),
+    onNote: options.onNote,
   });
   cleanup.defer(() => system.stop());
   const watch = new SystemWatch(system.events);

@@ -39,7 +39,7 @@ export interface TrialSystem extends AsyncDisposable {
 }
 
 /** `folder` gets the logs of the members. */
-type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'onStep'>;
+type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'onStep' | 'onNote'>;
 
 /** @throws LaunchError */
 export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions): Promise<TrialSystem> {

@@ -108,6 +108,8 @@ export interface IntendedFault {
 }
 
 export interface LaunchContext {
+  /** Receives notes on choices that may surprise the user. Default: they go to standard error. */
+  readonly onNote?: ((note: string) => void) | undefined;
   /** The unscheduled requests that the scenario allows. Default: none. */
   readonly askedFor?: AskedFor;
   /** Distinguishes this run's processes and containers from those of other runs. */
@@ -218,8 +220,17 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
    * their runs need this.
    */
   describeRisks?(system: Valid, folder: string): readonly string[];
+  /**
+   * Returns the system as another copy of its repository has it. This lets the gate use a scenario outside the repository.
+   * @param findCopy maps an absolute path to that of its copy, and throws if there is none
+   */
+  relocate?(system: Valid, folder: string, findCopy: (path: string) => string): Valid;
   /** Makes the runs that this process starts build their images only once, until the result is disposed. */
   shareBuilds?(): Promise<SharedBuilds>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }
+
+/** The beginning of the note that names a guessed front service. */
+export const GUESSED_FRONT = 'requests by path go to';
+

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { INVALID_URL } from '../../scenario/k6/modules/http/invalid-url.ts';
 import type { Member } from '../../systems/running-system.ts';
-import { GUESSED_FRONT } from '../../systems/compose/front.ts';
+import { GUESSED_FRONT } from '../../systems/system-kind.ts';
 import { findJobs } from './jobs.ts';
 import { chooseLeftOut, describeHealthyFailures, type LeftOut, mostlyFails } from './left-out.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
@@ -23,6 +23,8 @@ export type Surveyed = { readonly folder: string | undefined; readonly notes: re
       }
   );
 
+const SEEN_FRONT = 'The load goes to';
+
 /** Durations of the runs that wait for the operations to work, one after the other. */
 const WAITS_MS = [20_000, 75_000];
 
@@ -40,11 +42,11 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
   let count = 0;
   const earlierRuns = earlier?.runs ?? 0;
   const notes = [...(earlier?.notes ?? [])];
-  // Notes are shown at once, because they may tell why the operations fail.
+  // Notes are shown at once, because they may tell why the operations fail. The front is named only in the report.
   const note = (text: string): void => {
     if (notes.includes(text)) return;
     notes.push(text);
-    session.onProgress(text);
+    if (!text.startsWith(GUESSED_FRONT) && !text.startsWith(SEEN_FRONT)) session.onProgress(text);
   };
   const attempt = async (windows: SurveyRun['windows']): Promise<Surveyed & { readonly mayWorkLater?: boolean }> => {
     const runs = earlierRuns + ++count;
@@ -57,7 +59,7 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     const run = { ...played, windows, readyMs: startMs ?? 0 };
     const survey = readSurvey(run, valid, members);
     const isFrontNamed = survey.fronts.every((front) => notes.some((text) => text.startsWith(`${GUESSED_FRONT} ${front},`)));
-    if (!isFrontNamed) note(`The load goes to \`${survey.fronts.join('`, `')}\`.`);
+    if (!isFrontNamed) note(`${SEEN_FRONT} \`${survey.fronts.join('`, `')}\`.`);
     const jobs = findJobs(played.details.exits, survey, members);
     const isJob = (member: string): boolean => jobs.has(member);
     const problem = surveyProblem(run, valid, isJob);

@@ -64,6 +64,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const tester = new RowTester(session, { target, members, survey, knowledge, optional: session.optional });
   const results = new Map<Row, MatrixRow>();
   const withoutJobs = (): Row[] => chosen.filter(({ from }) => !knowledge.isJob(from));
+  // The matrix has a note of its own for each job.
+  const isAboutJob = (text: string): boolean => [...knowledge.jobs.keys()].some((job) => text.startsWith(`${job} has ended with`));
   const matrix = (): Matrix => {
     // The rows of jobs stay only if there are no others, so that the command does not pass without a test.
     const rows =
@@ -81,7 +83,7 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
       ...listWorkers(withoutJobs(), survey).map(describeWorker),
     ];
     const columns = { operations: columnsOf(rows, survey), operationCount: survey.operations.length };
-    return { ...empty, ...columns, rows, notes: [...runNotes, ...notes, ...tester.notes] };
+    return { ...empty, ...columns, rows, notes: [...runNotes.filter((text) => !isAboutJob(text)), ...notes, ...tester.notes] };
   };
   // Reports are written one after another, so that an older matrix cannot replace a newer one.
   let saved = session.onMatrix(matrix());

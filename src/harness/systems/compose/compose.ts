@@ -14,6 +14,7 @@ import type { ComposeModel } from './model.ts';
 import { composeFileSchema, type ValidComposeFile } from './options.ts';
 import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort } from './outline.ts';
 import { type ReadProject, readProject } from './read-model.ts';
+import { relocateProject } from './relocation.ts';
 import { describeOutsideSettings } from './seal/outside-settings.ts';
 import { findKeptPort } from './seal/port-plan.ts';
 import { type ProjectSettings, readSettings } from './seal/settings.ts';
@@ -69,6 +70,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     };
   },
   shareBuilds,
+  relocate: relocateProject,
   async launch(system, context) {
     const load = () => import('./launch.ts');
     const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);

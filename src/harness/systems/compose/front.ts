@@ -2,9 +2,6 @@
 
 import { longRunning, type ServiceOutline } from './outline.ts';
 
-/** The beginning of the note that names a guessed front service. */
-export const GUESSED_FRONT = 'requests by path go to';
-
 /** Usual ports of databases, caches, brokers, mail servers and collectors. */
 const NOT_A_FRONT = new Set([
   22, 25, 53, 1025, 1433, 1521, 1883, 2181, 2379, 3306, 4222, 4317, 4318, 5432, 5672, 6379, 6432, 7687, 9042, 9092, 9200, 11_211,

@@ -19,11 +19,11 @@ import { Guard } from '../members/guard.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { LaunchError } from '../running-system.ts';
 import { definition } from '../services/options.ts';
-import type { LaunchContext } from '../system-kind.ts';
+import { GUESSED_FRONT, type LaunchContext } from '../system-kind.ts';
 import { arrange } from './arrangement.ts';
 import { buildOrder } from './build-order.ts';
 import { ServiceContainer } from './container.ts';
-import { frontOf, GUESSED_FRONT } from './front.ts';
+import { frontOf } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
 import { leadToLinks, mayConnectByAddress } from './linking.ts';
@@ -45,6 +45,7 @@ export interface ComposeFileOptions extends Pick<
   | 'clock'
   | 'tracing'
   | 'onStep'
+  | 'onNote'
   | 'packetFaults'
   | 'needsLinks'
   | 'prefersLinks'
@@ -54,8 +55,6 @@ export interface ComposeFileOptions extends Pick<
   /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
   readonly system: ValidComposeFile;
-  /** Receives notes on choices that may surprise the user. Default: they go to standard error. */
-  readonly onNote?: (note: string) => void;
 }
 
 export interface LaunchedCompose {
@@ -227,6 +226,6 @@ function chosenFront(
   if (portless !== undefined)
     throw new LaunchError(`neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\``);
   if (service !== undefined && isGuessed === true)
-    onNote(`${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. \`requestsTo\` chooses another service`);
+    onNote(`${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. --service (requestsTo) chooses another service`);
   return service?.name;
 }

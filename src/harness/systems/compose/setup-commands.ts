@@ -1,5 +1,6 @@
 // Runs the commands that prepare a fresh system, such as migrations.
 
+import { known } from '../../../runtime/assert.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
@@ -24,7 +25,8 @@ export interface SetupMember {
 }
 
 export interface SetupSurroundings {
-  readonly memberOf: (service: string) => SetupMember;
+  /** Returns undefined until the start of the member has begun. */
+  readonly memberOf: (service: string) => SetupMember | undefined;
   /** Resolves when all members are ready, and all jobs have ended. */
   readonly started: Promise<unknown>;
   readonly clock: Clock;
@@ -48,11 +50,11 @@ export async function runSetupCommands(commands: readonly SetupCommand[], surrou
   // The caller reports a failed start, and then aborts the signal.
   surroundings.started.then(() => (hasStarted = true)).catch(() => {});
   for (const [at, command] of commands.entries()) {
-    const members = commands.slice(at).map(({ service }) => memberOf(service));
     let unreadySinceMs = Infinity;
     await poll(clock, { intervalMs: POLL_MS, signal }, async () => {
       const isEarly = !hasStarted;
       if (isEarly) {
+        const members = commands.slice(at).flatMap(({ service }) => memberOf(service) ?? []);
         const isUnready = (await Promise.all(members.map((member) => member.listensUnready()))).includes(true);
         unreadySinceMs = isUnready ? Math.min(unreadySinceMs, clock.now()) : Infinity;
         if (clock.now() - unreadySinceMs < UNREADY_MS) return false;
@@ -73,7 +75,7 @@ async function runCommand({ service, command }: SetupCommand, { memberOf, clock 
   const subject = hideSecrets(`the set-up command '${command}' in ${service}`);
   // Plain words run without a shell, which some images lack.
   const isPlain = /^[\w./-]+( [\w./:=@,+-]+)*$/.test(command) && !/^(\.|source|exec|exit|cd) /.test(command);
-  const running = memberOf(service).execute(isPlain ? command.split(' ') : ['sh', '-c', command]);
+  const running = known(memberOf(service), `${service} has started`).execute(isPlain ? command.split(' ') : ['sh', '-c', command]);
   const { exitCode, output } = await withTimeout(clock, JOB_WITHIN_MS, running, () => {
     throw new LaunchError(`${subject} has not ended after ${formatDuration(JOB_WITHIN_MS)}`);
   });

@@ -224,13 +224,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   #setUp(started: Promise<unknown>): Promise<void> {
-    const memberOf = (service: string): ComposeServiceMember =>
-      this.server(
-        known(
-          this.#created.find(({ outline }) => outline.name === service),
-          `${service} has a member`,
-        ).name,
-      );
+    const memberOf = (service: string) => this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? '');
     return runSetupCommands(this.#options.setup ?? [], { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
   }
 

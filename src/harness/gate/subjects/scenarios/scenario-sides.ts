@@ -1,12 +1,11 @@
 // Chooses the system that a scenario starts on each side: the service as defined in BASE, and as defined in HEAD.
 
-import { existsSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { realPath } from '../../../../runtime/real-path.ts';
 import { systemIn } from '../../../scenario/discover.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import type { ValidComposeFile } from '../../../systems/compose/options.ts';
-import { factsOf, resolved } from '../../../systems/registry.ts';
+import { factsOf, resolved, systemKind } from '../../../systems/registry.ts';
 import type { SystemData } from '../../../systems/system-kind.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
@@ -46,12 +45,8 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
       `the scenario ${scenario.name} cannot be gated: its system (${name}) is the same for both commits; processes({...}) and compose(FILE, ...) start what each commit has`,
     );
   const path = relative(trees.checkout, module);
-  if (path.startsWith('..') && scenario.system.kind === 'compose-file') {
-    const inTree = (side: Side) => moveProject(scenario.system as ValidComposeFile, dirname(module), trees, side);
-    return { base: inTree('base'), head: inTree('head') };
-  }
   if (path.startsWith('..'))
-    throw new BenchmarkProcessError(`the scenario ${scenario.name} cannot be gated: ${module} is outside the repository`);
+    return { base: relocateSystem(scenario, module, trees, 'base'), head: relocateSystem(scenario, module, trees, 'head') };
   const side = async (tree: Tree): Promise<ScenarioSide> => {
     const file = join(tree.folder, path);
     const own = existsSync(file) ? { system: await systemIn(file), systemFile: file } : { system: scenario.system };
@@ -60,27 +55,16 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
   return { base: await side(trees.base), head: await side(trees.head) };
 }
 
-/**
- * Returns a side's own version of compose files that a scenario outside the repository names, as a generated scenario does.
- * @param folder the folder of the scenario
- */
-function moveProject(system: ValidComposeFile, folder: string, trees: Trees, side: Side): ScenarioSide {
+/** Returns a side's own version of the system of a scenario outside the repository, such as a generated one. */
+function relocateSystem({ name, system }: ValidScenario, module: string, trees: Trees, side: Side): ScenarioSide {
   const systemFolder = trees[side].folder;
-  const files = [system.file].flat().map((file) => {
-    const path = relative(trees.checkout, realPath(resolve(folder, file))) || '.';
-    if (path.startsWith('..'))
-      throw new BenchmarkProcessError(`${resolve(folder, file)} cannot be gated: it is outside the repository`);
-    if (!existsSync(join(systemFolder, path)))
-      throw new BenchmarkProcessError(
-        `${side.toUpperCase()} has no ${path}. Each side starts its own compose file, so choose a commit that has it`,
-      );
-    return path;
+  const refuse = (reason: string) => new BenchmarkProcessError(`the scenario ${name} cannot be gated: ${reason}`);
+  const moved = systemKind(system).relocate?.(system, dirname(module), (original) => {
+    const path = relative(trees.checkout, realPath(original));
+    if (path.startsWith('..')) throw refuse(`${original} is outside the repository`);
+    if (!existsSync(join(systemFolder, path))) throw refuse(`each side starts its own ${path}, and ${side.toUpperCase()} has none`);
+    return join(systemFolder, path);
   });
-  const [first = '.'] = files;
-  const dotEnv = join(statSync(join(systemFolder, first)).isDirectory() ? first : dirname(first), '.env');
-  // Most projects do not commit their .env.
-  const usualEnvFile = [systemFolder, trees.checkout].map((tree) => join(tree, dotEnv)).find(existsSync);
-  const envFile = system.envFile === undefined ? usualEnvFile : resolve(folder, system.envFile);
-  const moved = { ...system, file: files, ...(envFile !== undefined && { envFile }) };
+  if (moved === undefined) throw refuse(`${module} is outside the repository`);
   return { system: resolved(moved, side.toUpperCase(), { folder: systemFolder }), systemFolder };
 }

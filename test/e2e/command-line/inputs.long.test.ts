@@ -1,0 +1,52 @@
+// The same arguments work in each command, on a compose project that needs a migration and refuses one operation.
+
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { LIBRARY_FLAGS, writeLibraryProject } from '../../../src/cli/testing/library-project.ts';
+import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
+import { whyNoCompose } from '../../../src/harness/systems/compose/testing/versions.ts';
+import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
+import { needing } from '../../../src/runtime/testing/loud-skips.ts';
+
+const image = await baseImage();
+const canRun = needing('Docker Compose and the base image', (image.problem ?? whyNoCompose()) === undefined, 'the inputs of commands');
+const folder = scenarioFolder('inputs');
+
+async function ask(command: string, expectedCode: number, ...args: string[]): Promise<string> {
+  const { code, out, err } = await windtunnelIn(folder.path, [command, '.', ...LIBRARY_FLAGS, ...args]);
+  expect(code, err + out).toBe(expectedCode);
+  return err + out;
+}
+
+const read = (pattern: string): string => readFileSync(globSync(join(folder.path, pattern))[0] ?? pattern, 'utf8');
+
+describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
+  beforeEach(() => writeLibraryProject(folder.path, image.name));
+
+  test('run reads the served document, and loads the operations that work', async () => {
+    const output = await ask('run', 0, '--openapi', '/openapi.json', '--vus=1', '--duration=1s');
+    expect(output).toMatch(/GET \/audits is left out: .*403[^]*The load tested 2 of 3 operations/);
+    expect(new Set(read('results/*/*/api.log').match(/\/\w+ \d{3}$/gm))).toEqual(new Set(['/books 200', '/authors 200']));
+  });
+
+  test('resilience tests those operations, with the scenario that init writes', { tags: 'nightly' }, async () => {
+    const args = ['--openapi', '/openapi.json', '--rate=300/min'];
+    expect(await ask('resilience', 0, ...args, '--only=slow')).toContain('no weakness in 1 row, 2 of 3 operations tested');
+    await ask('init', 0, ...args, 'saved.ts');
+    expect(read('results/resilience/*/compose.scenario.ts').replace("'../../..'", "'.'")).toBe(read('saved.ts'));
+  });
+
+  test("gate starts each commit's own compose file", { tags: 'nightly' }, async () => {
+    const git = (...args: string[]) => execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@a.test', ...args], { cwd: folder.path });
+    writeFileSync(join(folder.path, 'compose.yaml'), read('compose.yaml').replace('http.createServer((request', 'process.exit(7);$&'));
+    git('init', '-q');
+    git('add', '.');
+    git('commit', '-qm', 'An API that does not start');
+    writeLibraryProject(folder.path, image.name);
+    await ask('gate', 1, '--url=/books', '--base=HEAD', '--duration=1s', '--reporter=json=gate.json');
+    expect(read('gate.json')).toMatch(/BASE: api ended before it was ready \(exit code 7\)/);
+  });
+});
