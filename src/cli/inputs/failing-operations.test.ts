@@ -25,11 +25,16 @@ test.for<[string, (n: number) => number[], string[]]>([
 ])('%s', async ([, respond, expected]) => {
   let count = 0;
   const iterate = async () => ({
-    requests: respond(++count).map((status, at) => ({ name: 'abc'.charAt(at), failure: status === 200 ? undefined : { code: `HTTP_${status}` } })),
+    requests: respond(++count).map((status, at) => ({
+      name: 'abc'.charAt(at),
+      failure: status === 200 ? undefined : { code: `HTTP_${status}` },
+    })),
     failure: undefined,
   });
   const { failing } = await findFailingOperations(['a', 'b', 'c'], iterate, createOptions());
-  expect(failing.map((each) => `${each.operation}: ${each.reason}${each.isServerError ? ', a server error' : ''}`)).toEqual(expected);
+  expect(failing.map((each) => `${each.operation}: ${each.reason}${each.isServerError ? ', a server error' : ''}`)).toEqual(
+    expected,
+  );
 });
 
 test.for(['HTTP 401', 'HTTP_400'])('a login that is refused with %s ends the trial at once', async (status) => {

@@ -101,6 +101,7 @@ export function resolveProfileFlag(args: readonly string[]): readonly string[] {
 }
 
 /** The short names -b, -d and -u of curl mean other things in `run` and `hunt`. */
-function withoutShortName<Spec extends OptionSpec>({ short: _, ...spec }: Spec): Omit<Spec, 'short'> {
+function withoutShortName<Spec extends OptionSpec>(option: Spec): Omit<Spec, 'short'> {
+  const { short: _, ...spec } = option;
   return spec;
 }

@@ -71,7 +71,12 @@ export async function findWorkingFlow(
   const notes: string[] = [];
   let keepsLogs = false;
   try {
-    const { flow, failing } = await tryOperations(inputs, api, { ...options, folder, signal, onNote: (note) => notes.push(note) });
+    const { flow, failing } = await tryOperations(inputs, api, {
+      ...options,
+      folder,
+      signal,
+      onNote: (note) => notes.push(note),
+    });
     signal.throwIfAborted();
     const others = flow.leftOut.filter(({ operation }) => !failing.some((each) => each.operation === operation));
     for (const { operation, reason } of others.slice(0, MAX_PRINTED)) options.say(`${operation} is left out: ${reason}.`);
@@ -123,7 +128,8 @@ async function tryOperations(
     source = `http://${running.endpoint}${place}`;
     flow = await waitForDocument(plan, place, signal);
   }
-  for (let count = 0; count < MAX_PLANS && leavesOut !== 'none'; count++) {
+  if (leavesOut === 'none') return { flow, failing };
+  for (let count = 0; count < MAX_PLANS; count++) {
     await using user = await running.connect(await load(flow));
     const { failing: all, failure } = await findFailingOperations(flow.operations, user.iterate, {
       clock: systemClock,

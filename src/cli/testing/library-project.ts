@@ -19,11 +19,18 @@ const API = `http.createServer((request, response) => {
 }).listen(8000)`;
 
 /** The flags without which the project does not work. */
-export const LIBRARY_FLAGS: readonly string[] = ['--profile', 'store', '--without', 'mail', '--setup', 'api: touch /tmp/migrated'];
+export const LIBRARY_FLAGS: readonly string[] = [
+  '--profile',
+  'store',
+  '--without',
+  'mail',
+  '--setup',
+  'api: touch /tmp/migrated',
+];
 
-/** @param image an image with Node @param delayMs the time that the database needs for a response */
-export function writeLibraryProject(folder: string, image: string, delayMs = 0): void {
-  const db = `http.createServer((_, response) => require('timers/promises').scheduler.wait(${delayMs}).then(() => response.end())).listen(7000)`;
+/** @param image an image with Node */
+export function writeLibraryProject(folder: string, image: string): void {
+  const db = 'http.createServer((_, response) => response.end()).listen(7000)';
   const services = {
     db: { image, command: ['node', '-e', db], expose: [7000], profiles: ['store'] },
     api: { image, command: ['node', '-e', API], ports: ['8000'], depends_on: ['mail'] },

@@ -233,4 +233,3 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
 
 /** The beginning of the note that names a guessed front service. */
 export const GUESSED_FRONT = 'requests by path go to';
-

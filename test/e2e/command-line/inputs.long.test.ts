@@ -12,7 +12,11 @@ import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { needing } from '../../../src/runtime/testing/loud-skips.ts';
 
 const image = await baseImage();
-const canRun = needing('Docker Compose and the base image', (image.problem ?? whyNoCompose()) === undefined, 'the inputs of commands');
+const canRun = needing(
+  'Docker Compose and the base image',
+  (image.problem ?? whyNoCompose()) === undefined,
+  'the inputs of commands',
+);
 const folder = scenarioFolder('inputs');
 
 async function ask(command: string, expectedCode: number, ...args: string[]): Promise<string> {
@@ -40,8 +44,12 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
   });
 
   test("gate starts each commit's own compose file", { tags: 'nightly' }, async () => {
-    const git = (...args: string[]) => execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@a.test', ...args], { cwd: folder.path });
-    writeFileSync(join(folder.path, 'compose.yaml'), read('compose.yaml').replace('http.createServer((request', 'process.exit(7);$&'));
+    const git = (...args: string[]) =>
+      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@a.test', ...args], { cwd: folder.path });
+    writeFileSync(
+      join(folder.path, 'compose.yaml'),
+      read('compose.yaml').replace('http.createServer((request', 'process.exit(7);$&'),
+    );
     git('init', '-q');
     git('add', '.');
     git('commit', '-qm', 'An API that does not start');

@@ -1,11 +1,11 @@
 // Leaves out the operations that fail without any fault, so that the others can still be tested.
 
-import type { Call, Details } from '../../result/documents/details.ts';
+import type { Details } from '../../result/documents/details.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
 import type { SubjectId } from '../../result/parts/subjects.ts';
 import { isChecked, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
-import { countCalls, describeFailures, groupAssertions, groupCalls, type Operation } from './operations.ts';
+import { describeHealthyFailures, groupAssertions, groupCalls, mostlyFails, type Operation } from './operations.ts';
 import type { Played } from './player.ts';
 import type { ResilienceSession } from './session.ts';
 
@@ -14,18 +14,6 @@ export interface LeftOut {
   readonly loads: readonly string[];
   /** The operations of those loads, and the requests and checks that a flow still makes, but that are not judged. */
   readonly operations: readonly Operation[];
-}
-
-export function mostlyFails({ calls }: { readonly calls: readonly Call[] }): boolean {
-  const { failed, tried } = countCalls(calls);
-  return failed > tried / 2;
-}
-
-/** Describes the failures of an operation in a healthy run, with the remedy for a redirect. */
-export function describeHealthyFailures(operation: Operation): string {
-  const isRedirected = !operation.isStep && operation.calls.some(({ error = '' }) => /^HTTP_30[12378]$/.test(error));
-  const remedy = isRedirected ? '. That is a redirect: -L (followRedirects) follows it, and --expect-status accepts it' : '';
-  return describeFailures(operation.calls, operation) + remedy;
 }
 
 /** Returns what to leave out after a healthy run with failures. Undefined if that would not help, or would leave nothing. */

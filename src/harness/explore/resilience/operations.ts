@@ -118,6 +118,18 @@ export function describeFailures(calls: readonly Call[], { assertion }: Pick<Ope
   return `${failures.length} of ${calls.length} ${assertion ?? 'request'}s failed${cause}`;
 }
 
+export function mostlyFails({ calls }: { readonly calls: readonly Call[] }): boolean {
+  const { failed, tried } = countCalls(calls);
+  return failed > tried / 2;
+}
+
+/** Describes the failures of an operation in a healthy run, with the remedy for a redirect. */
+export function describeHealthyFailures(operation: Operation): string {
+  const isRedirected = !operation.isStep && operation.calls.some(({ error = '' }) => /^HTTP_30[12378]$/.test(error));
+  const remedy = isRedirected ? '. That is a redirect: -L (followRedirects) follows it, and --expect-status accepts it' : '';
+  return describeFailures(operation.calls, operation) + remedy;
+}
+
 /** Returns a quantile of the calls' durations, or 0 without calls. @param share from 0 to 1 */
 export function tookMs(calls: readonly Call[], share: number): number {
   const sorted = calls.map((call) => call.tookMs).toSorted((a, b) => a - b);

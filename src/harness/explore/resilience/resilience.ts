@@ -65,7 +65,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const results = new Map<Row, MatrixRow>();
   const withoutJobs = (): Row[] => chosen.filter(({ from }) => !knowledge.isJob(from));
   // The matrix has a note of its own for each job.
-  const isAboutJob = (text: string): boolean => [...knowledge.jobs.keys()].some((job) => text.startsWith(`${job} has ended with`));
+  const isAboutJob = (text: string): boolean =>
+    [...knowledge.jobs.keys()].some((job) => text.startsWith(`${job} has ended with`));
   const matrix = (): Matrix => {
     // The rows of jobs stay only if there are no others, so that the command does not pass without a test.
     const rows =

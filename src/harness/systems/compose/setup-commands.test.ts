@@ -7,13 +7,16 @@ function setUp(commands: readonly string[], { isUnready = false, exitCodes = [0]
   const [clock, start, executed] = [new VirtualClock(), Promise.withResolvers<void>(), [] as (readonly string[])[]];
   const member = {
     listensUnready: async () => isUnready,
-    execute: async (args: readonly string[]) => ({ exitCode: exitCodes[executed.push(args) - 1] ?? 0, output: 'no such table\n' }),
+    execute: async (args: readonly string[]) => ({
+      exitCode: exitCodes[executed.push(args) - 1] ?? 0,
+      output: 'no such table\n',
+    }),
   };
   const outcome = runSetupCommands(
     commands.map((command) => ({ service: 'api', command })),
     { memberOf: () => member, started: start.promise, clock, signal: new AbortController().signal },
   ).then(() => 'done', String);
-  return { wait: () => clock.advance(20_000), start, executed, outcome };
+  return { wait: () => clock.advanceAsync(20_000), start, executed, outcome };
 }
 
 test('commands run in order after the start, and get a shell only if they need one', async () => {

@@ -75,7 +75,9 @@ async function runCommand({ service, command }: SetupCommand, { memberOf, clock 
   const subject = hideSecrets(`the set-up command '${command}' in ${service}`);
   // Plain words run without a shell, which some images lack.
   const isPlain = /^[\w./-]+( [\w./:=@,+-]+)*$/.test(command) && !/^(\.|source|exec|exit|cd) /.test(command);
-  const running = known(memberOf(service), `${service} has started`).execute(isPlain ? command.split(' ') : ['sh', '-c', command]);
+  const running = known(memberOf(service), `${service} has started`).execute(
+    isPlain ? command.split(' ') : ['sh', '-c', command],
+  );
   const { exitCode, output } = await withTimeout(clock, JOB_WITHIN_MS, running, () => {
     throw new LaunchError(`${subject} has not ended after ${formatDuration(JOB_WITHIN_MS)}`);
   });

@@ -224,7 +224,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   #setUp(started: Promise<unknown>): Promise<void> {
-    const memberOf = (service: string) => this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? '');
+    const memberOf = (service: string) =>
+      this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? '');
     return runSetupCommands(this.#options.setup ?? [], { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
   }
 

@@ -2,7 +2,12 @@ import { expect, test } from 'vitest';
 import { removeServices } from './without.ts';
 
 const createModel = () => ({
-  services: { db: {}, mail: {}, api: { depends_on: { db: {}, mail: {} }, links: ['mail:smtp', 'db'] }, vpn: { network_mode: 'service:api' } },
+  services: {
+    db: {},
+    mail: {},
+    api: { depends_on: { db: {}, mail: {} }, links: ['mail:smtp', 'db'] },
+    vpn: { network_mode: 'service:api' },
+  },
 });
 
 test('nobody waits for a service that is left out', () => {

@@ -62,7 +62,8 @@ function relocateSystem({ name, system }: ValidScenario, module: string, trees: 
   const moved = systemKind(system).relocate?.(system, dirname(module), (original) => {
     const path = relative(trees.checkout, realPath(original));
     if (path.startsWith('..')) throw refuse(`${original} is outside the repository`);
-    if (!existsSync(join(systemFolder, path))) throw refuse(`each side starts its own ${path}, and ${side.toUpperCase()} has none`);
+    if (!existsSync(join(systemFolder, path)))
+      throw refuse(`each side starts its own ${path}, and ${side.toUpperCase()} has none`);
     return join(systemFolder, path);
   });
   if (moved === undefined) throw refuse(`${module} is outside the repository`);
