@@ -25,20 +25,28 @@ export interface FlowCode {
   readonly optionalVariables: readonly string[];
 }
 
+export interface FlowAccess {
+  readonly login: LoginCode | undefined;
+  /** Whether neither the document nor the user has named any credentials. */
+  readonly asksForNothing: boolean;
+  /** Returns the credentials that a step must read from variables. */
+  readonly credentialsOf: (step: FlowStep) => readonly Credential[];
+}
+
 export function writeFlow(
   steps: readonly FlowStep[],
   basePathOf: (operation: ApiOperation) => string,
   isTypeScript: boolean,
-  { login, asksForNothing }: { readonly login: LoginCode | undefined; readonly asksForNothing: boolean },
+  { login, asksForNothing, credentialsOf }: FlowAccess,
 ): FlowCode {
-  const variables = [...new Set(steps.flatMap(({ credentials }) => credentials.flatMap((each) => each.variables)))];
-  const shared = findSharedHeaders(steps);
+  const variables = [...new Set(steps.flatMap(credentialsOf).flatMap((each) => each.variables))];
+  const shared = findSharedHeaders(steps.map(credentialsOf));
   const isShared = ({ place }: Credential) => place === 'header' && shared.length > 0;
   const requestOf = (step: FlowStep) =>
     writeRequest(
       step,
       basePathOf(step.operation),
-      step.credentials.filter((each) => !isShared(each)),
+      credentialsOf(step).filter((each) => !isShared(each)),
     );
   const statements = [
     ...shared.map(([name, source]) => `http.headers[${quote(name)}] = ${source};`),
@@ -88,8 +96,8 @@ export function writeVariables(variables: readonly string[]): string[] {
 }
 
 /** Returns the headers with credentials, if all steps that have any have the same. */
-function findSharedHeaders(steps: readonly FlowStep[]): Credential['field'][] {
-  const all = steps.map(({ credentials }) => credentials.filter(({ place }) => place === 'header').map(({ field }) => field));
+function findSharedHeaders(byStep: readonly (readonly Credential[])[]): Credential['field'][] {
+  const all = byStep.map((credentials) => credentials.filter(({ place }) => place === 'header').map(({ field }) => field));
   const distinct = new Map(all.filter((fields) => fields.length > 0).map((fields) => [fields.join(), fields]));
   return distinct.size === 1 ? [...distinct.values()].flat() : [];
 }
@@ -111,9 +119,10 @@ function writeSteps(steps: readonly FlowStep[], requestOf: (step: FlowStep) => s
       (need) => !isImplied(need) || new RegExp(`\\b${need.result.variable}[.[}]`).test(request),
     );
     const condition = needed.map(({ result }) => result.variable).join(' && ');
-    const { chosenId, result } = step;
+    const { result } = step;
+    const chosenId = step.chosenId ?? step.lookup?.marker;
     if (chosenId !== undefined) blocks.push({ condition: '', lines: [`const ${chosenId.variable} = ${chosenId.source};`] });
-    const reader = writeReader(step);
+    const reader = writeReader(step, requestOf);
     const call =
       reader === ''
         ? `await http${request}.catch(keepGoing)`
@@ -132,13 +141,23 @@ function writeSteps(steps: readonly FlowStep[], requestOf: (step: FlowStep) => s
   );
 }
 
-function writeReader({ result: { fields, firstItem }, operation }: FlowStep): string {
+function writeReader(
+  { result: { fields, firstItem }, operation, lookup, updates }: FlowStep,
+  requestOf: (step: FlowStep) => string,
+): string {
   if (firstItem !== undefined) return `.then((reply) => ${firstItem})`;
+  // A new title often gives the object a new slug.
+  const slug = updates?.result.fields.get('slug');
+  if (slug !== undefined && fields.size === 0) {
+    const kept = `${updates?.result.variable}.slug`;
+    return `.then((reply) => (${kept} = ${slug} ?? ${kept}))`;
+  }
+  const fallback = lookup === undefined ? '' : ` ?? (await http${requestOf(lookup.list)}.then((list) => ${lookup.idSource}))`;
   const kept = [...fields].map(([name, source]): Field => [
     name,
-    `required(${source}, ${quote(`the ${name} from ${operation.name}`)})`,
+    `required(${source}${name === 'id' ? fallback : ''}, ${quote(`the ${name} from ${operation.name}`)})`,
   ]);
-  return kept.length === 0 ? '' : `.then((reply) => (${objectOf(kept)}))`;
+  return kept.length === 0 ? '' : `.then(${lookup === undefined ? '' : 'async '}(reply) => (${objectOf(kept)}))`;
 }
 
 /** Returns source such as `.get('/notes', { ... })`. */

@@ -1,6 +1,6 @@
 // The functions that a generated flow declares for itself, so that its owner can read and change them.
 
-import { DEFAULT_TEMPLATE } from './scalars.ts';
+import { DEFAULT_TEMPLATE, PASSWORD_TEMPLATE } from './scalars.ts';
 
 /** Returns the declarations that `statements` call, and the names that they need from the scenario API. */
 export function helperSources(statements: string, isTypeScript: boolean): { imports: string[]; sources: string[] } {
@@ -26,13 +26,17 @@ function idOf(reply${typed('FlowReply')}, field = 'id') {
   const object = body?.[field] === undefined && body?.id === undefined ? (body?.data ?? body) : body;
   return object?.[field] ?? object?.id ?? object?._id ?? (isItem ? decodeURIComponent(item) : undefined);
 }`,
+    NEW_PASSWORD: `const NEW_PASSWORD = unique('${PASSWORD_TEMPLATE}');`,
+    'findItem(': `function findItem(items${typed('any[] | undefined')}, field${typed('string')}, value${typed('string')}) {
+  return items?.find((item) => item[field] === value);
+}`,
     'multipart(': `function multipart(fields${typed('object')}) {
   const form = new FormData();
   for (const [name, value] of Object.entries(fields)) form.append(name, typeof value === 'object' ? JSON.stringify(value) : String(value));
   return form;
 }`,
   };
-  const calls = (start: string) => statements.includes(start);
+  const calls = (start: string) => statements.includes(start) || (start === 'unique(' && statements.includes('NEW_PASSWORD'));
   const random = [...(calls('unique(') ? ['randomInt'] : []), ...(calls('randomUUID(') ? ['randomUUID'] : [])];
   return {
     imports: [

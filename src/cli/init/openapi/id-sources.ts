@@ -92,11 +92,15 @@ export class IdSources {
   /** Finds the object that a name such as 'userId' or 'username' refers to. @param user the operation that needs it */
   fromName(name: string, type: string, user: ApiOperation): IdBinding | undefined {
     const { routes, plan } = this.#context;
-    const noun = singular(normalize(name).replace(/(uuid|id|name|slug|key)$/, ''));
+    const noun = name === 'email' ? 'user' : singular(normalize(name).replace(/(uuid|id|name|slug|key)$/, ''));
     for (const creator of routes.listCreators(noun).slice(0, MAX_CANDIDATES)) {
       // A parent cannot wait for its own child.
       if (routeOf(creator.path).startsWith(`${routeOf(user.path)}/{}`)) continue;
-      const found = this.fromCreator(plan(creator), { name, type, noun }, routes.findItemId(creator) !== undefined);
+      const found = this.fromCreator(
+        plan(creator),
+        { name, type, noun },
+        name !== 'email' && routes.findItemId(creator) !== undefined,
+      );
       if (found !== undefined) return found;
     }
     return undefined;

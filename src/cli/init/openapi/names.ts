@@ -4,7 +4,7 @@ import { property, quote } from '../scenario-source.ts';
 
 /** The keywords of JavaScript, and the names that a generated flow uses itself. */
 const RESERVED =
-  'arguments await break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null package private protected public return static super switch this throw true try typeof undefined var void while with yield errors http idOf keepGoing logIn multipart path process randomInt randomUUID reply required unique';
+  'arguments await break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null package private protected public return static super switch this throw true try typeof undefined var void while with yield errors findItem http idOf keepGoing logIn multipart path process randomInt randomUUID reply required unique';
 
 /** Splits 'todoListId' or 'todo_list-id' into words in lower case. */
 export function splitWords(name: string): string[] {
@@ -22,6 +22,11 @@ export function normalize(name: string): string {
     .slice(0, 200)
     .toLowerCase()
     .replaceAll(/[^a-z\d]/g, '');
+}
+
+/** Whether a field takes a password, or its confirmation. */
+export function isPasswordName(name: string): boolean {
+  return /passw(or)?d(\d|confirm(ation)?|repeat|again)?$|^(pass|pwd?|passphrase)$/.test(normalize(name));
 }
 
 export function singular(word: string): string {

@@ -23,24 +23,24 @@ const returns = (schema, status = 200) => ({ responses: { [status]: content(sche
 const creates = (body = object({}), result = object({ id: INTEGER })) => ({ post: { ...sends(body), ...returns(result, 201) } });
 const inPath = (name, schema) => ({ parameters: [{ name, in: 'path', required: true, schema }] });
 const documentOf = (paths, more = {}) => ({ openapi: '3.1.0', servers: [{ url: 'http://127.0.0.1' }], paths, ...more });
-const generate = (document, url?) => createOpenApiFlow(document, url, { isTypeScript: true });
+const generate = (document, url?, options = {}) => createOpenApiFlow(document, url, { isTypeScript: true, ...options });
 const reasons = ({ leftOut }) => Object.fromEntries(leftOut.map(({ operation, reason }) => [operation, reason]));
 
 /** By default the server gives each POST the next id from 0. */
-async function run(document, respond = (_line) => undefined, { iterations = 1, extension = 'mts' } = {}) {
+async function run(document, respond = (_line, _request) => undefined, { iterations = 1, extension = 'mts', ...options } = {}) {
   const requests = [];
   let id = 0;
   const answer = async (request, response) => {
     const line = `${request.method} ${request.url}`;
     const body = await text(request);
     requests.push({ line, body, headers: request.headers, json: () => JSON.parse(body) });
-    const [status, value, headers] = respond(line) ?? [200, request.method === 'POST' ? { id: id++ } : {}];
+    const [status, value, headers] = respond(line, requests.at(-1)) ?? [200, request.method === 'POST' ? { id: id++ } : {}];
     response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(value));
   };
   const server = await httpServer((request, response) => void answer(request, response));
   const folder = mkdtempSync(join(tmpdir(), 'openapi-'));
   onTestFinished(() => (rmSync(folder, { recursive: true }), server.close()));
-  const flow = createOpenApiFlow(document, undefined, { isTypeScript: extension === 'mts' });
+  const flow = createOpenApiFlow(document, undefined, { isTypeScript: extension === 'mts', ...options });
   const file = join(folder, `api.${extension}`);
   writeFileSync(file, writeScenario(flow, 'api', MODULE));
   const scenario = (await import(pathToFileURL(file).href)).default;
@@ -313,4 +313,169 @@ test('an object that is created below its parent is deleted at the top, unless t
   expect(reasons(generate(documentOf({ ...paths, '/reviews': { get: {} } })))).toEqual({
     'DELETE /reviews/{reviewId}': NOT_OWNED,
   });
+});
+
+test('a new object is found in its list if the response has no id', async () => {
+  const list = { get: returns({ type: 'array', items: object({ id: INTEGER, title: STRING }) }) };
+  const paths = {
+    '/posts': { ...creates(object({ title: { ...STRING, example: 'Tea' } }), object({})), ...list },
+    '/posts/{id}': { delete: {} },
+  };
+  const posts = [{ id: 1, title: 'Tea' }];
+  const { lines } = await run(documentOf(paths), (line, { json }) => [
+    200,
+    line === 'POST /posts' ? posts.push({ id: 8, ...json() }) : posts,
+  ]);
+  expect(lines.at(-1)).toBe('DELETE /posts/8');
+});
+
+test('the flow follows a slug that an update changes', async () => {
+  const post = object({ slug: STRING });
+  const paths = { '/posts': creates(undefined, post), '/posts/{slug}': { put: returns(post), delete: {} } };
+  const { lines } = await run(documentOf(paths), (line) => [200, { slug: line.startsWith('PUT') ? 'new' : 'old' }]);
+  expect(lines).toEqual(['POST /posts', 'PUT /posts/old', 'DELETE /posts/new']);
+});
+
+test.for([
+  ['text/html', 'UNEXPECTED_MEDIA_TYPE'],
+  ['application/hal+json; charset=utf-8', undefined],
+])('a response of %s where the document promises JSON', async ([type, code]) => {
+  const { answer } = await run(documentOf({ '/notes': { get: returns({}) } }), () => [200, '', { 'content-type': type }]);
+  expect(answer.code).toBe(code);
+});
+
+const LIBRARY = documentOf(
+  {
+    '/books/': { get: { tags: ['Books'] }, ...creates(object({ pages: INTEGER, shelf: STRING }, [])) },
+    '/books/{id}': { get: { tags: ['Books'], parameters: [{ name: 'lang', in: 'query', schema: STRING }] }, delete: {} },
+    '/search': { post: { operationId: 'search' } },
+  },
+  { servers: [{ url: 'http://127.0.0.1/v1' }] },
+);
+
+test.for([
+  [{ include: ['books', 'POST /v1/books'] }, ['POST /books/', 'GET /books/', 'GET /books/{id}']],
+  [{ include: ['/books/*'], exclude: ['GET', 'PUT'] }, ['POST /books/', 'DELETE /books/{id}']],
+  [{ include: ['search'] }, ['POST /search']],
+  [{ isExternal: true }, ['GET /books/']],
+  [{ isExternal: true, writes: true, include: ['post'] }, ['POST /books/', 'POST /search']],
+])('%j selects %j', ([options, operations]) => {
+  expect(generate(LIBRARY, undefined, options).operations).toEqual(operations);
+});
+
+test('given values are sent, and the object that they name is not deleted', async () => {
+  const params = new Map(Object.entries({ '/books/{id}': "a/'b", lang: 'de', pages: '12', shelf: '007' }));
+  const { lines, requests } = await run(LIBRARY, undefined, { params, exclude: ['search'] });
+  expect(lines).toEqual(['POST /v1/books/', 'GET /v1/books/', "GET /v1/books/a%2F'b?lang=de"]);
+  expect(requests[0].json()).toEqual({ pages: 12, shelf: '007' });
+});
+
+test.for([
+  [{ include: ['boks'] }, "--include 'boks' matches no operation of the document; did you mean 'Books'?"],
+  [{ exclude: ['/admin/*'] }, 'matches no operation'],
+  [{ exclude: ['*'] }, 'leaves no operation'],
+  [{ params: new Map([['langg', 'de']]) }, "did you mean 'lang'?"],
+  [{ params: new Map([['api_key', 'a']]) }, 'would store a credential'],
+  [{ login: 'POST' }, 'matches both'],
+  [{ register: '/books' }, '--register requires --login'],
+] as const)('%o is refused', ([options, message]) => {
+  expect(() => generate(LIBRARY, undefined, options)).toThrow(message);
+});
+
+const ACCOUNT = { API_USER: 'ada@example.com', API_PASSWORD: 'green-tea-42' };
+const BEARER = { type: 'http', scheme: 'bearer' };
+const LOGIN = { '/auth/login': { post: sends(object({ email: STRING, password: STRING })) } };
+const oauth = (flow, tokenUrl) => ({ type: 'oauth2', flows: { [flow]: { tokenUrl } } });
+const securedBy = (scheme, paths = {}) =>
+  documentOf(
+    { '/notes': { get: { security: [{ scheme: ['read'] }] } }, ...paths },
+    { components: { securitySchemes: { scheme } } },
+  );
+
+function setVariables(variables) {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+}
+
+const JSON_LOGIN = 'POST /auth/login {"email":"ada@example.com","password":"green-tea-42"}';
+
+test.for([
+  [
+    'the password flow',
+    securedBy(oauth('password', 'token')),
+    {},
+    'POST /token grant_type=password&username=ada%40example.com&password=green-tea-42&scope=read',
+  ],
+  ['an operation that looks like a login', securedBy(BEARER, LOGIN), {}, JSON_LOGIN],
+  ['a password flow that takes JSON', securedBy(oauth('password', '/auth/login'), LOGIN), {}, JSON_LOGIN],
+  ['a document without security', documentOf({ '/notes': { get: {} }, ...LOGIN }), {}, JSON_LOGIN],
+  ['a path that the document lacks', securedBy(BEARER), { login: '/auth/login' }, JSON_LOGIN],
+] as const)('all users share one login by %s', async ([, document, options, expected]) => {
+  setVariables(ACCOUNT);
+  const { requests, names, flow } = await run(document, () => [200, { access_token: 't1' }], { iterations: 2, ...options });
+  expect(requests.filter(({ body }) => body !== '').map(({ line, body }) => `${line} ${body}`)).toEqual([expected]);
+  expect([names, requests.at(-1).headers.authorization]).toEqual([['GET /notes', 'GET /notes'], 'Bearer t1']);
+  expect(JSON.stringify(flow)).not.toMatch(/ada@|green-tea/);
+});
+
+test('client credentials go in the header, and else in the form', async () => {
+  setVariables({ API_CLIENT_ID: 'app', API_CLIENT_SECRET: 'a:b' });
+  const { requests } = await run(securedBy(oauth('clientCredentials', 'http://127.0.0.1/token')), (line, { body }) =>
+    line === 'POST /token' && !body.endsWith('client_id=app&client_secret=a%3Ab') ? [400, {}] : [200, { access_token: 't1' }],
+  );
+  expect(requests.map(({ headers }) => headers.authorization)).toEqual([`Basic ${btoa('app:a%3Ab')}`, undefined, 'Bearer t1']);
+});
+
+test('a token or a header of the user takes the place of the login', async () => {
+  const document = securedBy(BEARER, { ...LOGIN, '/signup': LOGIN['/auth/login'] });
+  await expect(run(document)).rejects.toThrow(
+    'to log in at /auth/login, or create an account with --register /signup, or set API_TOKEN',
+  );
+  expect((await run(document, undefined, { headerNames: ['Authorization'] })).lines).toEqual(['GET /notes']);
+  setVariables({ API_TOKEN: 'own' });
+  expect((await run(document)).requests.map(({ headers }) => headers.authorization)).toEqual(['Bearer own']);
+});
+
+test('only the user can send credentials to another server', () => {
+  const document = securedBy(oauth('password', 'https://id.example/token'));
+  expect(() => generate(document, undefined, { environment: ACCOUNT })).toThrow('name that URL with --login');
+  expect(generate(document, undefined, { login: 'id:/token' }).workload).toMatch(/post\('\/token', {\s+service: 'id'/);
+});
+
+test('a registered account logs in, with the scheme that the server accepts', async () => {
+  const user = (fields) => object({ user: object({ email: STRING, password: STRING, ...fields }) });
+  const paths = {
+    '/users': creates(user({ username: STRING, passwordConfirm: STRING })),
+    '/users/login': { post: sends(user({})) },
+  };
+  const { requests, answer } = await run(
+    securedBy({ type: 'apiKey', in: 'header', name: 'Authorization' }, paths),
+    (line, { headers }) =>
+      line === 'GET /notes' && headers.authorization !== 'Token t1' ? [403, {}] : [200, { user: { token: 't1' } }],
+    { register: '/users', extension: 'mjs' },
+  );
+  const [account, login, other] = requests.filter(({ body }) => body !== '').map(({ json }) => json().user);
+  expect(login).toEqual({ email: account.email, password: account.passwordConfirm });
+  expect([account.email, other.passwordConfirm, answer.outcome]).toEqual([expect.stringContaining('@'), other.password, 'ok']);
+});
+
+test('the own profile is changed only in a system of the run, and never its credentials', async () => {
+  setVariables({ API_TOKEN: 'own' });
+  const update = (required) => ({
+    security: [{ scheme: [] }],
+    ...sends(object({ email: STRING, password: STRING, bio: STRING }, required)),
+  });
+  const document = securedBy(BEARER, { '/me': { patch: update([]), put: update(['email']) } });
+  expect(generate(document).operations).toEqual(['GET /notes']);
+  const { requests } = await run(document, undefined, { isDisposable: true });
+  expect(requests.slice(1).map(({ body }) => body)).toEqual(['{"bio":"sample-bio"}']);
+});
+
+test.for([
+  [securedBy(BEARER, { '/health': { get: {} } }), 'HTTP 403'],
+  [documentOf({ '/notes': { get: {} }, '/health': { get: {} } }), 'HTTP 401'],
+])('public operations alone are no test (%#)', ([document, reason]) => {
+  const without = (operation, why) => generate(document, undefined, { leaveOut: [{ operation, reason: why }] });
+  expect(() => without('GET /notes', reason)).toThrow('no operation behind the login succeeded:\n  GET /notes');
+  expect(without('GET /health', 'HTTP 500').operations).toEqual(['GET /notes']);
 });

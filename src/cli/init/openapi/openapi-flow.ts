@@ -27,6 +27,8 @@ export interface OpenApiFlowOptions extends OpenApiChoices {
   readonly isTypeScript: boolean;
   /** Whether the run did not start the system. The flow then only reads, unless `writes` is set. */
   readonly isExternal?: boolean;
+  /** Whether the run starts the system and removes it. The flow may then change the profile of its account. */
+  readonly isDisposable?: boolean;
   /** Names of the headers that the user sends with every request. The flow asks for no credential that is among them. */
   readonly headerNames?: readonly string[];
   /** The variables that are set decide between the document's ways to log in. Default: those of this process. */
@@ -77,6 +79,7 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
     operations,
     schemas,
     scalars: new Scalars(),
+    ownsAccount: options.isDisposable === true,
     given: new GivenValues(options.params),
   };
   const unselected = findUnselected(listed, options, basePath);
@@ -106,19 +109,16 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
   const secured = listNames(plan.steps.filter(({ credentials }) => credentials.length > 0));
   if (secured.length === 0 && leaveOut.length > 0)
     checkLoginReached(leaveOut, createOpenApiFlow(document, source, { ...options, leaveOut: [] }));
-  const without = (steps: FlowPlan['steps'], isProvided: (credential: Credential) => boolean) =>
-    steps.map((step) => ({ ...step, credentials: step.credentials.filter((each) => !isProvided(each)) }));
-  const steps = without(plan.steps, isGiven);
+  const steps = plan.steps.map((step) => ({ ...step, credentials: step.credentials.filter((each) => !isGiven(each)) }));
   const hasOwnHeader = headerNames.has('authorization') && loginPlan?.isExplicit !== true;
   const login = loginPlan === undefined || hasOwnHeader ? undefined : writeLogin(loginPlan, steps, basePath);
   const asksForNothing = secured.length === 0 && !hasOwnHeader && loginPlan?.isExplicit !== true;
   return {
-    ...writeFlow(
-      login === undefined ? steps : without(steps, login.provides),
-      (operation) => serverOf(operation).basePath,
-      isTypeScript,
-      { login, asksForNothing },
-    ),
+    ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript, {
+      login,
+      asksForNothing,
+      credentialsOf: ({ credentials }) => credentials.filter((each) => !isGiven(each) && login?.provides(each) !== true),
+    }),
     origin: server.origin,
     operations: listNames(plan.steps),
     secured,

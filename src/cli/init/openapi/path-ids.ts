@@ -6,13 +6,11 @@ import type { IdSources } from './id-sources.ts';
 import { lastNoun, normalize, singular } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import { nounOf, PARAMETER, routeOf } from './routes.ts';
+import { TOO_SHORT } from './scalars.ts';
 import { LeftOutError } from './schemas.ts';
 import type { ChosenId, IdBinding, PlanContext } from './steps.ts';
 import { plainRules } from './value-rules.ts';
 import { findExample, isIdName, ValueWriter } from './values.ts';
-
-/** Matches a call of `unique` with so few random characters that it could return the id of an existing object. */
-const TOO_SHORT = /^unique\(['"]([^?^#]*[?^#]){0,7}[^?^#]*$/;
 
 /** The path parameters of one operation. */
 export class PathIds {

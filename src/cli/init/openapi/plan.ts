@@ -10,7 +10,18 @@ import type { ApiOperation, LeftOutOperation } from './operations.ts';
 import { findNeverDeleted, orderSteps } from './order.ts';
 import { PathIds } from './path-ids.ts';
 import { writeRequestParts } from './request-parts.ts';
-import { isDelete, isDisruptive, isRead, lastSegmentWords, managesLogin, nounOf, PARAMETER, routeOf, Routes } from './routes.ts';
+import {
+  isDelete,
+  isDisruptive,
+  isProfileUpdate,
+  isRead,
+  lastSegmentWords,
+  managesLogin,
+  nounOf,
+  PARAMETER,
+  routeOf,
+  Routes,
+} from './routes.ts';
 import { LeftOutError } from './schemas.ts';
 import type { Api, FlowStep, IdBinding, PlanContext } from './steps.ts';
 import { createValueRules } from './value-rules.ts';
@@ -98,7 +109,8 @@ class Planner {
     const isCreator = routes.isCreator(operation) || chosenId !== undefined;
     // Below an existing object, a POST is harmless only if it makes an object with an id of its own.
     const addsObject = isCreator && (target === undefined || routes.findItemId(operation) !== undefined);
-    if (target?.isOwned !== true && (isDisruptive(operation) || !(addsObject || isRead(operation))))
+    const changesOwnProfile = rules.omitted !== undefined && isProfileUpdate(operation) && credentials.length > 0;
+    if (target?.isOwned !== true && !changesOwnProfile && (isDisruptive(operation) || !(addsObject || isRead(operation))))
       throw new LeftOutError('it could change data that the flow did not create');
     const isAboutTarget =
       nounOf(target?.step?.operation.path ?? '') === nounOf(operation.path.replace(/\/(delete|remove|destroy)$/, ''));
@@ -118,6 +130,11 @@ class Planner {
       credentials,
       needs: needsOf([...bindings, ...used.bindings]),
       chosenId: chosenId ?? used.chosenId,
+      lookup: used.lookup,
+      updates:
+        isAboutTarget && /^(PUT|PATCH)$/.test(operation.method) && operation.response.schema !== undefined
+          ? target?.step
+          : undefined,
       result: { fields: new Map() },
     };
   }

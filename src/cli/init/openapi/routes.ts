@@ -47,13 +47,24 @@ export function managesLogin({ path, method }: ApiOperation): boolean {
   const text = splitWords(path).join(' ');
   if (/\b(o?auth2?|login) (\w+ )?(google|github|facebook|apple|twitter|callback)\b/.test(text)) return true;
   if (method === 'GET' || path.includes('{')) return false;
-  return /\b(refresh tokens?|(tokens?|auth|jwt) refresh|(change|reset|forgot|update) password|password (change|reset)|(verify|confirm) email|email (verify|confirm))\b/.test(
+  return /^refresh$|\b(refresh tokens?|(tokens?|auth|jwt) refresh|(change|reset|forgot|update) password|password (change|reset)|(verify|confirm) email|email (verify|confirm))\b/.test(
     text,
   );
 }
 
+/** Whether a path names the user who is logged in. */
+export function isOwnProfile(path: string): boolean {
+  return /^[^{]*\/(me|user|profile|account|whoami)\/?$/.test(path);
+}
+
+export function isProfileUpdate({ method, path }: ApiOperation): boolean {
+  return (method === 'PUT' || method === 'PATCH') && isOwnProfile(path);
+}
+
 export function isRead(operation: ApiOperation): boolean {
   if (operation.method !== 'POST') return !['PUT', 'PATCH', 'DELETE'].includes(operation.method);
+  if (operation.body === undefined && /^(test|verify|validate|check),token$/.test(lastSegmentWords(operation).join()))
+    return true;
   return READING.test(lastSegmentWords(operation).at(-1) ?? '') && !operation.statuses.includes('201');
 }
 

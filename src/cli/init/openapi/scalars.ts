@@ -26,6 +26,9 @@ const PLACEHOLDERS: Readonly<Record<string, string>> = {
   '#': '0123456789',
 };
 
+/** Matches a call of `unique` with so few random characters that it could return the id of an existing object. */
+export const TOO_SHORT = /^unique\(['"]([^?^#]*[?^#]){0,7}[^?^#]*$/;
+
 const BY_FORMAT = new Map([
   ['date', '2030-01-15'],
   ['date-time', '2030-01-15T12:00:00Z'],

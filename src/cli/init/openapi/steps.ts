@@ -30,6 +30,9 @@ export interface FlowStep {
   /** The steps that must have succeeded, directly or indirectly. */
   readonly needs: ReadonlySet<FlowStep>;
   readonly chosenId: ChosenId | undefined;
+  readonly lookup: IdLookup | undefined;
+  /** The step whose object this one updates. */
+  readonly updates: FlowStep | undefined;
   /** Filled in when later steps use the result. */
   readonly result: StepResult;
 }
@@ -38,6 +41,14 @@ export interface FlowStep {
 export interface ChosenId {
   readonly variable: string;
   readonly source: string;
+}
+
+/** The request that finds a new object in its list. */
+export interface IdLookup {
+  readonly marker: ChosenId;
+  readonly list: FlowStep;
+  /** The source that reads the id from `list`. */
+  readonly idSource: string;
 }
 
 /** A document, and the means to write values for it. */
@@ -50,6 +61,8 @@ export interface Api {
   readonly schemas: Schemas;
   readonly scalars: Scalars;
   readonly given: GivenValues;
+  /** Whether the account of the login exists only for the run, so that its profile may be changed. */
+  readonly ownsAccount: boolean;
 }
 
 /** The state that the parts of the planner share. */

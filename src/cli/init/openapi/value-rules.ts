@@ -2,11 +2,13 @@
 
 import { findIdField, listIdNames, type WantedId } from './id-fields.ts';
 import type { IdSources } from './id-sources.ts';
+import { findListLookup } from './list-lookup.ts';
+import { listAccessFields } from './login/account-fields.ts';
 import { normalize } from './names.ts';
 import type { ApiOperation } from './operations.ts';
-import { isRead, nounOf, PARAMETER, routeOf } from './routes.ts';
+import { isProfileUpdate, isRead, nounOf, PARAMETER, routeOf } from './routes.ts';
 import { type FlatSchema, LeftOutError } from './schemas.ts';
-import type { Api, ChosenId, IdBinding, PlanContext } from './steps.ts';
+import type { Api, ChosenId, IdBinding, IdLookup, PlanContext } from './steps.ts';
 import { isIdName, type ValueRules } from './values.ts';
 
 /** Returns the rules for a value that needs no id and is not stored. */
@@ -29,6 +31,7 @@ export interface UsedIds {
   readonly bindings: IdBinding[];
   /** The id that the body gives to a new object, if the response does not repeat it. */
   chosenId?: ChosenId;
+  lookup?: IdLookup;
   /** The object that a request without path parameters acts on, as PUT /pets does. */
   target?: IdBinding | undefined;
 }
@@ -92,6 +95,13 @@ export function createValueRules(
     );
   };
 
+  const lookup = isCreator && !choosesId ? findListLookup(operation, ownId, context) : undefined;
+  const list = lookup && context.given.findText(lookup.field) === undefined ? plan(lookup.list) : undefined;
+  if (lookup !== undefined && list !== undefined && [...list.needs].every((need) => inPath.some(({ step }) => step === need))) {
+    const variable = names.take(`new ${noun} ${lookup.field}`);
+    used.lookup = { marker: { variable, source: lookup.marker }, list, idSource: lookup.writeId(variable) };
+  }
+
   const needsIdentifier = choosesId || creator !== undefined;
   return {
     used,
@@ -102,8 +112,12 @@ export function createValueRules(
       isIdentifier,
       needsIdentifier,
       findKnown,
+      ...(context.ownsAccount &&
+        creator === undefined &&
+        isProfileUpdate(operation) && { omitted: listAccessFields(operation, schemas) }),
       // A write with a given id would overwrite an object that exists.
       findGiven: (name, type, depth) => {
+        if (used.lookup !== undefined && depth === 1 && name === lookup?.field) return used.lookup.marker.variable;
         const source = context.given.find(name, type);
         return !isRead(operation) && (isIdentifier(name, depth) || (depth <= 1 && name === 'id')) ? undefined : source;
       },

@@ -5,7 +5,7 @@ import { formatCount } from '../../../runtime/numbers.ts';
 import { type Field, listOf, objectOf } from '../literals.ts';
 import { quote } from '../scenario-source.ts';
 import { asList, asText, isObject, type JsonObject } from './document.ts';
-import { normalize, splitWords } from './names.ts';
+import { isPasswordName, normalize, splitWords } from './names.ts';
 import type { Scalars } from './scalars.ts';
 import { type FlatSchema, LeftOutError, type Schemas } from './schemas.ts';
 
@@ -148,25 +148,40 @@ export class ValueWriter {
     const isWritable = (name: string) => flatten(name).keywords['readOnly'] !== true;
     const names = all.filter((name) => isWanted(name) && isWritable(name));
     // Servers often refuse an empty body.
-    const missing = Math.max(Number(keywords['minProperties']) || 0, depth === 0 && example === undefined ? 1 : 0) - names.length;
+    const missing =
+      Math.max(
+        Number(keywords['minProperties']) || 0,
+        (depth === 0 && example === undefined) || (depth <= 1 && omitted !== undefined) ? 1 : 0,
+      ) - names.length;
     if (missing > 0) {
       const taken = new Set(names);
       const others = all.filter(
-        (name) => !taken.has(name) && !isIdName(name) && !isIdentifier(name, depth + 1) && isWritable(name),
+        (name) =>
+          !taken.has(name) &&
+          omitted?.has(name) !== true &&
+          !isIdName(name) &&
+          !isIdentifier(name, depth + 1) &&
+          isWritable(name),
       );
-      const isProse = (name: string) => /^(description|desc|note|message|comment)$/.test(name);
+      const isProse = (name: string) => /^(description|desc|note|message|comment|bio)$/.test(name);
       names.push(
         ...[...others.filter(isProse), ...others.filter((name) => !isProse(name))].slice(0, Math.min(missing, MAX_VALUES)),
       );
     }
+    // A password and its confirmation must be equal.
+    const passwords = names.filter(
+      (name) => isPasswordName(name) && /^(string)?$/.test(flatten(name).type) && findGiven(name, '', depth + 1) === undefined,
+    );
     return names.map((name) => [
       name,
-      this.write(
-        name,
-        properties.get(name) ?? keywords['additionalProperties'],
-        isInExample(name) ? example?.[name] : undefined,
-        depth + 1,
-      ),
+      passwords.length > 1 && passwords.includes(name)
+        ? 'NEW_PASSWORD'
+        : this.write(
+            name,
+            properties.get(name) ?? keywords['additionalProperties'],
+            isInExample(name) ? example?.[name] : undefined,
+            depth + 1,
+          ),
     ]);
   }
 }

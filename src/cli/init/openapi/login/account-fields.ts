@@ -2,9 +2,9 @@
 
 import { attempt } from '../../../../runtime/attempt.ts';
 import { asObject } from '../document.ts';
-import { normalize } from '../names.ts';
+import { isPasswordName, normalize } from '../names.ts';
 import type { ApiOperation } from '../operations.ts';
-import type { Schemas } from '../schemas.ts';
+import { LeftOutError, type Schemas } from '../schemas.ts';
 import { findExample } from '../values.ts';
 
 const MAX_DEPTH = 3;
@@ -15,10 +15,12 @@ const USER_NAMES = [
   /^(user|account)(name|id)?$/,
   /^(phone|mobile|(nick)?name$|clientid$)/,
 ];
+const ACCESS_NAMES = /pass|mail|user|login|phone|mobile|role|admin|active|abled|status|verified/;
 
 export interface AccountField {
   readonly name: string;
   readonly isRequired: boolean;
+  readonly isText: boolean;
   readonly isEmail: boolean;
 }
 
@@ -28,12 +30,7 @@ export interface AccountFields {
   readonly password: AccountField | undefined;
 }
 
-/** Whether a field takes a password, or its confirmation. */
-export function isPasswordName(name: string): boolean {
-  return /passw(or)?d(\d|confirm(ation)?|repeat|again)?$|^(pass|pwd?|passphrase)$/.test(normalize(name));
-}
-
-export function findAccountFields({ body, parameters }: ApiOperation, schemas: Schemas): AccountFields {
+function listFields({ body, parameters }: ApiOperation, schemas: Schemas): AccountField[] {
   const list = (name: string, isRequired: boolean, schema: unknown, given: unknown, depth: number): AccountField[] => {
     const { type, properties, required, keywords } = schemas.flatten(schema);
     const example = asObject(given ?? findExample(keywords));
@@ -42,13 +39,29 @@ export function findAccountFields({ body, parameters }: ApiOperation, schemas: S
       return depth === MAX_DEPTH
         ? []
         : names.flatMap((key) => list(key, required.has(key), properties.get(key), example[key], depth + 1));
-    return type === 'string' || type === ''
-      ? [{ name, isRequired, isEmail: keywords['format'] === 'email' || /mail/i.test(name) }]
-      : [];
+    return [
+      {
+        name,
+        isRequired,
+        isText: type === 'string' || type === '',
+        isEmail: keywords['format'] === 'email' || /mail/i.test(name),
+      },
+    ];
   };
-  const fields = [{ name: '', isRequired: false, ...body }, ...parameters].flatMap(
+  return [{ name: '', isRequired: false, ...body }, ...parameters].flatMap(
     ({ name, isRequired, schema, example }) => attempt(() => list(name, isRequired, schema, example, 0)) ?? [],
   );
+}
+
+/** Returns the fields of a profile whose change could lock the flow out. @throws LeftOutError if one is required */
+export function listAccessFields(operation: ApiOperation, schemas: Schemas): Set<string> {
+  const fields = listFields(operation, schemas).filter(({ name }) => ACCESS_NAMES.test(normalize(name)));
+  if (fields.some(({ isRequired }) => isRequired)) throw new LeftOutError('it would change the credentials of the login');
+  return new Set(fields.map(({ name }) => name));
+}
+
+export function findAccountFields(operation: ApiOperation, schemas: Schemas): AccountFields {
+  const fields = listFields(operation, schemas).filter(({ isText }) => isText);
   const named = (pattern: RegExp) => fields.filter(({ name }) => pattern.test(normalize(name)));
   return {
     users: USER_NAMES.flatMap(named).toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired)),

@@ -5,13 +5,14 @@ import { UsageError } from '../../../command.ts';
 import { type Field, objectOf } from '../../literals.ts';
 import { quote } from '../../scenario-source.ts';
 import { writeBasic } from '../credentials.ts';
+import { isPasswordName } from '../names.ts';
 import type { ApiOperation } from '../operations.ts';
 import { writeRequestParts } from '../request-parts.ts';
 import { PARAMETER } from '../routes.ts';
 import { LeftOutError } from '../schemas.ts';
 import type { Api } from '../steps.ts';
 import { plainRules } from '../value-rules.ts';
-import { type AccountField, findAccountFields, isPasswordName } from './account-fields.ts';
+import { type AccountField, findAccountFields } from './account-fields.ts';
 import type { LoginEndpoint, OAuthFlow } from './find-login.ts';
 
 /** The cookie of a login form comes with a redirect. */

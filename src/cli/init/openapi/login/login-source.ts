@@ -7,6 +7,7 @@ import { type Field, listOf, objectOf } from '../../literals.ts';
 import { quote } from '../../scenario-source.ts';
 import type { Credential } from '../credentials.ts';
 import type { ApiOperation } from '../operations.ts';
+import { isOwnProfile } from '../routes.ts';
 import { DEFAULT_TEMPLATE, PASSWORD_TEMPLATE } from '../scalars.ts';
 import type { Api, FlowStep } from '../steps.ts';
 import { findLogin, findNamed, findOAuthFlow, findRegistration, type LoginEndpoint } from './find-login.ts';
@@ -120,10 +121,6 @@ function chooseCarrier(credentials: readonly Credential[]): Credential | undefin
     tokens.find(({ place, field }) => place === 'cookie' || /token|session/i.test(field[0])) ??
     tokens[0]
   );
-}
-
-function isOwnProfile(path: string): boolean {
-  return /\/(me|user|profile|account|whoami)\/?$/.test(path);
 }
 
 function declareVariables({ register, isUserEmail }: LoginPlan, names: readonly string[]): string[] {

@@ -148,14 +148,18 @@ export class LoginSession {
     if (grant.token === undefined) return undefined;
     const schemes = /^authorization$/i.test(this.#name) ? SCHEMES : ['', 'Bearer'];
     const http = this.#createClient();
+    let isConclusive = true;
     for (const path of this.#options.probes ?? [])
       for (const scheme of schemes) {
-        const reply = await http.get(path, this.authorize({ redirects: 0 }, { ...grant, scheme })).catch(() => undefined);
+        const reply = await http
+          .get(path, this.authorize({ redirects: 0 }, { ...grant, scheme }))
+          .catch((error: unknown) => void (isConclusive &&= isRefusal(error)));
         if (reply === undefined) continue;
         this.#scheme = scheme;
         if (scheme === schemes[0]) break;
         return scheme;
       }
+    if (isConclusive) this.#scheme = schemes[0];
     return schemes[0];
   }
 }
