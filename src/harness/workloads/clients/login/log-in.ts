@@ -32,6 +32,15 @@ export interface LoginClient {
  * Logs in, and adds the token and cookies of the response to each later request of `http` for a path. Call it at the start of each
  * iteration. The users of a load in one generator share one login, with the options of the first call. It is renewed before it
  * expires, and when a request is refused, which is then sent again. Logins are not measured. Rejects with LOGIN_FAILED.
+ * @example
+ * ```ts
+ * import { type FlowContext, logIn } from '@windtunnel/harness/scenario';
+ * export async function run({ http }: FlowContext) {
+ *   const json = { username: 'ada', password: process.env['API_PASSWORD'] };
+ *   await logIn(http, { request: (client) => client.post('/login', { json }), scheme: 'Bearer' });
+ *   await http.get('/orders');
+ * }
+ * ```
  */
 export function logIn(http: FlowHttp, options: LoginOptions): Promise<void> {
   if (!(LOG_IN in Object(http)) || options?.request === undefined)
