@@ -97,7 +97,14 @@ async function tryOperations(
   const failing: LeftOutOperation[] = [];
   let source = isServed && isExternal ? system.baseUrl + place : place;
   const plan = () =>
-    readOpenApiFlow(source, { ...choices, isTypeScript, isExternal, headerNames: Object.keys(headers), leaveOut: failing });
+    readOpenApiFlow(source, {
+      ...choices,
+      isTypeScript,
+      isExternal,
+      isDisposable: !isExternal,
+      headerNames: Object.keys(headers),
+      leaveOut: failing,
+    });
   let modules = 0;
   const load = (flow: OpenApiFlow | undefined) =>
     loadGeneratedScenario(
