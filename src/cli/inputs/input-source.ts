@@ -2,7 +2,6 @@
 
 import { basename, dirname, resolve, sep } from 'node:path';
 import { durationText } from '../../harness/explore/hunt/loads.ts';
-import { USUAL_RATE } from '../../harness/explore/resilience/variant.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { pathFromModule } from '../../runtime/real-path.ts';
@@ -13,6 +12,7 @@ import type { OpenApiFlow } from '../init/openapi/openapi-flow.ts';
 import { asScenarioName, PACKAGE } from '../init/scenario-file.ts';
 import { property, quote } from '../init/scenario-source.ts';
 import { isFolder } from './compose-files.ts';
+import { chooseFlowRate } from './flow-rate.ts';
 import type { ComposeInput, DescribedInputs, RequestHeaders, SizeInput, SystemInput, TrafficInput } from './inputs.ts';
 import { RequestVariables } from './request-variables.ts';
 
@@ -49,9 +49,6 @@ interface SourceContext extends ResolvedInputs {
 }
 
 const DEFAULT_DURATION_MS = 10_000;
-/** A long flow starts less often than `USUAL_RATE`, so that it sends about this many requests a second. */
-const FLOW_REQUEST_RATE = 60;
-const MIN_FLOW_RATE = 3;
 /** An open loop may have users for this many seconds of arrivals, because iterations pile up during an outage. */
 const BACKLOG_SECONDS = 60;
 const MAX_BACKLOG_VUS = 10_000;
@@ -123,6 +120,8 @@ function writeLoads(context: SourceContext): LoadSource {
     ...traffic.flow,
     description: `Users call ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')} of an OpenAPI document.`,
     options: [
+      // Services that have just started, or that hash a password, often need more than the default.
+      ['operationTimeout', "'10s'"],
       writeClients(context.secrets.writeHeaders(traffic.headers), context),
       ['loads', objectOf([['users', writeLoad(workload, context.size, operations.length)]])],
     ],
@@ -183,7 +182,7 @@ function writeClients(headers: readonly Field[], { system }: SourceContext, more
 
 /** Writes an open loop, or a closed one if only the users are given. @param requests the requests of one iteration */
 function writeLoad(workload: string, { ratePerSecond, vus, durationMs = DEFAULT_DURATION_MS }: SizeInput, requests = 1): string {
-  const rate = ratePerSecond ?? Math.max(MIN_FLOW_RATE, Math.min(USUAL_RATE, Math.round(FLOW_REQUEST_RATE / requests)));
+  const rate = ratePerSecond ?? chooseFlowRate(requests);
   const maxVUs = vus ?? Math.min(MAX_BACKLOG_VUS, Math.ceil(rate * BACKLOG_SECONDS));
   const executor =
     ratePerSecond === undefined && vus !== undefined

@@ -10,6 +10,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT, ExpectedError } from '../../runtime/exit-code.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { sum } from '../../runtime/sum.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { poll } from '../../runtime/wait.ts';
 import { UsageError } from '../command.ts';
@@ -31,6 +32,8 @@ interface TrialContext extends OpenApiTrialOptions {
   readonly folder: string;
   readonly signal: AbortSignal;
   readonly onNote: (note: string) => void;
+  /** Gets the shortest time in which each operation succeeded. */
+  readonly fastestMs: Map<string, number>;
 }
 
 /** The system did not start, or has nothing that the load could test. */
@@ -63,22 +66,29 @@ export async function findWorkingFlow(
   inputs: DescribedInputs,
   api: OpenApiInput,
   options: OpenApiTrialOptions,
-): Promise<OpenApiFlow> {
+): Promise<{ readonly flow: OpenApiFlow; readonly iterationMs: number }> {
   using interruption = catchInterrupts(() => options.say('interrupted: stopping (press Ctrl-C again to exit at once)'));
   const { signal } = interruption;
   const folder = makeTemporaryFolder('trial');
   // The runs that follow print the same notes, so they are shown here only to explain a failure.
   const notes: string[] = [];
+  const fastestMs = new Map<string, number>();
   let keepsLogs = false;
   try {
-    const { flow, failing } = await tryOperations(inputs, api, { ...options, folder, signal, onNote: (note) => notes.push(note) });
+    const { flow, failing } = await tryOperations(inputs, api, {
+      ...options,
+      folder,
+      signal,
+      fastestMs,
+      onNote: (note) => notes.push(note),
+    });
     signal.throwIfAborted();
     const others = flow.leftOut.filter(({ operation }) => !failing.some((each) => each.operation === operation));
     for (const { operation, reason } of others.slice(0, MAX_PRINTED)) options.say(`${operation} is left out: ${reason}.`);
     if (others.length > MAX_PRINTED)
       options.say(`${others.length - MAX_PRINTED} more are left out. The scenario that windtunnel init writes lists them.`);
     for (const warning of flow.warnings) options.say(`OpenAPI: ${warning}.`);
-    return flow;
+    return { flow, iterationMs: sum(flow.operations.map((name) => fastestMs.get(name) ?? 0)) };
   } catch (error) {
     if (signal.aborted) throw new TrialInterruptedError('interrupted before the load began');
     for (const note of notes) options.say(note);
@@ -94,7 +104,7 @@ export async function findWorkingFlow(
 async function tryOperations(
   inputs: DescribedInputs,
   { place, isServed, choices, headers }: OpenApiInput,
-  { isTypeScript, leavesOut, say, folder, signal, onNote }: TrialContext,
+  { isTypeScript, leavesOut, say, folder, signal, onNote, fastestMs }: TrialContext,
 ): Promise<{ readonly flow: OpenApiFlow; readonly failing: readonly LeftOutOperation[] }> {
   const { system } = inputs;
   const isExternal = system.kind === 'running';
@@ -132,7 +142,13 @@ async function tryOperations(
   }
   for (let count = 0; count < MAX_PLANS && leavesOut !== 'none'; count++) {
     await using user = await running.connect(await load(flow));
-    const { failing: all, failure } = await findFailingOperations(flow.operations, user.iterate, {
+    const iterate = async () => {
+      const iteration = await user.iterate();
+      for (const { name, durationMs, failure } of iteration.requests)
+        if (failure === undefined) fastestMs.set(name, Math.min(durationMs, fastestMs.get(name) ?? Infinity));
+      return iteration;
+    };
+    const { failing: all, failure } = await findFailingOperations(flow.operations, iterate, {
       clock: systemClock,
       signal,
       mayBeStarting: !isExternal,

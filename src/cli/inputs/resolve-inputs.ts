@@ -1,6 +1,8 @@
 // Reads the document or the recording of a load.
 
+import { formatDuration } from '../../runtime/duration.ts';
 import { readHarFile } from '../init/har/har-file.ts';
+import { chooseFlowRate } from './flow-rate.ts';
 import type { ResolvedInputs } from './input-source.ts';
 import type { DescribedInputs } from './inputs.ts';
 import type { OpenApiTrialOptions } from './openapi-trial.ts';
@@ -23,5 +25,13 @@ export async function resolveInputs(inputs: DescribedInputs, options: ResolveOpt
   }
   if (traffic.kind !== 'openapi') return { ...inputs, traffic };
   const { findWorkingFlow } = await import('./openapi-trial.ts');
-  return { ...inputs, traffic: { ...traffic, flow: await findWorkingFlow(inputs, traffic, options) } };
+  const { flow, iterationMs } = await findWorkingFlow(inputs, traffic, options);
+  const ratePerSecond = chooseFlowRate(flow.operations.length, iterationMs);
+  const isLowered =
+    (inputs.size.ratePerSecond ?? inputs.size.vus) === undefined && ratePerSecond < chooseFlowRate(flow.operations.length);
+  if (isLowered)
+    options.say(
+      `One iteration takes ${formatDuration(iterationMs)} on the idle system, so the load starts only ${ratePerSecond} a second. --rate changes that.`,
+    );
+  return { ...inputs, size: { ...inputs.size, ...(isLowered && { ratePerSecond }) }, traffic: { ...traffic, flow } };
 }

@@ -21,7 +21,11 @@ export interface TrialFailure {
 }
 
 export interface TrialIteration {
-  readonly requests: readonly { readonly name: string; readonly failure: TrialFailure | undefined }[];
+  readonly requests: readonly {
+    readonly name: string;
+    readonly durationMs: number;
+    readonly failure: TrialFailure | undefined;
+  }[];
   /** The failure of the iteration as a whole. */
   readonly failure: TrialFailure | undefined;
 }
@@ -69,8 +73,8 @@ async function connectUser(
   rememberSecrets(scenario);
   const requests: TrialIteration['requests'][number][] = [];
   const measures: Measures = {
-    request: (_load, name, _startMs, _endMs, answer) =>
-      requests.push({ name, failure: answer.outcome === 'ok' ? undefined : answer }),
+    request: (_load, name, startMs, endMs, answer) =>
+      requests.push({ name, durationMs: endMs - startMs, failure: answer.outcome === 'ok' ? undefined : answer }),
     sample() {},
   };
   const random = new Random(freshSeed());

@@ -57,10 +57,14 @@ export interface OpenApiFlow extends FlowCode {
  */
 export async function readOpenApiFlow(place: string, options: OpenApiFlowOptions): Promise<OpenApiFlow> {
   const { document, unread } = await addReferencedFiles(await readDocument(place), place);
-  const flow = createOpenApiFlow(document, parseDocumentUrl(place), options);
   const named = unread.slice(0, MAX_UNREAD_LISTED).map(({ file, reason }) => oneLine(`${file} was not read: ${reason}`));
   const others = unread.length > named.length ? [`${unread.length - named.length} more files were not read`] : [];
-  return { ...flow, warnings: [...named, ...others, ...flow.warnings] };
+  try {
+    const flow = createOpenApiFlow(document, parseDocumentUrl(place), options);
+    return { ...flow, warnings: [...named, ...others, ...flow.warnings] };
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError([error.message, ...named, ...others].join('\n')) : error;
+  }
 }
 
 /** @param source the URL that the document came from */

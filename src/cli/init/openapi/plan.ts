@@ -119,7 +119,11 @@ class Planner {
     if (rival !== undefined) throw new LeftOutError(`${rival.operation.name} deletes the same object`);
 
     // Add a part before it is read, as with PUT /teams/{id}/members/{user}.
-    const addsPart = operation.method !== 'PATCH' && !isAboutTarget && routes.find('GET', routeOf(operation.path)) !== undefined;
+    const addsPart =
+      operation.method !== 'PATCH' &&
+      !changesOwnProfile &&
+      !isAboutTarget &&
+      routes.find('GET', routeOf(operation.path)) !== undefined;
     return {
       operation,
       phase: isDelete(operation) ? 'Delete' : isRead(operation) ? 'Read' : isCreator || addsPart ? 'Create' : 'Update',
