@@ -10,6 +10,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT, ExpectedError } from '../../runtime/exit-code.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { sum } from '../../runtime/sum.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { poll } from '../../runtime/wait.ts';
 import { UsageError } from '../command.ts';
@@ -31,6 +32,8 @@ interface TrialContext extends OpenApiTrialOptions {
   readonly folder: string;
   readonly signal: AbortSignal;
   readonly onNote: (note: string) => void;
+  /** Gets the shortest time in which each operation succeeded. */
+  readonly fastestMs: Map<string, number>;
 }
 
 /** The system did not start, or has nothing that the load could test. */
@@ -63,18 +66,20 @@ export async function findWorkingFlow(
   inputs: DescribedInputs,
   api: OpenApiInput,
   options: OpenApiTrialOptions,
-): Promise<OpenApiFlow> {
+): Promise<{ readonly flow: OpenApiFlow; readonly iterationMs: number }> {
   using interruption = catchInterrupts(() => options.say('interrupted: stopping (press Ctrl-C again to exit at once)'));
   const { signal } = interruption;
   const folder = makeTemporaryFolder('trial');
   // The runs that follow print the same notes, so they are shown here only to explain a failure.
   const notes: string[] = [];
+  const fastestMs = new Map<string, number>();
   let keepsLogs = false;
   try {
     const { flow, failing } = await tryOperations(inputs, api, {
       ...options,
       folder,
       signal,
+      fastestMs,
       onNote: (note) => notes.push(note),
     });
     signal.throwIfAborted();
@@ -83,7 +88,7 @@ export async function findWorkingFlow(
     if (others.length > MAX_PRINTED)
       options.say(`${others.length - MAX_PRINTED} more are left out. The scenario that windtunnel init writes lists them.`);
     for (const warning of flow.warnings) options.say(`OpenAPI: ${warning}.`);
-    return flow;
+    return { flow, iterationMs: sum(flow.operations.map((name) => fastestMs.get(name) ?? 0)) };
   } catch (error) {
     if (signal.aborted) throw new TrialInterruptedError('interrupted before the load began');
     for (const note of notes) options.say(note);
@@ -99,14 +104,21 @@ export async function findWorkingFlow(
 async function tryOperations(
   inputs: DescribedInputs,
   { place, isServed, choices, headers }: OpenApiInput,
-  { isTypeScript, leavesOut, say, folder, signal, onNote }: TrialContext,
+  { isTypeScript, leavesOut, say, folder, signal, onNote, fastestMs }: TrialContext,
 ): Promise<{ readonly flow: OpenApiFlow; readonly failing: readonly LeftOutOperation[] }> {
   const { system } = inputs;
   const isExternal = system.kind === 'running';
   const failing: LeftOutOperation[] = [];
   let source = isServed && isExternal ? system.baseUrl + place : place;
   const plan = () =>
-    readOpenApiFlow(source, { ...choices, isTypeScript, isExternal, headerNames: Object.keys(headers), leaveOut: failing });
+    readOpenApiFlow(source, {
+      ...choices,
+      isTypeScript,
+      isExternal,
+      isDisposable: !isExternal,
+      headerNames: Object.keys(headers),
+      leaveOut: failing,
+    });
   let modules = 0;
   const load = (flow: OpenApiFlow | undefined) =>
     loadGeneratedScenario(
@@ -131,7 +143,13 @@ async function tryOperations(
   if (leavesOut === 'none') return { flow, failing };
   for (let count = 0; count < MAX_PLANS; count++) {
     await using user = await running.connect(await load(flow));
-    const { failing: all, failure } = await findFailingOperations(flow.operations, user.iterate, {
+    const iterate = async () => {
+      const iteration = await user.iterate();
+      for (const { name, durationMs, failure } of iteration.requests)
+        if (failure === undefined) fastestMs.set(name, Math.min(durationMs, fastestMs.get(name) ?? Infinity));
+      return iteration;
+    };
+    const { failing: all, failure } = await findFailingOperations(flow.operations, iterate, {
       clock: systemClock,
       signal,
       mayBeStarting: !isExternal,
