@@ -10,7 +10,14 @@ import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
 import { callsOn, within } from './call-lists.ts';
-import { describeHealthyFailures, failuresAmong, groupAssertions, groupCalls, mostlyFails, type Operation } from './operations.ts';
+import {
+  describeHealthyFailures,
+  failuresAmong,
+  groupAssertions,
+  groupCalls,
+  mostlyFails,
+  type Operation,
+} from './operations.ts';
 import type { Played } from './player.ts';
 import type { Dependency } from './row-plan.ts';
 import { exchangedBytes, membersOf, readingAt, totalTraffic, trafficBetween } from './traffic.ts';
