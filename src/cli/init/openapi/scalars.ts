@@ -18,11 +18,16 @@ const MIN_RANDOM_CHARACTERS = 3;
 
 /** The default of the flow's function `unique`, which replaces '?' and '^' with a letter, and '#' with a digit. */
 export const DEFAULT_TEMPLATE = 'wt??????????';
+/** Has each kind of character that rules for passwords ask for. */
+export const PASSWORD_TEMPLATE = '^?#!????????????';
 const PLACEHOLDERS: Readonly<Record<string, string>> = {
   '?': 'abcdefghijklmnopqrstuvwxyz',
   '^': 'ABCDEFGHIJKLMNOPQRSTUVWXYZ',
   '#': '0123456789',
 };
+
+/** Matches a call of `unique` with so few random characters that it could return the id of an existing object. */
+export const TOO_SHORT = /^unique\(['"]([^?^#]*[?^#]){0,7}[^?^#]*$/;
 
 const BY_FORMAT = new Map([
   ['date', '2030-01-15'],
@@ -111,7 +116,7 @@ export class Scalars {
     const templates =
       format === 'email'
         ? [DEFAULT_TEMPLATE + domain]
-        : [...(format === 'password' ? [sized('^?#-????????????')] : []), sized(maxLength < 10 ? '?????????' : DEFAULT_TEMPLATE)];
+        : [...(format === 'password' ? [sized(PASSWORD_TEMPLATE)] : []), sized(maxLength < 10 ? '?????????' : DEFAULT_TEMPLATE)];
     const template =
       this.#limitTime(keywords, () => templates.find((each) => allFit(each, keywords))) ??
       this.#generalize(asText(example) || this.text(name, schema), keywords);

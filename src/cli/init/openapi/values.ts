@@ -5,7 +5,7 @@ import { formatCount } from '../../../runtime/numbers.ts';
 import { type Field, listOf, objectOf } from '../literals.ts';
 import { quote } from '../scenario-source.ts';
 import { asList, asText, isObject, type JsonObject } from './document.ts';
-import { normalize, splitWords } from './names.ts';
+import { isPasswordName, normalize, splitWords } from './names.ts';
 import type { Scalars } from './scalars.ts';
 import { type FlatSchema, LeftOutError, type Schemas } from './schemas.ts';
 
@@ -34,6 +34,10 @@ export interface ValueRules {
   readonly needsIdentifier: boolean;
   /** Returns the source of a value that the flow already has, such as the id of an object that it created. */
   readonly findKnown: (name: string, schema: FlatSchema, depth: number) => string | undefined;
+  /** Returns the source of a value that the user has given. Such a field is sent even if it is optional. */
+  readonly findGiven: (name: string, type: string, depth: number) => string | undefined;
+  /** Fields of the body that are not sent. */
+  readonly omitted?: ReadonlySet<string>;
 }
 
 export class ValueWriter {
@@ -50,6 +54,8 @@ export class ValueWriter {
     if (depth > MAX_DEPTH) throw new LeftOutError(`its request is nested more than ${MAX_DEPTH} levels deep, or requires itself`);
     const schema = this.#rules.schemas.flatten(definition);
     const { type, keywords } = schema;
+    const own = this.#rules.findGiven(name, isObject(given) ? 'object' : type, depth);
+    if (own !== undefined) return own;
     if (this.#rules.isForm && isFile(schema)) return "new File(['sample'], 'sample.txt', { type: 'text/plain' })";
     const found = given === undefined ? findExample(keywords) : given;
     // Some documents give the example of an object as a text with JSON.
@@ -120,10 +126,12 @@ export class ValueWriter {
   }
 
   #fields({ properties, required, keywords }: FlatSchema, example: JsonObject | undefined, depth: number): Field[] {
-    const { schemas, isIdentifier, needsIdentifier } = this.#rules;
+    const { schemas, isIdentifier, needsIdentifier, findGiven, omitted } = this.#rules;
     const flatten = (name: string) => schemas.flatten(properties.get(name));
     const isInExample = (name: string) => example !== undefined && Object.hasOwn(example, name);
     const isWanted = (name: string) => {
+      if (findGiven(name, '', depth + 1) !== undefined) return true;
+      if (omitted?.has(name) === true) return false;
       if (required.has(name) || (needsIdentifier && isIdentifier(name, depth + 1))) return true;
       // An id from an example may name an object that exists, which the request would then overwrite.
       if (isIdName(name) && (isIdentifier(name, depth + 1) || (normalize(name) === 'id' && depth === 0))) return false;
@@ -140,25 +148,40 @@ export class ValueWriter {
     const isWritable = (name: string) => flatten(name).keywords['readOnly'] !== true;
     const names = all.filter((name) => isWanted(name) && isWritable(name));
     // Servers often refuse an empty body.
-    const missing = Math.max(Number(keywords['minProperties']) || 0, depth === 0 && example === undefined ? 1 : 0) - names.length;
+    const missing =
+      Math.max(
+        Number(keywords['minProperties']) || 0,
+        (depth === 0 && example === undefined) || (depth <= 1 && omitted !== undefined) ? 1 : 0,
+      ) - names.length;
     if (missing > 0) {
       const taken = new Set(names);
       const others = all.filter(
-        (name) => !taken.has(name) && !isIdName(name) && !isIdentifier(name, depth + 1) && isWritable(name),
+        (name) =>
+          !taken.has(name) &&
+          omitted?.has(name) !== true &&
+          !isIdName(name) &&
+          !isIdentifier(name, depth + 1) &&
+          isWritable(name),
       );
-      const isProse = (name: string) => /^(description|desc|note|message|comment)$/.test(name);
+      const isProse = (name: string) => /^(description|desc|note|message|comment|bio)$/.test(name);
       names.push(
         ...[...others.filter(isProse), ...others.filter((name) => !isProse(name))].slice(0, Math.min(missing, MAX_VALUES)),
       );
     }
+    // A password and its confirmation must be equal.
+    const passwords = names.filter(
+      (name) => isPasswordName(name) && /^(string)?$/.test(flatten(name).type) && findGiven(name, '', depth + 1) === undefined,
+    );
     return names.map((name) => [
       name,
-      this.write(
-        name,
-        properties.get(name) ?? keywords['additionalProperties'],
-        isInExample(name) ? example?.[name] : undefined,
-        depth + 1,
-      ),
+      passwords.length > 1 && passwords.includes(name)
+        ? 'NEW_PASSWORD'
+        : this.write(
+            name,
+            properties.get(name) ?? keywords['additionalProperties'],
+            isInExample(name) ? example?.[name] : undefined,
+            depth + 1,
+          ),
     ]);
   }
 }
