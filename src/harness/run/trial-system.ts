@@ -51,7 +51,8 @@ export async function startTrialSystem(scenario: ValidScenario, options: TrialOp
   await using cleanup = new AsyncDisposableStack();
   const runOptions = { ...options, seed: freshSeed(), onProgress: () => {} };
   const members = cleanup.adopt(new RunMembers(scenario, runOptions), (each) => each.close());
-  const { addresses } = await startSystem(scenario, options.folder, runOptions, { traces: undefined, members }, cleanup);
+  const direct = { ...scenario, readCalls: false };
+  const { addresses } = await startSystem(direct, options.folder, runOptions, { traces: undefined, members }, cleanup);
   cleanup.use(followMovedPorts(addresses.movedPorts));
   const kept = cleanup.move();
   return {

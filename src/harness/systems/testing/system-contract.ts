@@ -70,6 +70,7 @@ export function systemContract(name: string, { launch, remains }: SystemUnderTes
       expect(events('started').toSorted()).toEqual(['front-1', 'front-2', 'store']);
       expect(await ask('front-1', '/peer')).toBe('fresh');
       expect(await ask('front-2', '/peer')).toBe('fresh');
+      if (name === 'packets') return expect(system.notes).toEqual([expect.stringContaining('the faults act on packets')]);
       expect((await system.calls?.take())?.totals).toMatchObject(
         ['front-1', 'front-2'].map((from) => ({ from, to: 'store', name: 'GET /value', calls: 1 })),
       );
