@@ -56,6 +56,7 @@ export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
   readonly folder: string;
   readonly onStep: StepListener;
+  readonly onNote?: LaunchContext['onNote'];
   /** Awaited when system and generators are ready. Delays the start of the scenario. */
   readonly beforeLoad?: () => Promise<void>;
   /** Returns extra environment variables for a member. Used to start deliberately faulty variants of a node. */
@@ -330,6 +331,7 @@ export async function startSystem(
     packetFaults: packetFaultsOf(faults, nemesis?.mix ?? []) ?? (scenario.recordDetails === true ? COUNTING_ONLY : undefined),
     needsLinks: isNeeded('proxies') || isNeeded('requests'),
     callReading: callReading.includesLoad || callReading.keepsCalls ? callReading : undefined,
+    observesCalls: scenario.readCalls !== false,
     prefersLinks: scenario.preferLinks === true,
     dataFolder,
     logFolder: folder,
@@ -341,6 +343,7 @@ export async function startSystem(
     faults: [...faults, ...(nemesis?.mix ?? [])].map(({ kind, target }) => ({ kind, target, needs: faultKind(kind).needs })),
     signal: options.signal,
     onStep: (text) => options.onStep(text, 'starting'),
+    onNote: options.onNote,
   });
   cleanup.defer(() => system.stop());
   const watch = new SystemWatch(system.events);

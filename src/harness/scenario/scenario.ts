@@ -64,6 +64,7 @@ export type * from '../workloads/inputs.ts';
 export type * from './hook-inputs.ts';
 export type * from '../workloads/clients/inputs.ts';
 export { htmlField, required, submitForm } from '../workloads/clients/html/submit-form.ts';
+export { logIn, type LoginOptions } from '../workloads/clients/login/log-in.ts';
 export { openWebSocket } from '../workloads/clients/open-websocket.ts';
 export { k6Script, type K6ScriptOptions } from './k6/k6-script.ts';
 export type * from '../workloads/users/inputs.ts';
@@ -193,6 +194,11 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    * `windtunnel resilience` sets it for its runs. Default false.
    */
   readonly preferLinks?: boolean;
+  /**
+   * Whether links read the statements and requests that services send to each other. With false, the services of a compose file
+   * connect directly, unless a fault needs links. Default true.
+   */
+  readonly readCalls?: boolean;
 }
 
 /** A fault that copies its options from a fault of the base scenario, with new times. */

@@ -4,6 +4,7 @@ import { type Field, objectOf } from '../literals.ts';
 import { quote } from '../scenario-source.ts';
 import type { Credential } from './credentials.ts';
 import { helperSources } from './helpers.ts';
+import type { LoginCode } from './login/login-source.ts';
 import type { ApiOperation } from './operations.ts';
 import { PARAMETER } from './routes.ts';
 import { type FlowStep, PHASES } from './steps.ts';
@@ -24,23 +25,33 @@ export interface FlowCode {
   readonly optionalVariables: readonly string[];
 }
 
+export interface FlowAccess {
+  readonly login: LoginCode | undefined;
+  /** Whether neither the document nor the user has named any credentials. */
+  readonly asksForNothing: boolean;
+  /** Returns the credentials that a step must read from variables. */
+  readonly credentialsOf: (step: FlowStep) => readonly Credential[];
+}
+
 export function writeFlow(
   steps: readonly FlowStep[],
   basePathOf: (operation: ApiOperation) => string,
   isTypeScript: boolean,
+  { login, asksForNothing, credentialsOf }: FlowAccess,
 ): FlowCode {
-  const variables = [...new Set(steps.flatMap(({ credentials }) => credentials.flatMap((each) => each.variables)))];
-  const shared = findSharedHeaders(steps);
+  const variables = [...new Set(steps.flatMap(credentialsOf).flatMap((each) => each.variables))];
+  const shared = findSharedHeaders(steps.map(credentialsOf));
   const isShared = ({ place }: Credential) => place === 'header' && shared.length > 0;
   const requestOf = (step: FlowStep) =>
     writeRequest(
       step,
       basePathOf(step.operation),
-      step.credentials.filter((each) => !isShared(each)),
+      credentialsOf(step).filter((each) => !isShared(each)),
     );
   const statements = [
     ...shared.map(([name, source]) => `http.headers[${quote(name)}] = ${source};`),
-    ...(variables.length > 0
+    ...(login === undefined ? [] : [login.statement]),
+    ...(!asksForNothing
       ? []
       : [
           '// The document asks for no credentials. If the service does, set this to the whole header.',
@@ -53,13 +64,20 @@ export function writeFlow(
     '',
     'if (errors.length > 0) throw errors[0];',
   ].join('\n');
-  const { imports, sources } = helperSources(statements, isTypeScript);
+  const declared = login?.declared ?? [];
+  const { imports, sources } = helperSources(statements + (login?.declarations ?? ''), isTypeScript);
   return {
     imports,
-    declarations: [...sources, ...writeVariables(variables)].join('\n\n'),
+    declarations: [
+      ...sources,
+      ...(login === undefined ? [] : [login.declarations]),
+      ...writeVariables(variables.filter((name) => !declared.includes(name))),
+    ].join('\n\n'),
     workload: `{\n  kind: 'function',\n  async run({ http }) {\n${indent(statements, 4)}\n  },\n}`,
-    variables,
-    optionalVariables: variables.length > 0 ? [] : ['API_AUTHORIZATION'],
+    variables: [...new Set([...(login?.isOptional === true ? [] : declared), ...variables])],
+    optionalVariables: [...(login?.isOptional === true ? declared : []), ...(asksForNothing ? ['API_AUTHORIZATION'] : [])].concat(
+      login?.tokenVariable ?? [],
+    ),
   };
 }
 
@@ -78,8 +96,8 @@ export function writeVariables(variables: readonly string[]): string[] {
 }
 
 /** Returns the headers with credentials, if all steps that have any have the same. */
-function findSharedHeaders(steps: readonly FlowStep[]): Credential['field'][] {
-  const all = steps.map(({ credentials }) => credentials.filter(({ place }) => place === 'header').map(({ field }) => field));
+function findSharedHeaders(byStep: readonly (readonly Credential[])[]): Credential['field'][] {
+  const all = byStep.map((credentials) => credentials.filter(({ place }) => place === 'header').map(({ field }) => field));
   const distinct = new Map(all.filter((fields) => fields.length > 0).map((fields) => [fields.join(), fields]));
   return distinct.size === 1 ? [...distinct.values()].flat() : [];
 }
@@ -101,9 +119,10 @@ function writeSteps(steps: readonly FlowStep[], requestOf: (step: FlowStep) => s
       (need) => !isImplied(need) || new RegExp(`\\b${need.result.variable}[.[}]`).test(request),
     );
     const condition = needed.map(({ result }) => result.variable).join(' && ');
-    const { chosenId, result } = step;
+    const { result } = step;
+    const chosenId = step.chosenId ?? step.lookup?.marker;
     if (chosenId !== undefined) blocks.push({ condition: '', lines: [`const ${chosenId.variable} = ${chosenId.source};`] });
-    const reader = writeReader(step);
+    const reader = writeReader(step, requestOf);
     const call =
       reader === ''
         ? `await http${request}.catch(keepGoing)`
@@ -122,18 +141,28 @@ function writeSteps(steps: readonly FlowStep[], requestOf: (step: FlowStep) => s
   );
 }
 
-function writeReader({ result: { fields, firstItem }, operation }: FlowStep): string {
+function writeReader(
+  { result: { fields, firstItem }, operation, lookup, updates }: FlowStep,
+  requestOf: (step: FlowStep) => string,
+): string {
   if (firstItem !== undefined) return `.then((reply) => ${firstItem})`;
+  // A new title often gives the object a new slug.
+  const slug = updates?.result.fields.get('slug');
+  if (slug !== undefined && fields.size === 0) {
+    const kept = `${updates?.result.variable}.slug`;
+    return `.then((reply) => (${kept} = ${slug} ?? ${kept}))`;
+  }
+  const fallback = lookup === undefined ? '' : ` ?? (await http${requestOf(lookup.list)}.then((list) => ${lookup.idSource}))`;
   const kept = [...fields].map(([name, source]): Field => [
     name,
-    `required(${source}, ${quote(`the ${name} from ${operation.name}`)})`,
+    `required(${source}${name === 'id' ? fallback : ''}, ${quote(`the ${name} from ${operation.name}`)})`,
   ]);
-  return kept.length === 0 ? '' : `.then((reply) => (${objectOf(kept)}))`;
+  return kept.length === 0 ? '' : `.then(${lookup === undefined ? '' : 'async '}(reply) => (${objectOf(kept)}))`;
 }
 
 /** Returns source such as `.get('/notes', { ... })`. */
 function writeRequest(step: FlowStep, basePath: string, credentials: readonly Credential[]): string {
-  const { name, method, statuses } = step.operation;
+  const { name, method, statuses, promisedTypes } = step.operation;
   const secretsIn = (place: string) => credentials.filter((each) => each.place === place).map(({ field }) => field);
   const cookies = [...step.cookies, ...secretsIn('cookie').map(([, source]) => source)];
   const query = [...step.query, ...secretsIn('query')];
@@ -151,12 +180,20 @@ function writeRequest(step: FlowStep, basePath: string, credentials: readonly Cr
     headers.length > 0 ? ['headers', objectOf(headers)] : undefined,
     step.body,
     redirect === undefined ? undefined : ['expect', `['2xx', ${redirect}]`],
+    writeExpectedTypes(promisedTypes),
   ];
   const start = ['GET', 'PUT', 'POST', 'PATCH', 'DELETE'].includes(method) ? `${method.toLowerCase()}(` : `request('${method}', `;
   const path = writePath(basePath, step);
   const object = objectOf(options.filter((option) => option !== undefined));
   const isLong = !object.includes('\n') && path.length + object.length > MAX_ARGUMENTS_LENGTH;
   return `.${start}${path}, ${isLong ? `{\n  ${object.slice(2, -2)},\n}` : object})`;
+}
+
+/** Documents write application/octet-stream for a file of any type. */
+function writeExpectedTypes(types: readonly string[]): Field | undefined {
+  if (types.length === 0 || types.some((type) => !type.includes('/') || /^\*\/\*|octet-stream/.test(type))) return undefined;
+  const list = types.map((type) => quote(type)).join(', ');
+  return ['expectType', types.length === 1 ? list : `[${list}]`];
 }
 
 function writePath(basePath: string, { operation, pathValues }: FlowStep): string {

@@ -6,13 +6,11 @@ import type { IdSources } from './id-sources.ts';
 import { lastNoun, normalize, singular } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import { nounOf, PARAMETER, routeOf } from './routes.ts';
+import { TOO_SHORT } from './scalars.ts';
 import { LeftOutError } from './schemas.ts';
 import type { ChosenId, IdBinding, PlanContext } from './steps.ts';
 import { plainRules } from './value-rules.ts';
 import { findExample, isIdName, ValueWriter } from './values.ts';
-
-/** Matches a call of `unique` with so few random characters that it could return the id of an existing object. */
-const TOO_SHORT = /^unique\(['"]([^?^#]*[?^#]){0,7}[^?^#]*$/;
 
 /** The path parameters of one operation. */
 export class PathIds {
@@ -43,9 +41,19 @@ export class PathIds {
       const sameNoun = hasCreator ? undefined : ids.fromSameNoun(wanted, reader, parents, isUnread);
       for (const [at, id] of wanted.entries()) {
         const collection = start + group.slice(0, matches[at]?.index);
-        this.bindings.push((wanted.length > 1 ? sameNoun?.[at] : undefined) ?? this.#bind(id, collection, sameNoun?.[at]));
+        this.bindings.push(
+          this.#fromUser(id, collection) ??
+            (wanted.length > 1 ? sameNoun?.[at] : undefined) ??
+            this.#bind(id, collection, sameNoun?.[at]),
+        );
       }
     }
+  }
+
+  /** The user may name the parameter alone, or with its path, as in '/users/{id}'. */
+  #fromUser({ name }: WantedId, collection: string): IdBinding | undefined {
+    const source = [`${collection}{${name}}`, name].flatMap((key) => this.#context.given.find(key, 'string') ?? [])[0];
+    return source === undefined ? undefined : { use: () => source, isOwned: false };
   }
 
   /** @param collection the path before the parameter */
@@ -78,7 +86,7 @@ export class PathIds {
     if (example !== undefined || asText(keywords['format']).startsWith('date')) return fromExample(false);
     throw new LeftOutError(
       creator === undefined
-        ? `no operation creates or lists {${name}}, and it has no example`
+        ? `no operation creates or lists {${name}}, and it has no example; give one with --param`
         : `{${name}} comes from ${creator.name}, which is left out`,
     );
   }

@@ -2,6 +2,8 @@
 
 import type { Field } from '../literals.ts';
 import type { Credential } from './credentials.ts';
+import type { JsonObject } from './document.ts';
+import type { GivenValues } from './given-values.ts';
 import type { VariableNames } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import type { Routes } from './routes.ts';
@@ -28,6 +30,9 @@ export interface FlowStep {
   /** The steps that must have succeeded, directly or indirectly. */
   readonly needs: ReadonlySet<FlowStep>;
   readonly chosenId: ChosenId | undefined;
+  readonly lookup: IdLookup | undefined;
+  /** The step whose object this one updates. */
+  readonly updates: FlowStep | undefined;
   /** Filled in when later steps use the result. */
   readonly result: StepResult;
 }
@@ -38,11 +43,30 @@ export interface ChosenId {
   readonly source: string;
 }
 
-/** The state that the parts of the planner share. */
-export interface PlanContext {
+/** The request that finds a new object in its list. */
+export interface IdLookup {
+  readonly marker: ChosenId;
+  readonly list: FlowStep;
+  /** The source that reads the id from `list`. */
+  readonly idSource: string;
+}
+
+/** A document, and the means to write values for it. */
+export interface Api {
+  readonly document: JsonObject;
+  /** The URL that the document came from. */
+  readonly source: URL | undefined;
+  readonly basePath: string;
   readonly operations: readonly ApiOperation[];
   readonly schemas: Schemas;
   readonly scalars: Scalars;
+  readonly given: GivenValues;
+  /** Whether the account of the login exists only for the run, so that its profile may be changed. */
+  readonly ownsAccount: boolean;
+}
+
+/** The state that the parts of the planner share. */
+export interface PlanContext extends Api {
   readonly routes: Routes;
   readonly names: VariableNames;
   /** Plans an operation once. Returns undefined if it is left out, or is being planned. */

@@ -5,8 +5,13 @@ import { isIP } from 'node:net';
 import { OWN_SCOPE } from '../../../telemetry/readable-span.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { PathShare } from '../../result/schema.ts';
-import { commandWithoutLiterals, nameWithoutLiterals, pathWithoutLiterals, sqlWithoutLiterals } from './literals.ts';
 import { LINK_SCOPE, type ReceivedSpan } from './received-span.ts';
+import {
+  commandWithoutLiterals,
+  nameWithoutLiterals,
+  pathWithoutLiterals,
+  sqlWithoutLiterals,
+} from '../../../telemetry/literals.ts';
 
 /** Identifies one part (row) of the response time breakdown: its name, kind and service. */
 export type PartLabel = Pick<PathShare, 'part' | 'kind' | 'service' | 'name' | 'caller' | 'peer'>;

@@ -2,9 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { realPath } from '../../../../runtime/real-path.ts';
 import { systemIn } from '../../../scenario/discover.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { factsOf } from '../../../systems/registry.ts';
+import { factsOf, resolved, systemKind } from '../../../systems/registry.ts';
 import type { SystemData } from '../../../systems/system-kind.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
@@ -37,7 +38,7 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
   const module = scenario.basedOn ?? scenario.module;
   if (scenario.script !== undefined && !isLaunched)
     throw new BenchmarkProcessError(
-      `the k6 script ${scenario.name} cannot be gated by itself, because it starts no system. Gate a scenario that has a system such as processes({...}) and loads: k6Script('./load.js'); see docs/guides/coming-from-k6.md`,
+      `the k6 script ${scenario.name} cannot be gated by itself, because it starts no system. Name a compose file too, or gate a scenario that has a system such as processes({...}) and loads: k6Script('./load.js'); see docs/guides/coming-from-k6.md`,
     );
   if (comesFrom !== 'folder' || module === undefined)
     throw new BenchmarkProcessError(
@@ -45,11 +46,26 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
     );
   const path = relative(trees.checkout, module);
   if (path.startsWith('..'))
-    throw new BenchmarkProcessError(`the scenario ${scenario.name} cannot be gated: ${module} is outside the repository`);
+    return { base: relocateSystem(scenario, module, trees, 'base'), head: relocateSystem(scenario, module, trees, 'head') };
   const side = async (tree: Tree): Promise<ScenarioSide> => {
     const file = join(tree.folder, path);
     const own = existsSync(file) ? { system: await systemIn(file), systemFile: file } : { system: scenario.system };
     return { ...own, systemFolder: dirname(file) };
   };
   return { base: await side(trees.base), head: await side(trees.head) };
+}
+
+/** Returns a side's own version of the system of a scenario outside the repository, such as a generated one. */
+function relocateSystem({ name, system }: ValidScenario, module: string, trees: Trees, side: Side): ScenarioSide {
+  const systemFolder = trees[side].folder;
+  const refuse = (reason: string) => new BenchmarkProcessError(`the scenario ${name} cannot be gated: ${reason}`);
+  const moved = systemKind(system).relocate?.(system, dirname(module), (original) => {
+    const path = relative(trees.checkout, realPath(original));
+    if (path.startsWith('..')) throw refuse(`${original} is outside the repository`);
+    if (!existsSync(join(systemFolder, path)))
+      throw refuse(`each side starts its own ${path}, and ${side.toUpperCase()} has none`);
+    return join(systemFolder, path);
+  });
+  if (moved === undefined) throw refuse(`${module} is outside the repository`);
+  return { system: resolved(moved, side.toUpperCase(), { folder: systemFolder }), systemFolder };
 }
