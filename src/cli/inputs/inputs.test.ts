@@ -35,7 +35,7 @@ const creation = {
   responses: { 201: { description: 'created' } },
 };
 const FILES = {
-  'shop/compose.yaml': 'services:\n  swagger: { image: a }\n',
+  'shop/compose.yaml': 'services:\n  swagger: { image: a, labels: {"openapi": "3.0.3"} }\n',
   'load.js': "import http from 'k6/http';\nexport default () => http.get('http://localhost:3000/');",
   'api.json': JSON.stringify({ openapi: '3.0.3', paths: { '/notes': { get: operation, post: creation } } }),
   'visit.har': JSON.stringify({
@@ -109,6 +109,12 @@ test.for([
 
 test("a recording's other servers get no load", async () => {
   expect((await generate('run', 'shop visit.har')).source).not.toContain('shop.test');
+});
+
+test('a script that fails is reported without the internal names of its load', async () => {
+  writeFileSync('throws.js', "import 'k6';\nexport default () => { throw new Error('no luck'); };");
+  const { out } = await windtunnelHere('run', RUNNING, 'throws.js', '--once');
+  expect(out).toMatch(/^load\n✗ the flow failed.*no luck/);
 });
 
 test('the scenario has the port and the set-up commands, but no secret', async () => {

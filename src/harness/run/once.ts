@@ -27,6 +27,7 @@ import type { CheckResult } from '../result/schema.ts';
 import type { HookOutcome } from '../scenario/hooks.ts';
 import type { LoadEvidence } from '../scenario/verify.ts';
 import { plural } from '../../runtime/numbers.ts';
+import { showOperation, theLoad } from '../result/shown-names.ts';
 
 export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' | 'signal' | 'onStep'> {
   readonly print: (line: string) => void;
@@ -128,7 +129,7 @@ function operationsOf(
 }
 
 async function carryOut(operation: PlannedOperation, drivers: Drivers, { clock, signal, print }: OnceOptions): Promise<boolean> {
-  print(`load ${operation.load}`);
+  print(theLoad(operation.load).replace('the ', ''));
   const startMs = clock.now();
   const interrupted = Promise.withResolvers<Answer>();
   const interrupt = () => {
@@ -138,7 +139,7 @@ async function carryOut(operation: PlannedOperation, drivers: Drivers, { clock, 
   signal.addEventListener('abort', interrupt);
   const answer = await Promise.race([drivers.invoke(operation, signal), interrupted.promise]);
   signal.removeEventListener('abort', interrupt);
-  const what = shownText(operation.operation === 'function' ? 'the flow' : operation.operation);
+  const what = shownText(showOperation(operation.operation));
   const time = formatDuration(Math.max(0, clock.now() - startMs - (answer.pausedMs ?? 0)));
   if (answer.outcome === 'ok' || isRefusal(answer.outcome, answer.code)) {
     print(`✓ ${what} succeeded in ${time}\n`);

@@ -14,6 +14,7 @@ import type { Member } from '../../systems/running-system.ts';
 import { blamesSystem } from '../../verdict/blame.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { isLateness } from '../../verdict/lateness.ts';
+import { theLoad } from '../../result/shown-names.ts';
 
 export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'faults' | 'checked' | 'folder'> {
   /** Whether the load never began. */
@@ -105,7 +106,7 @@ function failureKind(reason: Reason, scenario: ScenarioResult): string | undefin
       return reason.exitCode === EXIT.thresholds ? `${nameSubject(reason.subject, scenario)} does not recover` : undefined;
     case 'stopped-working':
       return reason.exitCode === EXIT.thresholds
-        ? `${reason.subject === undefined ? `the load ${reason.load}` : nameSubject(reason.subject, scenario)} stops working`
+        ? `${reason.subject === undefined ? theLoad(reason.load) : nameSubject(reason.subject, scenario)} stops working`
         : undefined;
     case 'no-progress':
       return `${nameSubject(reason.subject, scenario)} makes no progress`;

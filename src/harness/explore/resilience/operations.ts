@@ -7,6 +7,7 @@ import type { Call, Details } from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import { showOperation } from '../../result/shown-names.ts';
 
 export interface OperationId {
   /** The heading of its column, such as 'GET /orders'. */
@@ -87,7 +88,7 @@ function prefixOf(load: string, loads: Loads): string {
 function nameOperation(load: string, operation: string, loads: Loads): string {
   const request = requestLine(load, loads);
   const others = Object.keys(loads).filter((other) => other !== load);
-  if (request === undefined) return prefixOf(load, loads) + (operation === FLOW_NAME ? 'the flow' : operation);
+  if (request === undefined) return prefixOf(load, loads) + showOperation(operation);
   return others.some((other) => requestLine(other, loads) === request) ? `${load}: ${request}` : request;
 }
 

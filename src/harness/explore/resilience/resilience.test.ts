@@ -327,6 +327,7 @@ describe('an operation that fails without any fault', () => {
 
   test('is not judged, and neither is its check, if its flow goes on', async () => {
     const matrix = await testModel(['slow'], flow(false));
+    expect(matrix.variants.at(-1)?.thresholds).toMatchObject({ checks: ['rate>=0'] });
     expect(matrix).toMatchObject({
       leftOut: [{ operation: 'GET /audits' }],
       operations: ['GET /orders'],

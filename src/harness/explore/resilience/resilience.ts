@@ -44,7 +44,10 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const runNotes = [...surveyed.notes];
   const empty = { ...(surveyed.folder !== undefined && { survey: surveyed.folder }), operations: [], rows: [], notes: runNotes };
   if (surveyed.problem !== undefined) return { ...empty, problem: surveyed.problem };
-  const { survey, run } = surveyed;
+  const { run } = surveyed;
+  // A check that is left out still runs, so the rows must allow it to fail.
+  const hasChecks = surveyed.survey.hasChecks || leftOut.some(({ assertion }) => assertion === 'check');
+  const survey = { ...surveyed.survey, hasChecks };
   const { startMs } = survey;
   const knowledge = new Knowledge(survey, members);
   knowledge.addExits(run.details.exits);

@@ -8,6 +8,7 @@ import type { GeneratorInstrument, Instrument } from '../../result/schema.ts';
 import type { Measured } from '../statistics/ended.ts';
 import { defaultLimits, instrumentProblems, lagOf } from '../users/instrument.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import { showLoad, theLoad } from '../../result/shown-names.ts';
 
 /**
  * Combines the generators' measurements of themselves.
@@ -56,7 +57,7 @@ export function limitedLoads(
     if (median < BUSY) return [];
     const who = generators.length === 1 ? 'the generator' : `the ${generators.length} generators`;
     return [
-      `the load ${name} was limited by ${who}, not by the system: event loop busy for ${Math.round(median * 100)}% of the time; use more generators (--generators ${generators.length + 1}) where there are cores for them, or fewer users`,
+      `${theLoad(name)} was limited by ${who}, not by the system: event loop busy for ${Math.round(median * 100)}% of the time; use more generators (--generators ${generators.length + 1}) where there are cores for them, or fewer users`,
     ];
   });
 }
@@ -92,7 +93,7 @@ export function generatorProblems(
 
 /** @param functions names of the loads whose functions run in the generator */
 function adviseOnLateness({ cpu }: GeneratorInstrument, functions: readonly string[]): string {
-  const inFunctions = `the functions of ${functions.join(', ')}`;
+  const inFunctions = `the functions of ${functions.map(showLoad).join(', ')}`;
   if (cpu >= IDLE_CPU)
     return functions.length > 0
       ? `Take slow synchronous work out of ${inFunctions}, lower the rate, or raise --generators`

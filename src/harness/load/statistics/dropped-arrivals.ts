@@ -9,6 +9,7 @@ import type { Phase } from '../../result/schema.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { ArrivalCounts } from './arrival-counts.ts';
 import type { Dropped, Measured } from './ended.ts';
+import { theLoad } from '../../result/shown-names.ts';
 
 /** The recorded data that these checks need. Implemented by Recorder. */
 export interface ArrivalRecord {
@@ -33,7 +34,7 @@ export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord):
     const timeoutMs = isFlow(load.workload) ? Number.POSITIVE_INFINITY : (ownMs ?? scenario.operationTimeoutMs);
     const enough = enoughUsers(name, users, timeoutMs, record);
     return [
-      `${dropped} of ${sent + dropped} arrivals of the load ${name} were never sent, because all ${users} virtual users were waiting: true response times are longer. ${enough} would have been enough (maxVUs, or --vus on the command line); a threshold on dropped_iterations allows drops`,
+      `${dropped} of ${sent + dropped} arrivals of ${theLoad(name)} were never sent, because all ${users} virtual users were waiting: true response times are longer. ${enough} would have been enough (maxVUs, or --vus on the command line); a threshold on dropped_iterations allows drops`,
     ];
   });
 }
@@ -57,7 +58,7 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
     const made = sum(record.measured(), (cell) => (cell.load === name ? cell.count : 0));
     if (isCounted || made >= wanted) return [];
     return [
-      `${made} of ${wanted} iterations of the load ${name} were made before its maxDuration of ${formatDuration(load.durationMs)} was over: give it more time or more virtual users; a threshold on the count of operations{load:${name}} allows fewer`,
+      `${made} of ${wanted} iterations of ${theLoad(name)} were made before its maxDuration of ${formatDuration(load.durationMs)} was over: give it more time or more virtual users; a threshold on the count of operations{load:${name}} allows fewer`,
     ];
   });
 }

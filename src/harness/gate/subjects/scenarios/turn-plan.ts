@@ -10,6 +10,7 @@ import { systemKind } from '../../../systems/registry.ts';
 import type { SystemData } from '../../../systems/system-kind.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
 import { usesUpRows } from '../../../workloads/users/options.ts';
+import { theLoad } from '../../../result/shown-names.ts';
 
 /** Members' resources are read after a second and at the end. The last reading counts only if it is 0.5 s after the one before. */
 const MIN_TURN_MS = 1_600;
@@ -34,9 +35,9 @@ export function findRestartReason(scenario: ValidScenario, systems: readonly Sys
   if (hooks?.verify === true) return 'it verifies business rules';
   if (Object.keys(checks).length > 0 || loads.some(([, { workload }]) => isChecked(workload))) return 'it checks correctness';
   const uneven = loads.find(([, load]) => !isConstant(load) || load.startTimeMs > 0 || load.durationMs < totalDurationMs);
-  if (uneven !== undefined) return `the load ${uneven[0]} is not constant from start to end`;
+  if (uneven !== undefined) return `${theLoad(uneven[0])} is not constant from start to end`;
   const withRows = loads.find(([, { inputs }]) => usesUpRows(inputs));
-  if (withRows !== undefined) return `the load ${withRows[0]} uses up its rows of data`;
+  if (withRows !== undefined) return `${theLoad(withRows[0])} uses up its rows of data`;
   const whole = thresholds.find((threshold) => !isLeftToComparison(threshold) && !holdsInEveryTurn(threshold));
   const ofScript = scenario.script?.thresholds.find((threshold) => scopeInScript(threshold, scenario) === 'run');
   const text = whole ? `${whole.metric} ${whole.threshold}` : ofScript && `${ofScript.series} ${ofScript.threshold}`;

@@ -19,6 +19,7 @@ import {
 import type { ChartData, ChartRequest, ChartSeries, ColourName, Moments } from '../client/chart-data.ts';
 import { seriesStyle } from './shades.ts';
 import { violationMs } from '../parts/violation-part.ts';
+import { showLoad, showOperation } from '../../../result/shown-names.ts';
 
 /** Minimum value on a log axis: one microsecond, in milliseconds. */
 const MIN_MS = 0.001;
@@ -127,7 +128,7 @@ export function timeCharts(points: readonly Point[], group: number, requests: re
 /** Returns a dot for a slow or failed request, at the time when it ended. */
 function requestOf({ traceId, keptFor, load, operation, phase, outcome, startMs, responseMs }: KeptTrace): ChartRequest[] {
   if (phase === 'warmup' || !keptFor.some((reason) => MARKED.has(reason))) return [];
-  const took = `${operation} of ${load}, ${formatDuration(responseMs)}`;
+  const took = `${showOperation(operation)} of ${showLoad(load)}, ${formatDuration(responseMs)}`;
   return [
     {
       trace: traceId,

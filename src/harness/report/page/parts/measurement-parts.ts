@@ -11,6 +11,7 @@ import { observedText, shownThresholds, thresholdNote } from '../../text/verdict
 import type { Instrument, Saturation, ScenarioResult } from '../../../result/schema.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
+import { showLoad, showOperation } from '../../../result/shown-names.ts';
 
 export function latencyPart(scenario: ScenarioResult): Part {
   const groups = groupsOf(scenario);
@@ -131,7 +132,7 @@ export function errorPart(scenario: ScenarioResult): Part {
  */
 export function saturationPart(saturation: Saturation, chart: Part): Part {
   const { load, operation, limitMs, steps, outcome } = saturation;
-  const of = operation === undefined ? load : `${operation} of ${load}`;
+  const of = operation === undefined ? showLoad(load) : `${showOperation(operation)} of ${showLoad(load)}`;
   const columns = [{ head: 'step' }, ...numberColumns(['offered', 'achieved', 'p50', 'p99', 'max', 'errors', 'dropped'])];
   const rows = steps.map((step) => {
     const mood = step.held ? 'good' : 'bad';

@@ -12,6 +12,7 @@ import type { FileLink } from '../html/file-link.ts';
 import { type Markup, markup, type Part, trusted } from '../html/markup.ts';
 import { type PartClass, partClasses, pathBars } from './path-bars.ts';
 import { waterfall } from './waterfall.ts';
+import { showOperation } from '../../../result/shown-names.ts';
 
 /** The spans of a scenario's trace file, by trace id. */
 export type ScenarioSpans = ReadonlyMap<string, readonly ReceivedSpan[]>;
@@ -125,7 +126,7 @@ function details(
 ): Markup {
   const { traceId, keptFor, load, operation, phase, outcome, code, startMs, responseMs, serviceMs, missing = [] } = kept;
   const trace = assemble(traceId, plainDeep(all.get(traceId) ?? []));
-  return markup`<details class="trace" id="${`trace-${traceId}`}"><summary><strong>${formatDuration(responseMs)}</strong> ${operation}${hasLoads && ` of ${load}`} <span class="reasons">${keptFor.map((reason) => markup`<span>${reason}</span>`)}</span> <span class="note">${phase}, at ${formatDuration(Math.max(0, startMs))}${outcome !== 'ok' && `, ${code ?? outcome}`}${missing.length > 0 && ', incomplete'}</span></summary>
+  return markup`<details class="trace" id="${`trace-${traceId}`}"><summary><strong>${formatDuration(responseMs)}</strong> ${showOperation(operation)}${hasLoads && ` of ${load}`} <span class="reasons">${keptFor.map((reason) => markup`<span>${reason}</span>`)}</span> <span class="note">${phase}, at ${formatDuration(Math.max(0, startMs))}${outcome !== 'ok' && `, ${code ?? outcome}`}${missing.length > 0 && ', incomplete'}</span></summary>
 <p class="note">${missing.length === 0 && markup`<strong>${mostOf(sharesOfTrace(trace))}</strong>, `}sent after ${formatDuration(Math.max(0, responseMs - serviceMs))}, trace ${linkOf(traceId)}</p>
 ${missing.length > 0 && markup`<p class="bad">Missing: ${missing.join('; ')}</p>`}${trace.spans.length > 0 ? waterfall(trace, faults, classOf) : markup`<p class="note">None of its spans are in the file.</p>`}</details>`;
 }

@@ -3,6 +3,7 @@
 import type { LoadResult, ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate } from '../../../../runtime/numbers.ts';
 import { type Cell, type Style, table } from '../layout/text.ts';
+import { theLoad } from '../../../result/shown-names.ts';
 
 /** Returns a table with a row for each load. Empty for a single load. */
 export function loadsTable({ loads: all = [] }: ScenarioResult, style: Style, width: number): string[] {
@@ -21,6 +22,6 @@ export function loadsTable({ loads: all = [] }: ScenarioResult, style: Style, wi
 
 export function noSuccessWords({ load, ended }: Pick<LoadResult, 'load' | 'ended'>): string {
   return ended === 0
-    ? `no operation of the load ${load} ever got a response`
-    : `all ${formatCount(ended)} operations of the load ${load} failed`;
+    ? `no operation of ${theLoad(load)} ever got a response`
+    : `all ${formatCount(ended)} operations of ${theLoad(load)} failed`;
 }

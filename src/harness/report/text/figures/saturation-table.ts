@@ -4,6 +4,7 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import type { Saturation, ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatLatency, formatRate } from '../../../../runtime/numbers.ts';
 import { type Cell, hang, type Style, table } from '../layout/text.ts';
+import { showLoad, showOperation } from '../../../result/shown-names.ts';
 
 /** Returns the table of saturation steps. Empty if the scenario does not look for the highest sustained rate (the knee). */
 export function saturationTable({ saturation }: ScenarioResult, style: Style, width: number): string[] {
@@ -25,7 +26,7 @@ export function saturationTable({ saturation }: ScenarioResult, style: Style, wi
       { text: why, paint: step.generator === undefined ? style.faint : style.doubtful },
     ];
   });
-  const of = operation === undefined ? load : `${operation} of ${load}`;
+  const of = operation === undefined ? showLoad(load) : `${showOperation(operation)} of ${showLoad(load)}`;
   const title = `  ${style.strong('saturation')} ${style.faint(`${of}, per second; a step holds with p99 below ${formatDuration(limitMs)}`)}`;
   const isGood = saturation.outcome === 'found' || saturation.outcome === 'not-reached';
   return [

@@ -3,6 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatCount } from '../../../../runtime/numbers.ts';
+import { showLoad } from '../../../result/shown-names.ts';
 
 /** Describes the warm-up, such as 'warmed up in 7.5s'. Undefined without a warm-up, or if its length was fixed. */
 export function warmUpWords({ warmUp }: Pick<ScenarioResult, 'warmUp'>): string | undefined {
@@ -22,6 +23,6 @@ export function unsteadyLoads({ steadiness = [] }: Pick<ScenarioResult, 'steadin
         lastP50Ms < firstP50Ms
           ? ['fell', 'it was still warming up: a longer load or warmup shows its final speed']
           : ['rose', 'a queue, heap or table may be growing: a longer load shows whether it levels off'];
-      return `the median response time of ${load} ${verb} from ${formatDuration(firstP50Ms)} to ${formatDuration(lastP50Ms)}; ${advice}`;
+      return `the median response time of ${showLoad(load)} ${verb} from ${formatDuration(firstP50Ms)} to ${formatDuration(lastP50Ms)}; ${advice}`;
     });
 }

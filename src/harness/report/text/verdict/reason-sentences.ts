@@ -13,6 +13,7 @@ import { formatCount } from '../../../../runtime/numbers.ts';
 import { observedText, shownThresholds, warmUpWarning } from './threshold-table.ts';
 import { describeNoProgress, describeOutage, describeStillSlow, describeSubjectReason } from './subject-sentences.ts';
 import { checkedWords } from './verdict-lines.ts';
+import { theLoad } from '../../../result/shown-names.ts';
 
 /** Returns a sentence for each warning. Warnings do not fail the run. */
 export function describeWarnings(scenario: ScenarioResult): string[] {
@@ -51,7 +52,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'ambiguous-threshold': {
       const { metric } = known(scenario.thresholds[reason.threshold], 'the threshold of a reason');
       const { kind, load, name } = known(scenario.ownMetrics?.[reason.ownMetric], 'the metric of a reason');
-      return `the threshold on ${metric} is ambiguous: it selects the built-in metric, but the load ${load} has its own ${kind} '${name}'. Write '${kind}{name:${name}}' to judge that one, or rename it`;
+      return `the threshold on ${metric} is ambiguous: it selects the built-in metric, but ${theLoad(load)} has its own ${kind} '${name}'. Write '${kind}{name:${name}}' to judge that one, or rename it`;
     }
     case 'load-without-success':
     case 'cut-off':
@@ -71,7 +72,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'still-slow':
       return describeStillSlow(reason, scenario);
     case 'redirected':
-      return `${formatCount(reason.count)} of ${formatCount(reason.requests)} requests of the load ${reason.load} were redirected to ${reason.place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`;
+      return `${formatCount(reason.count)} of ${formatCount(reason.requests)} requests of ${theLoad(reason.load)} were redirected to ${reason.place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`;
     case 'script-stopped':
       return known(scenario.script?.stops[reason.stop], 'the stop of a reason').message;
     case 'empty-threshold': {
@@ -112,9 +113,9 @@ function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): st
   const result = known(scenario.loads?.[reason.load], 'the load of a reason');
   const { load, ended, cutOffInPause = 0, rowsRanOutAtMs = 0 } = result;
   if (reason.kind === 'cut-off')
-    return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of the load ${load} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop to let them finish`;
+    return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of ${theLoad(load)} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop to let them finish`;
   if (reason.kind === 'out-of-rows')
-    return `the load ${load} ended early, after ${formatCount(ended)} iterations: its rows of data ran out at ${formatDuration(rowsRanOutAtMs)}. Add rows, or reuse them with order: 'in-turn'`;
+    return `${theLoad(load)} ended early, after ${formatCount(ended)} iterations: its rows of data ran out at ${formatDuration(rowsRanOutAtMs)}. Add rows, or reuse them with order: 'in-turn'`;
   const why = mostFrequentFailure(scenario, load);
   return `${noSuccessWords(result)}${why === undefined ? '' : `: ${why}`}`;
 }

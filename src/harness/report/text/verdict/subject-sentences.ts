@@ -15,6 +15,7 @@ import {
   type SubjectId,
 } from '../../../result/parts/subjects.ts';
 import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
+import { theLoad } from '../../../result/shown-names.ts';
 
 type SubjectReason = ReasonOf<'never-succeeded' | 'too-many-failures' | 'not-recovered' | 'recovery-unknown'>;
 
@@ -69,7 +70,7 @@ export function describeNoProgress({ subject, period: at, exitCode }: ReasonOf<'
 
 export function describeOutage(reason: ReasonOf<'outage'>, scenario: ScenarioResult): string {
   const { kind, load, subject, silence, exitCode } = reason;
-  const name = subject === undefined ? `the load ${load}` : nameSubject(subject, scenario);
+  const name = subject === undefined ? theLoad(load) : nameSubject(subject, scenario);
   const [mostFrequent] = silence.failures.toSorted((a, b) => b.count - a.count);
   const code = subject?.kind === 'check' ? '' : ` (${mostFrequent?.code})`;
   const failures = `${plural(countFailed(silence.failures), 'failure')}${code}`;
@@ -96,12 +97,12 @@ export function describeStillSlow(
 
 /** Names a subject, such as "`GET /orders`", "the check `paid` of the load buyers" or "the load readers". */
 export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<ScenarioResult, 'subjects'>): string {
-  if (kind === 'connection') return `the connections of the load ${load}`;
-  if (isWholeLoad({ kind, load, name }, scenario)) return `the load ${load}`;
+  if (kind === 'connection') return `the connections of ${theLoad(load)}`;
+  if (isWholeLoad({ kind, load, name }, scenario)) return theLoad(load);
   const what = kind === 'check' || kind === 'step' ? `the ${kind} ` : '';
   const isShared = scenario.subjects?.some((other) => other.name === name && other.load !== load) === true;
   // Replace backticks in the name, because a backtick would end the quoted name early.
-  return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of the load ${load}` : ''}`;
+  return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of ${theLoad(load)}` : ''}`;
 }
 
 /** Joins names, and shortens a long list: 'a, b, c and 4 more'. */

@@ -15,6 +15,7 @@ import { formatCount, formatPercent } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { Marker } from '../blocks/block.ts';
 import { hang, type Paint, type Style } from '../layout/text.ts';
+import { showLoad } from '../../../result/shown-names.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
 type Verdict = NonNullable<Verdicts[keyof Verdicts]>;
@@ -216,7 +217,7 @@ function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string
     const { load, phase, bucket, shares } = unexplained;
     const other = shares.find(({ part }) => part === 'other')?.share ?? 0;
     const where = bucket === 'p99' ? 'at p99' : 'of the slowest requests';
-    return `${formatPercent(other)} of the time ${where} of ${load} (${phase}) is unexplained: the system sends no spans for it`;
+    return `${formatPercent(other)} of the time ${where} of ${showLoad(load)} (${phase}) is unexplained: the system sends no spans for it`;
   }
   const missing = slowest.flatMap((trace) => trace.missing ?? []);
   return missing.length === 0
