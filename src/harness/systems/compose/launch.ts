@@ -72,7 +72,7 @@ export interface LaunchedCompose {
  * @throws LaunchError; everything that was started is then stopped
  */
 export async function launchComposeFile(options: ComposeFileOptions): Promise<LaunchedCompose> {
-  const { system, systemId, folder, onNote = (note) => void process.stderr.write(`windtunnel: ${note}\n`) } = options;
+  const { system, systemId, folder, onNote = printNoteOnce } = options;
   const name = uniqueName(systemId)
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-');
@@ -108,6 +108,14 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     return launchWith('links');
   });
   return { ...known(launched, 'it was launched'), running };
+}
+
+const printedNotes = new Set<string>();
+
+/** The gate launches the same project in every round. */
+function printNoteOnce(note: string): void {
+  if (!printedNotes.has(note)) process.stderr.write(`windtunnel: ${note}\n`);
+  printedNotes.add(note);
 }
 
 interface Attempt extends ComposeFileOptions {
