@@ -14,7 +14,7 @@ import type { OpenApiFlow } from '../init/openapi/openapi-flow.ts';
 import type { Inputs } from './inputs.ts';
 import type { ResolveOptions } from './resolve-inputs.ts';
 
-export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say'>> {
+export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate'>> {
   /** The folder for a generated scenario. Default: a temporary one. */
   readonly folder?: string;
   /** Whether the command's runs may use the images that were built to try the operations. Default true. */
@@ -43,7 +43,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
   await using cleanup = new AsyncDisposableStack();
   const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
   const builds = startsTwice && sharesBuilds ? cleanup.use(await shareBuilds()) : undefined;
-  const resolved = await resolveInputs(inputs, { leavesOut, say, isTypeScript: true });
+  const resolved = await resolveInputs(inputs, { leavesOut, say, minRate: options.minRate, isTypeScript: true });
   const folder =
     options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => rm(path, { recursive: true, force: true }));
   const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));

@@ -17,6 +17,7 @@ import { UsageError } from '../command.ts';
 import { type OpenApiFlow, readOpenApiFlow } from '../init/openapi/openapi-flow.ts';
 import type { LeftOutOperation } from '../init/openapi/operations.ts';
 import { findFailingOperations, LOGIN_FAILED } from './failing-operations.ts';
+import { findTooSlow } from './flow-rate.ts';
 import { loadGeneratedScenario, nameFlags } from './generated-scenario.ts';
 import type { ResolvedTraffic } from './input-source.ts';
 import type { DescribedInputs, OpenApiInput } from './inputs.ts';
@@ -25,6 +26,8 @@ export interface OpenApiTrialOptions {
   readonly isTypeScript: boolean;
   /** 'refused' keeps operations with server errors in the load. 'none' tries nothing. */
   readonly leavesOut: 'failing' | 'refused' | 'none';
+  /** Iterations per second that the command needs. Without --rate, operations that are too slow for that are left out. */
+  readonly minRate?: number | undefined;
   readonly say: (line: string) => void;
 }
 
@@ -104,21 +107,22 @@ export async function findWorkingFlow(
 async function tryOperations(
   inputs: DescribedInputs,
   { place, isServed, choices, headers }: OpenApiInput,
-  { isTypeScript, leavesOut, say, folder, signal, onNote, fastestMs }: TrialContext,
+  { isTypeScript, leavesOut, say, folder, signal, onNote, fastestMs, minRate = 0 }: TrialContext,
 ): Promise<{ readonly flow: OpenApiFlow; readonly failing: readonly LeftOutOperation[] }> {
   const { system } = inputs;
   const isExternal = system.kind === 'running';
   const failing: LeftOutOperation[] = [];
   let source = isServed && isExternal ? system.baseUrl + place : place;
-  const plan = () =>
+  const plan = (more: readonly LeftOutOperation[] = []) =>
     readOpenApiFlow(source, {
       ...choices,
       isTypeScript,
       isExternal,
       isDisposable: !isExternal,
       headerNames: Object.keys(headers),
-      leaveOut: failing,
+      leaveOut: [...failing, ...more],
     });
+  const listRemaining = async (slow: readonly LeftOutOperation[]) => (await plan(slow).catch(() => undefined))?.operations ?? [];
   let modules = 0;
   const load = (flow: OpenApiFlow | undefined) =>
     loadGeneratedScenario(
@@ -155,7 +159,9 @@ async function tryOperations(
       mayBeStarting: !isExternal,
     });
     if (failure?.code === LOGIN_FAILED) throw new TrialError(`nothing was tested: ${failure.message}`);
-    const found = all.filter(({ isServerError }) => leavesOut === 'failing' || !isServerError);
+    const found: LeftOutOperation[] = all.filter(({ isServerError }) => leavesOut === 'failing' || !isServerError);
+    if (found.length === 0 && inputs.size.ratePerSecond === undefined)
+      found.push(...(await findTooSlow(flow.operations, fastestMs, minRate, listRemaining)));
     if (found.length === 0) break;
     for (const { operation, reason } of found) say(`${operation} is left out: ${reason}.`);
     failing.push(...found);

@@ -26,7 +26,7 @@ export async function resolveInputs(inputs: DescribedInputs, options: ResolveOpt
   if (traffic.kind !== 'openapi') return { ...inputs, traffic };
   const { findWorkingFlow } = await import('./openapi-trial.ts');
   const { flow, iterationMs } = await findWorkingFlow(inputs, traffic, options);
-  const ratePerSecond = chooseFlowRate(flow.operations.length, iterationMs);
+  const ratePerSecond = Math.max(options.minRate ?? 0, chooseFlowRate(flow.operations.length, iterationMs));
   const isLowered =
     (inputs.size.ratePerSecond ?? inputs.size.vus) === undefined && ratePerSecond < chooseFlowRate(flow.operations.length);
   if (isLowered)

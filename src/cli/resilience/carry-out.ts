@@ -70,7 +70,8 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     throw error;
   };
   const compose = order.inputs.kind === 'described' && order.inputs.system.kind === 'compose' ? order.inputs.system : undefined;
-  await using inputs = await loadInputs(order.inputs, { folder, say }).catch(removeFolder);
+  // With less than one iteration a second, a short failure would meet no request.
+  await using inputs = await loadInputs(order.inputs, { folder, say, minRate: 1 }).catch(removeFolder);
   const loaded = await loadTarget(order, known(inputs.scenarios[0], 'one scenario was loaded')).catch(removeFolder);
   const { target } = loaded;
   const { leftOut = [], warnings = [] } = inputs.flow ?? {};

@@ -329,6 +329,12 @@ test('a new object is found in its list if the response has no id', async () => 
   expect(lines.at(-1)).toBe('DELETE /posts/8');
 });
 
+test('a PATCH sends no optional password', async () => {
+  const patch = sends(object({ name: STRING, password: STRING }, []));
+  const { requests } = await run(documentOf({ '/users': creates(), '/users/{id}': { patch } }));
+  expect(Object.keys(requests[1].json())).toEqual(['name']);
+});
+
 test('the flow follows a slug that an update changes', async () => {
   const post = object({ slug: STRING });
   const paths = { '/posts': creates(undefined, post), '/posts/{slug}': { put: returns(post), delete: {} } };

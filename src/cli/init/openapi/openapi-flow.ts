@@ -139,7 +139,7 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
  * @throws UsageError if only public operations are left, because their success says nothing about the application
  */
 function checkLoginReached(failing: readonly LeftOutOperation[], whole: OpenApiFlow): void {
-  const refused = failing.filter(({ operation, reason }) => whole.secured.includes(operation) || /(?<!\d)401(?!\d)/.test(reason));
+  const refused = failing.filter(({ operation, reason }) => whole.secured.includes(operation) || /HTTP[ _]401/.test(reason));
   if (
     whole.secured.length === 0 &&
     (refused.length === 0 || (whole.sendsCredentials && 2 * refused.length < whole.operations.length))

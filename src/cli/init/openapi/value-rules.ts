@@ -112,6 +112,8 @@ export function createValueRules(
       isIdentifier,
       needsIdentifier,
       findKnown,
+      // Hashing a new password would take most of the update's time.
+      skipsOptionalPassword: operation.method === 'PATCH',
       ...(context.ownsAccount &&
         creator === undefined &&
         isProfileUpdate(operation) && { omitted: listAccessFields(operation, schemas) }),

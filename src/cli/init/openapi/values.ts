@@ -36,6 +36,7 @@ export interface ValueRules {
   readonly findKnown: (name: string, schema: FlatSchema, depth: number) => string | undefined;
   /** Returns the source of a value that the user has given. Such a field is sent even if it is optional. */
   readonly findGiven: (name: string, type: string, depth: number) => string | undefined;
+  readonly skipsOptionalPassword?: boolean;
   /** Fields of the body that are not sent. */
   readonly omitted?: ReadonlySet<string>;
 }
@@ -133,6 +134,7 @@ export class ValueWriter {
       if (findGiven(name, '', depth + 1) !== undefined) return true;
       if (omitted?.has(name) === true) return false;
       if (required.has(name) || (needsIdentifier && isIdentifier(name, depth + 1))) return true;
+      if (this.#rules.skipsOptionalPassword === true && isPasswordName(name)) return false;
       // An id from an example may name an object that exists, which the request would then overwrite.
       if (isIdName(name) && (isIdentifier(name, depth + 1) || (normalize(name) === 'id' && depth === 0))) return false;
       if (example !== undefined) return isInExample(name);
