@@ -121,8 +121,9 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   await keep(target, hunted, folder);
   const left = await leave(target, hunted, folder, order.save);
   process.stdout.write(huntText(hunted.hunt, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
-  printCoverage(inputs);
-  return exitCodeOf(hunted.hunt);
+  const code = exitCodeOf(hunted.hunt);
+  printCoverage(inputs, code);
+  return code;
 }
 
 function say(line: string): void {

@@ -176,7 +176,7 @@ Examples:
     }
     const { path, gate: written } = await writeGate(results, measured);
     const areWritten = await writeGateReports(reports, written, path);
-    printCoverage(loaded);
+    printCoverage(loaded, written.exit.code);
     return written.exit.code === EXIT.passed && !areWritten ? EXIT.error : written.exit.code;
   },
 };

@@ -191,7 +191,7 @@ More examples:
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,
     });
-    printCoverage(loaded);
+    printCoverage(loaded, code);
     return code;
   },
 };

@@ -170,14 +170,22 @@ function writeRecording(recording: Recording, given: RequestHeaders, context: So
   };
 }
 
-function writeClients(headers: readonly Field[], { system }: SourceContext, more: readonly Field[] = []): Field {
+function writeClients(headers: readonly Field[], { system, traffic }: SourceContext, more: readonly Field[] = []): Field {
   const http = objectOf([
-    ...optional('baseUrl', system.kind === 'running' ? system.baseUrl : undefined, quote),
+    ...optional('baseUrl', system.kind === 'running' ? findBaseUrl(system.baseUrl, traffic) : undefined, quote),
     ...optional('headers', headers.length === 0 ? undefined : headers, objectOf),
     ...more,
     ['redirectOrigins', '[]'],
   ]);
   return ['clients', objectOf([['http', http]])];
+}
+
+/** Drops a path such as /api/v1 from the system's URL if the document's requests already begin with it. */
+function findBaseUrl(baseUrl: string, traffic: ResolvedTraffic): string {
+  if (traffic.kind !== 'openapi') return baseUrl;
+  const { origin, pathname } = new URL(baseUrl);
+  const { basePath, operations } = traffic.flow;
+  return operations.every((name) => `${name.replace(/^\S+ /, basePath)}/`.startsWith(`${pathname}/`)) ? origin : baseUrl;
 }
 
 /** Writes an open loop, or a closed one if only the users are given. @param requests the requests of one iteration */

@@ -1,4 +1,6 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { known } from '../../runtime/assert.ts';
@@ -115,6 +117,21 @@ test('a script that fails is reported without the internal names of its load', a
   writeFileSync('throws.js', "import 'k6';\nexport default () => { throw new Error('no luck'); };");
   const { out } = await windtunnelHere('run', RUNNING, 'throws.js', '--once');
   expect(out).toMatch(/^load\n✗ the flow failed.*no luck/);
+});
+
+test('init tries a running service behind a proxy, only reads, and leaves out what it refuses', async () => {
+  const paths = { '/notes': { get: operation, post: creation }, '/audits': { get: operation } };
+  const received = new Set<string>();
+  await using server = createServer(({ method, url, headers }, response) => {
+    received.add(`${method} ${headers.host}${url}`);
+    response.writeHead(url === '/v1/audits' ? 403 : 200, { connection: 'close' });
+    response.end(JSON.stringify({ openapi: '3.0.3', servers: [{ url: '/v1' }], paths }));
+  });
+  await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
+  const url = `127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
+  const { out, err } = await windtunnelHere('init', url, '--openapi=/doc.json', '-H', 'Host: shop.test', 'tried.ts');
+  expect(err + out).toMatch(/GET \/audits is left out: .*403[^]*wrote tried.ts, with 1 of 3 operations/);
+  expect(received).toEqual(new Set(['doc.json', 'notes', 'audits'].map((path) => `GET shop.test/v1/${path}`)));
 });
 
 test('the scenario has the port and the set-up commands, but no secret', async () => {

@@ -6,6 +6,7 @@ import { loadScenarios } from '../../harness/scenario/discover.ts';
 import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { shareBuilds } from '../../harness/systems/docker/share-builds.ts';
 import type { SharedBuilds } from '../../harness/systems/system-kind.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { plain } from '../../runtime/plain-text.ts';
@@ -53,8 +54,8 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
 }
 
 /** Prints a command's last line, so that a pass is not mistaken for one of the whole OpenAPI document. */
-export function printCoverage({ flow }: LoadedInputs): void {
-  if (flow === undefined) return;
+export function printCoverage({ flow }: LoadedInputs, exitCode: number): void {
+  if (flow === undefined || exitCode === EXIT.error || exitCode === EXIT.interrupted) return;
   const { operations, leftOut, secured } = flow;
   const behindLogin = secured.length === 0 ? '' : `, ${new Set(secured).size} of them behind the login`;
   printNote(`The load tested ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')}${behindLogin}.`);

@@ -112,6 +112,8 @@ async function tryOperations(
   const { system } = inputs;
   const isExternal = system.kind === 'running';
   const failing: LeftOutOperation[] = [];
+  // The user's headers may have credentials, which only the system may get.
+  const isFromSystem = isServed || (isExternal && URL.parse(place)?.origin === new URL(system.baseUrl).origin);
   let source = isServed && isExternal ? system.baseUrl + place : place;
   const plan = (more: readonly LeftOutOperation[] = []) =>
     readOpenApiFlow(source, {
@@ -119,6 +121,7 @@ async function tryOperations(
       isTypeScript,
       isExternal,
       isDisposable: !isExternal,
+      documentHeaders: isFromSystem ? headers : {},
       headerNames: Object.keys(headers),
       leaveOut: [...failing, ...more],
     });

@@ -1,7 +1,9 @@
 // Reads an OpenAPI or Swagger document from a file or a URL, within limits.
 
 import { createReadStream } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { unescape } from 'node:querystring';
+import { Readable } from 'node:stream';
 import { Composer, Lexer, LineCounter, Parser } from 'yaml';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -20,6 +22,8 @@ const MAX_REDIRECTS = 5;
 const TIMEOUT_MS = 30_000;
 const TOO_DEEP = `it is nested more than ${MAX_DEPTH} levels deep`;
 
+export type DocumentHeaders = Readonly<Record<string, string>>;
+
 export type JsonObject = Readonly<Record<string, unknown>>;
 
 export function isObject(value: unknown): value is JsonObject {
@@ -37,10 +41,10 @@ export function parseDocumentUrl(place: string): URL | undefined {
 }
 
 /** @param place a path or an HTTP URL @throws UsageError */
-export async function readDocument(place: string): Promise<JsonObject> {
+export async function readDocument(place: string, headers?: DocumentHeaders): Promise<JsonObject> {
   const url = parseDocumentUrl(place);
   try {
-    return parseDocument(await readText(url ?? place, createBudget()));
+    return parseDocument(await readText(url ?? place, createBudget(), headers));
   } catch (error) {
     // The message of fetch is always 'fetch failed'. The credentials and the query of a URL may be secret.
     const reason = errorMessage(error instanceof TypeError ? (error.cause ?? error) : error);
@@ -59,11 +63,11 @@ export function createBudget(): ReadBudget {
 }
 
 /** @param place a path or an HTTP URL */
-export async function readText(place: string | URL, budget: ReadBudget): Promise<string> {
+export async function readText(place: string | URL, budget: ReadBudget, headers?: DocumentHeaders): Promise<string> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of typeof place === 'string'
     ? (createReadStream(place) as AsyncIterable<Buffer>)
-    : await download(place)) {
+    : await download(place, headers)) {
     budget.bytes -= chunk.length;
     if (budget.bytes < 0) throw new Error(`it is larger than ${MAX_BYTES >> 20} MiB`);
     chunks.push(chunk);
@@ -71,16 +75,30 @@ export async function readText(place: string | URL, budget: ReadBudget): Promise
   return decodeSavedText(Buffer.concat(chunks));
 }
 
-async function download(start: URL): Promise<AsyncIterable<Uint8Array> | []> {
+/** Like `fetch` without redirects, but it can send a Host header, by which a proxy chooses the service. */
+async function fetchWithHost(url: string, options: { headers: DocumentHeaders; signal: AbortSignal }): Promise<Response> {
+  const { get } = await (url.startsWith('https:') ? import('node:https') : import('node:http'));
+  const message = await new Promise<IncomingMessage>((resolve, reject) => void get(url, options, resolve).on('error', reject));
+  const {
+    statusCode: status = 0,
+    headers: { location },
+  } = message;
+  return new Response(Readable.toWeb(message) as ReadableStream, { status, headers: location === undefined ? {} : { location } });
+}
+
+async function download(start: URL, given: DocumentHeaders = {}): Promise<AsyncIterable<Uint8Array> | []> {
   const login = `${unescape(start.username)}:${unescape(start.password)}`;
   const headers = {
     accept: 'application/json, application/yaml, */*;q=0.5',
     ...(login !== ':' && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
+    ...given,
   };
+  const send = Object.keys(given).some((name) => name.toLowerCase() === 'host') ? fetchWithHost : fetch;
   const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const options = { headers, signal, redirect: 'manual' } as const;
   let url = start;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-    const response = await fetch(url.origin + url.pathname + url.search, { headers, signal, redirect: 'manual' });
+    const response = await send(url.origin + url.pathname + url.search, options);
     if (response.ok) return response.body ?? [];
     await response.body?.cancel();
     const location = response.headers.get('location');

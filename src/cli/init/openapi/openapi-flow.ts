@@ -5,7 +5,7 @@ import { fit, plain } from '../../../runtime/plain-text.ts';
 import { UsageError } from '../../command.ts';
 import type { OpenApiChoices } from '../../options/openapi-options.ts';
 import type { Credential } from './credentials.ts';
-import { asList, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
+import { asList, type DocumentHeaders, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
 import { type FlowCode, writeFlow } from './flow-source.ts';
 import { GivenValues } from './given-values.ts';
 import { planLogin, writeLogin } from './login/login-source.ts';
@@ -33,6 +33,8 @@ export interface OpenApiFlowOptions extends OpenApiChoices {
   readonly headerNames?: readonly string[];
   /** The variables that are set decide between the document's ways to log in. Default: those of this process. */
   readonly environment?: NodeJS.ProcessEnv;
+  /** Headers of the request for the document itself. */
+  readonly documentHeaders?: DocumentHeaders;
   /** Operations that are known to fail. */
   readonly leaveOut?: readonly LeftOutOperation[];
 }
@@ -40,6 +42,7 @@ export interface OpenApiFlowOptions extends OpenApiChoices {
 export interface OpenApiFlow extends FlowCode {
   /** The origin of the document's server, if it is known. The requests' paths already begin with that server's base path. */
   readonly origin: string | undefined;
+  readonly basePath: string;
   /** The names of the requests, such as 'GET /notes/{id}', in their order. */
   readonly operations: readonly string[];
   /** The names of those requests that need credentials. */
@@ -56,7 +59,7 @@ export interface OpenApiFlow extends FlowCode {
  * @throws UsageError if the document cannot be read, exceeds a limit, or has no operation that the flow can call
  */
 export async function readOpenApiFlow(place: string, options: OpenApiFlowOptions): Promise<OpenApiFlow> {
-  const { document, unread } = await addReferencedFiles(await readDocument(place), place);
+  const { document, unread } = await addReferencedFiles(await readDocument(place, options.documentHeaders), place);
   const named = unread.slice(0, MAX_UNREAD_LISTED).map(({ file, reason }) => oneLine(`${file} was not read: ${reason}`));
   const others = unread.length > named.length ? [`${unread.length - named.length} more files were not read`] : [];
   try {
@@ -124,6 +127,7 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
       credentialsOf: ({ credentials }) => credentials.filter((each) => !isGiven(each) && login?.provides(each) !== true),
     }),
     origin: server.origin,
+    basePath,
     operations: listNames(plan.steps),
     secured,
     sendsCredentials:
