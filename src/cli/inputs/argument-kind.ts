@@ -26,7 +26,9 @@ export function classifyArgument(arg: string, hasLoadFlag: boolean): ArgumentKin
 
 function isOpenApiDocument(text: string): boolean {
   const json = jsonObjectIn(text);
-  return json === undefined ? OPENAPI_FIELD.test(text) : 'openapi' in json || 'swagger' in json;
+  if (json !== undefined) return 'openapi' in json || 'swagger' in json;
+  // A document in malformed JSON goes to the reader of documents, which names the line.
+  return OPENAPI_FIELD.test(text) || (/"(openapi|swagger)"\s*:/.test(text) && !/^services:/m.test(text));
 }
 
 function isShippedScenario(name: string): boolean {
