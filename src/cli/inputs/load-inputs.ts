@@ -6,6 +6,7 @@ import { loadScenarios } from '../../harness/scenario/discover.ts';
 import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { shareBuilds } from '../../harness/systems/docker/share-builds.ts';
 import type { SharedBuilds } from '../../harness/systems/system-kind.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { plain } from '../../runtime/plain-text.ts';
@@ -14,7 +15,7 @@ import type { OpenApiFlow } from '../init/openapi/openapi-flow.ts';
 import type { Inputs } from './inputs.ts';
 import type { ResolveOptions } from './resolve-inputs.ts';
 
-export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say'>> {
+export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate'>> {
   /** The folder for a generated scenario. Default: a temporary one. */
   readonly folder?: string;
   /** Whether the command's runs may use the images that were built to try the operations. Default true. */
@@ -43,7 +44,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
   await using cleanup = new AsyncDisposableStack();
   const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
   const builds = startsTwice && sharesBuilds ? cleanup.use(await shareBuilds()) : undefined;
-  const resolved = await resolveInputs(inputs, { leavesOut, say, isTypeScript: true });
+  const resolved = await resolveInputs(inputs, { leavesOut, say, minRate: options.minRate, isTypeScript: true });
   const folder =
     options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => rm(path, { recursive: true, force: true }));
   const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));
@@ -53,8 +54,8 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
 }
 
 /** Prints a command's last line, so that a pass is not mistaken for one of the whole OpenAPI document. */
-export function printCoverage({ flow }: LoadedInputs): void {
-  if (flow === undefined) return;
+export function printCoverage({ flow }: LoadedInputs, exitCode: number): void {
+  if (flow === undefined || exitCode === EXIT.error || exitCode === EXIT.interrupted) return;
   const { operations, leftOut, secured } = flow;
   const behindLogin = secured.length === 0 ? '' : `, ${new Set(secured).size} of them behind the login`;
   printNote(`The load tested ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')}${behindLogin}.`);

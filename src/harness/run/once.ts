@@ -30,6 +30,7 @@ import type { CheckResult } from '../result/schema.ts';
 import type { HookOutcome } from '../scenario/hooks.ts';
 import type { LoadEvidence } from '../scenario/verify.ts';
 import { plural } from '../../runtime/numbers.ts';
+import { showOperation, theLoad } from '../result/shown-names.ts';
 
 export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' | 'signal' | 'onStep'> {
   readonly print: (line: string) => void;
@@ -145,7 +146,7 @@ async function carryOut(
   { clock, signal, print }: OnceOptions,
   single: SingleRequests | undefined,
 ): Promise<boolean> {
-  print(`load ${operation.load}`);
+  print(theLoad(operation.load).replace('the ', ''));
   const startMs = clock.now();
   const interrupted = Promise.withResolvers<Answer>();
   const interrupt = () => {
@@ -156,7 +157,7 @@ async function carryOut(
   const invoke = (): Promise<Answer> => Promise.race([drivers.invoke(operation, signal), interrupted.promise]);
   const answer = await (single?.run(operation, invoke) ?? invoke());
   signal.removeEventListener('abort', interrupt);
-  const what = shownText(operation.operation === 'function' ? 'the flow' : operation.operation);
+  const what = shownText(showOperation(operation.operation));
   const time = formatDuration(Math.max(0, clock.now() - startMs - (answer.pausedMs ?? 0)));
   if (answer.outcome === 'ok' || isRefusal(answer.outcome, answer.code)) {
     print(`✓ ${what} succeeded in ${time}\n`);

@@ -75,7 +75,7 @@ export interface LaunchedCompose {
  * @throws LaunchError; everything that was started is then stopped
  */
 export async function launchComposeFile(options: ComposeFileOptions): Promise<LaunchedCompose> {
-  const { system, systemId, folder, onNote = (note) => void process.stderr.write(`windtunnel: ${note}\n`) } = options;
+  const { system, systemId, folder, onNote = printNoteOnce } = options;
   const name = uniqueName(systemId)
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-');
@@ -129,6 +129,14 @@ async function findObstacleToLinks(
   if (faults.some(({ needs }) => needs.includes('disconnecting')))
     return 'links would change what a disconnected member looks like to its callers';
   return (await isPodman(engine)) ? 'links between containers do not work with Podman' : undefined;
+}
+
+const printedNotes = new Set<string>();
+
+/** The gate launches the same project in every round. */
+function printNoteOnce(note: string): void {
+  if (!printedNotes.has(note)) process.stderr.write(`windtunnel: ${note}\n`);
+  printedNotes.add(note);
 }
 
 interface Attempt extends ComposeFileOptions {
