@@ -439,7 +439,9 @@ test('a token or a header of the user takes the place of the login', async () =>
   );
   expect((await run(document, undefined, { headerNames: ['Authorization'] })).lines).toEqual(['GET /notes']);
   setVariables({ API_TOKEN: 'own' });
-  expect((await run(document)).requests.map(({ headers }) => headers.authorization)).toEqual(['Bearer own']);
+  expect((await run(document, undefined, { environment: {} })).requests.map(({ headers }) => headers.authorization)).toEqual([
+    'Bearer own',
+  ]);
 });
 
 test('only the user can send credentials to another server', () => {
@@ -482,6 +484,12 @@ test.for([
   [documentOf({ '/notes': { get: {} }, '/health': { get: {} } }), 'HTTP 401'],
 ])('public operations alone are no test (%#)', ([document, reason]) => {
   const without = (operation, why) => generate(document, undefined, { leaveOut: [{ operation, reason: why }] });
-  expect(() => without('GET /notes', reason)).toThrow('no operation behind the login succeeded:\n  GET /notes');
+  expect(() => without('GET /notes', reason)).toThrow('no operation behind the login can be tested:\n  GET /notes');
   expect(without('GET /health', 'HTTP 500').operations).toEqual(['GET /notes']);
+});
+
+test('a command is refused if the flow can call nothing behind the login', () => {
+  const document = securedBy(BEARER, { '/notes': { get: {} }, '/jobs/{id}': { get: { security: [{ scheme: [] }] } } });
+  expect(() => generate(document, undefined, { isExternal: true })).toThrow('behind the login can be tested:\n  GET /jobs/{id}');
+  expect(generate(document, undefined, { isExternal: true, include: ['/notes'] }).operations).toEqual(['GET /notes']);
 });

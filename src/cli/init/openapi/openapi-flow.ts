@@ -3,12 +3,10 @@
 import { MAX_OPERATIONS } from '../../../harness/load/statistics/name-limit.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { UsageError } from '../../command.ts';
-import type { OpenApiChoices } from '../../options/openapi-options.ts';
-import type { Credential } from './credentials.ts';
 import { asList, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
 import { type FlowCode, writeFlow } from './flow-source.ts';
 import { GivenValues } from './given-values.ts';
-import { planLogin, writeLogin } from './login/login-source.ts';
+import { type AccessOptions, planAccess } from './login/access.ts';
 import { type ApiOperation, type LeftOutOperation, listOperations } from './operations.ts';
 import { type FlowPlan, planFlow } from './plan.ts';
 import { addReferencedFiles } from './referenced-files.ts';
@@ -22,17 +20,13 @@ const MAX_LISTED = 5;
 const MAX_UNREAD_LISTED = 20;
 const SAFE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS']);
 
-export interface OpenApiFlowOptions extends OpenApiChoices {
+export interface OpenApiFlowOptions extends AccessOptions {
   /** Whether the source has type annotations. Without them it is JavaScript. */
   readonly isTypeScript: boolean;
   /** Whether the run did not start the system. The flow then only reads, unless `writes` is set. */
   readonly isExternal?: boolean;
   /** Whether the run starts the system and removes it. The flow may then change the profile of its account. */
   readonly isDisposable?: boolean;
-  /** Names of the headers that the user sends with every request. The flow asks for no credential that is among them. */
-  readonly headerNames?: readonly string[];
-  /** The variables that are set decide between the document's ways to log in. Default: those of this process. */
-  readonly environment?: NodeJS.ProcessEnv;
   /** Operations that are known to fail. */
   readonly leaveOut?: readonly LeftOutOperation[];
 }
@@ -44,7 +38,6 @@ export interface OpenApiFlow extends FlowCode {
   readonly operations: readonly string[];
   /** The names of those requests that need credentials. */
   readonly secured: readonly string[];
-  readonly sendsCredentials: boolean;
   /** Each text is one line that is safe to print, or to put in a comment. */
   readonly leftOut: readonly LeftOutOperation[];
   readonly warnings: readonly string[];
@@ -69,87 +62,71 @@ export async function readOpenApiFlow(place: string, options: OpenApiFlowOptions
 
 /** @param source the URL that the document came from */
 export function createOpenApiFlow(document: JsonObject, source: URL | undefined, options: OpenApiFlowOptions): OpenApiFlow {
-  const { isTypeScript, leaveOut = [], environment = process.env } = options;
+  const { isTypeScript, isExternal, isDisposable = false, leaveOut = [] } = options;
   const server = chooseServer(document, source);
   const { basePath } = server;
   const serverOf = ({ definition }: ApiOperation) =>
     asList(definition['servers']).length > 0 ? chooseServer(definition, source) : server;
   const schemas = new Schemas(document);
   const { operations, listed, leftOut: unreadable } = listOperations(document, schemas);
-  const api: Api = {
-    document,
-    source,
-    basePath,
-    operations,
-    schemas,
-    scalars: new Scalars(),
-    ownsAccount: options.isDisposable === true,
-    given: new GivenValues(options.params),
-  };
+  const given = new GivenValues(options.params);
+  const api: Api = { document, source, basePath, operations, schemas, given, scalars: new Scalars(), ownsAccount: isDisposable };
   const unselected = findUnselected(listed, options, basePath);
-  const loginPlan = planLogin(api, options, environment);
-  const headerNames = new Set(options.headerNames?.map((name) => name.toLowerCase()));
-  const isGiven = ({ place, field }: Credential) => place !== 'query' && headerNames.has(place === 'cookie' ? place : field[0]);
-  const isAvailable = (each: Credential) => isGiven(each) || each.variables.every((name) => environment[name]);
-
-  const plan = planFlow(api, { hasLogin: loginPlan !== undefined, isAvailable }, (operation) => {
+  const access = planAccess(api, options);
+  const findProblem = (operation: ApiOperation): string | undefined => {
     const { origin = server.origin } = serverOf(operation);
     if (unselected.has(operation.name)) return 'it is not selected';
-    if (operation === loginPlan?.endpoint.operation) return 'it is the login, which is not measured';
+    if (operation === access.loginOperation) return 'it is the login, which is not measured';
     if (origin !== server.origin && server.origin !== undefined) return `it belongs to another server, ${origin}`;
-    if (options.isExternal === true && options.writes !== true && !SAFE_METHODS.has(operation.method))
+    if (isExternal === true && options.writes !== true && !SAFE_METHODS.has(operation.method))
       return 'it may write to a system that the run did not start; allow that with --writes';
-    return leaveOut.find((each) => each.operation === operation.name)?.reason;
-  });
+    return undefined;
+  };
+
+  const plan = planFlow(
+    api,
+    access,
+    (each) => findProblem(each) ?? leaveOut.find(({ operation }) => operation === each.name)?.reason,
+  );
   const leftOut = [...unreadable, ...plan.leftOut]
     .filter(({ operation }) => !unselected.has(operation))
     .map(({ operation, reason }) => ({ operation: oneLine(operation), reason: oneLine(reason) }));
+  const secured = listNames(plan.steps.filter(({ credentials }) => credentials.length > 0));
+  const written = access.write(plan.steps);
+  if (secured.length === 0 && (isExternal !== undefined || leaveOut.length > 0)) {
+    const wanted = operations.filter((each) => findProblem(each) === undefined && access.isSecured(each));
+    checkLoginReached(
+      leftOut,
+      new Set(wanted.map(({ name }) => oneLine(name))),
+      written.sendsCredentials ? plan.steps.length : 0,
+    );
+  }
   if (plan.steps.length === 0)
     throw new UsageError(
       `the document has no operation${leftOut.length === 0 ? 's' : ` that a flow can call:${listReasons(leftOut)}`}`,
     );
-  if (leaveOut.length === 0) api.given.checkAllUsed();
-
-  const secured = listNames(plan.steps.filter(({ credentials }) => credentials.length > 0));
-  if (secured.length === 0 && leaveOut.length > 0)
-    checkLoginReached(leaveOut, createOpenApiFlow(document, source, { ...options, leaveOut: [] }));
-  const steps = plan.steps.map((step) => ({ ...step, credentials: step.credentials.filter((each) => !isGiven(each)) }));
-  const hasOwnHeader = headerNames.has('authorization') && loginPlan?.isExplicit !== true;
-  const login = loginPlan === undefined || hasOwnHeader ? undefined : writeLogin(loginPlan, steps, basePath);
-  const asksForNothing = secured.length === 0 && !hasOwnHeader && loginPlan?.isExplicit !== true;
+  if (leaveOut.length === 0) given.checkAllUsed();
   return {
-    ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript, {
-      login,
-      asksForNothing,
-      credentialsOf: ({ credentials }) => credentials.filter((each) => !isGiven(each) && login?.provides(each) !== true),
-    }),
+    ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript, written),
     origin: server.origin,
     operations: listNames(plan.steps),
     secured,
-    sendsCredentials:
-      !asksForNothing || Boolean(environment['API_AUTHORIZATION']) || login?.declared.every((name) => environment[name]) === true,
     leftOut,
     warnings: listWarnings(plan),
   };
 }
 
 /**
- * Call it if no operation is left that the document declares as secured. Many documents declare none, so 401 counts too.
- * @param whole the flow with the failing operations
+ * Checks a flow that has none of the operations that the document declares as secured. Many declare none, so 401 counts too.
+ * @param accepted the number of requests that succeed with credentials
  * @throws UsageError if only public operations are left, because their success says nothing about the application
  */
-function checkLoginReached(failing: readonly LeftOutOperation[], whole: OpenApiFlow): void {
-  const refused = failing.filter(({ operation, reason }) => whole.secured.includes(operation) || /HTTP[ _]401/.test(reason));
-  if (
-    whole.secured.length === 0 &&
-    (refused.length === 0 || (whole.sendsCredentials && 2 * refused.length < whole.operations.length))
-  )
-    return;
-  const advice = whole.sendsCredentials
-    ? 'Check the credentials and the rights of the account'
-    : 'Set API_USER and API_PASSWORD, and name the login with --login';
+function checkLoginReached(leftOut: readonly LeftOutOperation[], secured: ReadonlySet<string>, accepted: number): void {
+  const locked = leftOut.filter(({ operation, reason }) => secured.has(operation) || /HTTP[ _]401/.test(reason));
+  if (locked.length === 0 || (secured.size === 0 && locked.length < accepted)) return;
+  const failedFirst = locked.toSorted((a, b) => Number(b.reason.includes('HTTP')) - Number(a.reason.includes('HTTP')));
   throw new UsageError(
-    `no operation behind the login succeeded:${listReasons(refused.length > 0 ? refused : failing)}\n${advice}. To test only public operations, select them with --include`,
+    `no operation behind the login can be tested:${listReasons(failedFirst)}\nAfter 401 or 403, check API_USER, API_PASSWORD, --login and the account's rights. To test only public operations, select them with --include`,
   );
 }
 

@@ -1,5 +1,6 @@
 // Decides whether a flow logs in, and writes its call of `logIn`.
 
+import { attempt } from '../../../../runtime/attempt.ts';
 import { plain } from '../../../../runtime/plain-text.ts';
 import { UsageError } from '../../../command.ts';
 import type { OpenApiChoices } from '../../../options/openapi-options.ts';
@@ -43,14 +44,14 @@ export function planLogin(api: Api, { login, register }: OpenApiChoices, environ
   const oauth = findOAuthFlow(api, Boolean(environment['API_CLIENT_ID']) && !environment['API_USER']);
   const endpoint = findLogin(api, login, oauth);
   const registration = register === undefined ? undefined : findNamed(api, 'register', register);
-  if (endpoint !== undefined)
-    return {
-      endpoint,
-      isExplicit,
-      suggested: findRegistration(api),
-      ...writeLoginRequests(api, endpoint, registration, environment),
-    };
-  if (oauth !== undefined && !environment['API_TOKEN'] && VARIABLES.some((name) => environment[name]))
+  const hasAccount = VARIABLES.some((name) => environment[name]);
+  if (endpoint !== undefined) {
+    const write = () => writeLoginRequests(api, endpoint, registration, environment);
+    // A login that nobody has asked for must not stop a flow that can use a token.
+    const requests = isExplicit || hasAccount ? write() : attempt(write);
+    return requests && { endpoint, isExplicit, suggested: findRegistration(api), ...requests };
+  }
+  if (oauth !== undefined && !environment['API_TOKEN'] && hasAccount)
     throw new UsageError(
       plain(
         `the document gets its tokens from another server, ${oauth.tokenUrl}. To send the credentials there, name that URL with --login. For a service of the system, write --login SERVICE:/PATH`,

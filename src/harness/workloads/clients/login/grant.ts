@@ -58,6 +58,9 @@ export function readGrant(reply: Pick<FlowReply, 'headers' | 'json' | 'text'>, h
   if (token === undefined && cookies.length === 0) return undefined;
 
   if (token !== undefined) rememberValue('token', token);
+  // A refresh token opens the account too.
+  for (const { path, value } of fields)
+    if (typeof value === 'string' && /(token|refresh)$/.test(path)) rememberValue('token', value);
   const headers: Record<string, string> = {};
   const csrf = fields.find(({ path }) => /csrf(token)?$/.test(path))?.value ?? reply.headers['x-csrf-token'];
   if (typeof csrf === 'string') rememberValue('token', (headers['x-csrf-token'] = csrf));

@@ -101,6 +101,11 @@ test.for([
   expect(readGrant(replyWith(body, headers), 'authorization')).toMatchObject(expected);
 });
 
+test('results hide the refresh token too', () => {
+  readGrant(replyWith({ token: 'a', refresh: { token: 'long-lived-4711' } }), 'authorization');
+  expect(hideSecrets("values ('long-lived-4711')")).toBe("values ('***')");
+});
+
 test('a refusal with status 200 is no grant', () => {
   expect(readGrant(replyWith({ error: 'wrong password', token: null }), 'authorization')).toBeUndefined();
 });

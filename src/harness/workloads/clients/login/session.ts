@@ -14,7 +14,7 @@ import { type Grant, readGrant } from './grant.ts';
 import type { LoginOptions } from './log-in.ts';
 
 const SCHEMES = ['Bearer', 'Token', '', 'JWT'];
-const REFUSALS = new Set([400, 401, 403, 404, 405, 415, 422]);
+const REFUSALS = new Set([400, 401, 403, 404, 405, 409, 415, 422]);
 /** Pause after a renewal that failed or did not help. */
 const RETRY_MS = 1_000;
 /** The same for a request that has never succeeded, which the account is probably not allowed to send. */
@@ -118,7 +118,9 @@ export class LoginSession {
       this.#grant = { ...grant, scheme: grant.scheme ?? this.#scheme ?? (await this.#findScheme(grant)) };
       this.#renewAtMs = startMs + grant.lifetimeMs * RENEW_AFTER;
     } catch (error) {
-      const isFinal = isFirst && isRefusal(error) && (registerError === undefined || isRefusal(registerError));
+      // A proxy responds with 404 until it has found its service.
+      const isMissing = error instanceof RequestError && error.status === 404;
+      const isFinal = isFirst && !isMissing && isRefusal(error) && (registerError === undefined || isRefusal(registerError));
       const message = [
         `the login failed${describe(error)}`,
         ...(registerError === undefined ? [] : [`the registration failed${describe(registerError)}`]),
@@ -140,7 +142,8 @@ export class LoginSession {
         errors.push(error);
         if (!isRefusal(error)) break;
       }
-    throw errors[0];
+    // A form of the request that the server does not understand gets 400 or 415, which says less.
+    throw errors.find((error) => !isRefusal(error) || (error as RequestError).status === 401) ?? errors[0];
   }
 
   /** A path that accepts the first scheme may need no login at all, so the other paths are tried too. */
@@ -171,7 +174,7 @@ function isRefusal(error: unknown): boolean {
 }
 
 function describe(error: unknown): string {
-  return `${error instanceof RequestError ? ` with ${error.code}` : ''}: ${errorMessage(error)}`;
+  return `${error instanceof RequestError && !error.message.endsWith(error.code) ? ` with ${error.code}` : ''}: ${errorMessage(error)}`;
 }
 
 /** Whether a response asks for a login. Many frameworks use 403 for that, or redirect to their login page. */
