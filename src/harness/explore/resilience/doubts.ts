@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
+import { NO_EARLIER_SUCCESS } from '../../faults/scheduling/begin-fault.ts';
 import type { MemberExit } from '../../result/documents/details.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { ScenarioData } from '../../scenario/valid-scenario.ts';
@@ -51,12 +52,14 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
 }
 
 /** Returns why the system was not working properly when the fault began, or undefined. A longer warm-up may help. */
-export function whyCold({ operations, warmupMs }: RowEvidence): string | undefined {
+export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | undefined {
   const sick = operations.find(
     ({ before, isStep }) => !isStep && countCalls(before).failed > Math.max(1, UNHEALTHY * before.length),
   );
   if (sick !== undefined) return `\`${sick.name}\` failed before the fault: ${describeFailures(sick.before)}`;
   if (operations.every(({ before }) => countCalls(before).succeeded === 0)) return 'no request succeeded before the fault';
+  // The first iteration of a flow also logs in, so it takes longer than those of the survey.
+  if (fault.proof.observations.includes(NO_EARLIER_SUCCESS)) return 'no iteration had succeeded before the fault: raise --warmup';
   const slow = operations.find(({ calls, before }) => {
     const early = calls.filter(({ startMs }) => startMs >= warmupMs && startMs < warmupMs + 1_000);
     return early.length >= MIN_EARLY_CALLS && before.length < early.length / 2;

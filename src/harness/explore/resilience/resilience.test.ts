@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { NO_EARLIER_SUCCESS } from '../../faults/scheduling/begin-fault.ts';
 import { ServiceTrace } from '../../observe/traces/testing/service-trace.ts';
 import type { KeptTrace } from '../../result/parts/traces.ts';
 import type { Resilience } from '../../result/documents/resilience.ts';
@@ -269,6 +270,11 @@ describe('a row is not tested, and the exit code is 96', () => {
         respond: () => ({ bytes: 0 }),
         result: (_, fault) => ({ faults: [{ ...fault, proof: { proven: false, observations: [] } }] }),
       },
+    ],
+    [
+      'raise --warmup',
+      'reset',
+      { result: (_, fault) => ({ faults: [{ ...fault, proof: { proven: false, observations: [NO_EARLIER_SUCCESS] } }] }) },
     ],
     ['failed before the fault', 'reset', { respond: (r) => r.run > 0 && FAILS }],
     ['api-1 ended', 'reset', { result: () => ({ casualties: [ended(100)] }) }],

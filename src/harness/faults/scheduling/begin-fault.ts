@@ -82,12 +82,10 @@ async function effectOf(begun: BegunFault): Promise<readonly Evidence[]> {
   }
 }
 
+export const NO_EARLIER_SUCCESS = 'no operation had succeeded before, so nothing was disturbed';
+
 function loadedBefore(operations: number): Evidence {
-  return evidence(
-    operations > 0,
-    `${operations} operations had succeeded before`,
-    'no operation had succeeded before, so nothing was disturbed',
-  );
+  return evidence(operations > 0, `${operations} operations had succeeded before`, NO_EARLIER_SUCCESS);
 }
 
 /** Returns the fault's target as the scenario names it: 'leader', 'n2', 'halves', 'api-1 and postgres'. */
