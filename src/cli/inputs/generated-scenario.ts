@@ -35,8 +35,11 @@ export async function loadGeneratedScenario(inputs: ResolvedInputs, file: string
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const missing = variables.filter((name) => !process.env[name]);
+    const loginAdvice = inputs.traffic.kind === 'openapi' ? inputs.traffic.flow.loginAdvice : '';
     if (missing.length > 0)
-      throw new ScenarioError([`the load needs ${missing.join(' and ')}: use the environment, -e NAME=VALUE or --env-file`]);
+      throw new ScenarioError([
+        `the load needs ${missing.join(' and ')}: use the environment, -e NAME=VALUE or --env-file${loginAdvice}`,
+      ]);
     const problems = error.problems.map(nameFlags);
     const namesFlag = problems.join() !== error.problems.join();
     const advice = system.kind === 'compose' && !namesFlag ? [adviseScenario(system.files)] : [];

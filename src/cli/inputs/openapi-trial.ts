@@ -158,7 +158,7 @@ async function tryOperations(
       signal,
       mayBeStarting: !isExternal,
     });
-    if (failure?.code === LOGIN_FAILED) throw new TrialError(`nothing was tested: ${failure.message}`);
+    if (failure?.code === LOGIN_FAILED) throw new TrialError(`nothing was tested: ${failure.message}${flow.loginAdvice}`);
     const found: LeftOutOperation[] = all.filter(({ isServerError }) => leavesOut === 'failing' || !isServerError);
     if (found.length === 0 && inputs.size.ratePerSecond === undefined)
       found.push(...(await findTooSlow(flow.operations, fastestMs, minRate, listRemaining)));

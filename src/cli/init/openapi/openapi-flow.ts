@@ -38,6 +38,8 @@ export interface OpenApiFlow extends FlowCode {
   readonly operations: readonly string[];
   /** The names of those requests that need credentials. */
   readonly secured: readonly string[];
+  /** The end of a message about missing or refused credentials. It may be empty. */
+  readonly loginAdvice: string;
   /** Each text is one line that is safe to print, or to put in a comment. */
   readonly leftOut: readonly LeftOutOperation[];
   readonly warnings: readonly string[];
@@ -106,11 +108,13 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
       `the document has no operation${leftOut.length === 0 ? 's' : ` that a flow can call:${listReasons(leftOut)}`}`,
     );
   if (leaveOut.length === 0) given.checkAllUsed();
+  const alternatives = written.login?.alternatives ?? [];
   return {
     ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript, written),
     origin: server.origin,
     operations: listNames(plan.steps),
     secured,
+    loginAdvice: alternatives.length === 0 ? '' : `. You can also ${alternatives.join(', or ')}`,
     leftOut,
     warnings: listWarnings(plan),
   };

@@ -34,6 +34,8 @@ export interface LoginCode {
   readonly isOptional: boolean;
   /** The variable that can take the place of the login. */
   readonly tokenVariable: string | undefined;
+  /** What a user without an account can do, such as 'set API_TOKEN'. */
+  readonly alternatives: readonly string[];
   /** Whether the login provides a credential. */
   readonly provides: (credential: Credential) => boolean;
 }
@@ -110,6 +112,7 @@ export function writeLogin(plan: LoginPlan, steps: readonly FlowStep[], basePath
     declared,
     isOptional: isUndeclared || register !== undefined,
     tokenVariable,
+    alternatives: listAlternatives(plan, tokenVariable),
     provides,
   };
 }
@@ -134,16 +137,18 @@ function declareVariables({ register, isUserEmail }: LoginPlan, names: readonly 
   );
 }
 
-function requireVariables(
-  { endpoint, register, suggested }: LoginPlan,
-  names: readonly string[],
-  tokenVariable: string | undefined,
-): string[] {
-  if (register !== undefined) return [];
-  const message = [
-    `set the environment variables ${names.join(' and ')} to log in at ${endpoint.url}`,
-    ...(suggested === undefined ? [] : [`create an account with --register ${suggested.path}`]),
+function listAlternatives({ suggested, register }: LoginPlan, tokenVariable: string | undefined): string[] {
+  return [
+    ...(suggested === undefined || register !== undefined ? [] : [plain(`create an account with --register ${suggested.path}`)]),
     ...(tokenVariable === undefined ? [] : [`set ${tokenVariable}`]),
+  ];
+}
+
+function requireVariables(plan: LoginPlan, names: readonly string[], tokenVariable: string | undefined): string[] {
+  if (plan.register !== undefined) return [];
+  const message = [
+    `set the environment variables ${names.join(' and ')} to log in at ${plan.endpoint.url}`,
+    ...listAlternatives(plan, tokenVariable),
   ].join(', or ');
   return [
     `if (!(${names.join(' && ')})${tokenVariable === undefined ? '' : ` && !process.env['${tokenVariable}']`})`,
