@@ -3,7 +3,7 @@
 import { MAX_OPERATIONS } from '../../../harness/load/statistics/name-limit.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { UsageError } from '../../command.ts';
-import { asList, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
+import { asList, type DocumentHeaders, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
 import { type FlowCode, writeFlow } from './flow-source.ts';
 import { GivenValues } from './given-values.ts';
 import { type AccessOptions, planAccess } from './login/access.ts';
@@ -27,6 +27,8 @@ export interface OpenApiFlowOptions extends AccessOptions {
   readonly isExternal?: boolean;
   /** Whether the run starts the system and removes it. The flow may then change the profile of its account. */
   readonly isDisposable?: boolean;
+  /** Headers of the requests for the document and its files. */
+  readonly documentHeaders?: DocumentHeaders;
   /** Operations that are known to fail. */
   readonly leaveOut?: readonly LeftOutOperation[];
 }
@@ -34,6 +36,7 @@ export interface OpenApiFlowOptions extends AccessOptions {
 export interface OpenApiFlow extends FlowCode {
   /** The origin of the document's server, if it is known. The requests' paths already begin with that server's base path. */
   readonly origin: string | undefined;
+  readonly basePath: string;
   /** The names of the requests, such as 'GET /notes/{id}', in their order. */
   readonly operations: readonly string[];
   /** The names of those requests that need credentials. */
@@ -51,7 +54,11 @@ export interface OpenApiFlow extends FlowCode {
  * @throws UsageError if the document cannot be read, exceeds a limit, or has no operation that the flow can call
  */
 export async function readOpenApiFlow(place: string, options: OpenApiFlowOptions): Promise<OpenApiFlow> {
-  const { document, unread } = await addReferencedFiles(await readDocument(place), place);
+  const { document, unread } = await addReferencedFiles(
+    await readDocument(place, options.documentHeaders),
+    place,
+    options.documentHeaders,
+  );
   const named = unread.slice(0, MAX_UNREAD_LISTED).map(({ file, reason }) => oneLine(`${file} was not read: ${reason}`));
   const others = unread.length > named.length ? [`${unread.length - named.length} more files were not read`] : [];
   try {
@@ -112,6 +119,7 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
   return {
     ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript, written),
     origin: server.origin,
+    basePath,
     operations: listNames(plan.steps),
     secured,
     loginAdvice: alternatives.length === 0 ? '' : `. You can also ${alternatives.join(', or ')}`,

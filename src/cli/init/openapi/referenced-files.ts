@@ -6,7 +6,15 @@ import { dirname, join, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
-import { asObject, createBudget, type JsonObject, parseData, parseDocumentUrl, readText } from './document.ts';
+import {
+  asObject,
+  createBudget,
+  type DocumentHeaders,
+  type JsonObject,
+  parseData,
+  parseDocumentUrl,
+  readText,
+} from './document.ts';
 
 const MAX_FILES = 10_000;
 const OUTSIDE = "it is outside the document's folder";
@@ -25,6 +33,7 @@ export interface UnreadFile {
 export async function addReferencedFiles(
   document: JsonObject,
   place: string,
+  headers?: DocumentHeaders,
 ): Promise<{ document: JsonObject; unread: UnreadFile[] }> {
   const root = parseDocumentUrl(place) ?? pathToFileURL(await realpath(place).catch(() => place));
   const folder = new URL('.', root).href;
@@ -37,7 +46,10 @@ export async function addReferencedFiles(
     if (!url.href.startsWith(folder) || /%2f|%5c/i.test(url.href.slice(folder.length))) throw new Error(OUTSIDE);
     if (files.size + unread.size >= MAX_FILES)
       throw new Error(`the document refers to more than ${formatCount(MAX_FILES)} files`);
-    const content = parseData(await readText(url.protocol === 'file:' ? await locateFile(url, root) : url, budget), budget);
+    const content = parseData(
+      await readText(url.protocol === 'file:' ? await locateFile(url, root) : url, budget, headers),
+      budget,
+    );
     if (typeof content !== 'object' || content === null) throw new Error('it has no JSON or YAML object');
     queue.push({ url, content });
     return content;
