@@ -2,6 +2,7 @@
 
 import { type Clock, every } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
+import { hasScriptStopped } from '../load/statistics/script-result.ts';
 import { hasExecutor } from '../workloads/executors/executor-kind.ts';
 import { rampingArrivalRate } from '../workloads/executors/ramping-arrival-rate.ts';
 import { subjectOf } from '../faults/scheduling/begin-fault.ts';
@@ -26,7 +27,7 @@ import { RequestTimeline } from '../load/statistics/request-timeline.ts';
 import { StepRecorder } from '../load/statistics/step-recorder.ts';
 import { SubjectRecorder } from '../load/statistics/subject-recorder.ts';
 import { TagFilters } from '../load/statistics/tag-filters.ts';
-import { LiveThresholds } from '../load/statistics/threshold-verdicts.ts';
+import { allThresholds, LiveThresholds } from '../load/statistics/threshold-verdicts.ts';
 import { UserCounts } from '../load/statistics/user-counts.ts';
 import type { MetricsSource } from '../observe/metrics/metrics-server.ts';
 import type { ScraperOptions } from '../observe/metrics/scraper.ts';
@@ -47,7 +48,6 @@ import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SpanSource } from '../observe/traces/span-sources.ts';
 import { workloadKind } from '../workloads/registry.ts';
-import { ScriptRecorder } from '../load/statistics/script-recorder.ts';
 
 export interface ScenarioProgress {
   readonly elapsedMs: number;
@@ -125,7 +125,6 @@ class Measurement {
   readonly #subjects: SubjectRecorder;
   readonly #recorder: Recorder;
   readonly #live: LiveThresholds;
-  readonly #script: ScriptRecorder | undefined;
   /** Aborted by a threshold with abortOnFail. */
   readonly #crossed = new AbortController();
   /** Aborted by a generator that failed, or by an error. */
@@ -163,8 +162,6 @@ class Measurement {
     const mayHaveRequests = flows.size > 0 || loads.some(([, { workload }]) => isChecked(workload));
     this.#requestTimeline = mayHaveRequests ? new RequestTimeline(phaseAt) : undefined;
     this.#subjects = subjectRecorderOf(scenario, tracker);
-    this.#script = scenario.script && new ScriptRecorder(scenario.script);
-    for (const sample of parts.generators.hooks.samples.splice(0)) this.#script?.scriptSampled(sample);
     const listeners = [
       this.#steps,
       this.#metrics.harness,
@@ -178,13 +175,14 @@ class Measurement {
     this.#recorder = new Recorder(
       phaseAt,
       scenario.recoveryMs,
-      [...listeners, this.#requestTimeline, this.#script].filter((listener) => listener !== undefined),
+      [...listeners, this.#requestTimeline].filter((listener) => listener !== undefined),
       this.#times,
       judgedBy(scenario.thresholds),
       new TagFilters(scenario),
-      scenario.script?.loads,
+      scenario.script,
     );
-    this.#live = new LiveThresholds(scenario.thresholds, this.#recorder);
+    this.#recorder.sampledInHook(parts.generators.hooks.samples.splice(0), 0);
+    this.#live = new LiveThresholds(allThresholds(scenario), this.#recorder);
     this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
     // Measure the offset between the wall clock and the monotonic clock. A delay between the two readings would shift every root
     // span, so use the pair with the smallest delay out of 100.
@@ -324,8 +322,10 @@ class Measurement {
     this.#warmUp.second(second, this.#elapsedMs);
     // Generators have reported some ends of the next second too, so the rates must cover their time.
     const loadTimes = this.#times.during(this.#tracker.windows(Math.max(untilMs, this.#times.lastEndMs)));
-    const mustEnd = this.#script?.mustEnd({ durationMs: untilMs, users: this.#users.result().users }) === true;
-    if (this.#live.crossed(untilMs, loadTimes, () => this.#figures(untilMs)).length > 0 || mustEnd)
+    // In the last, incomplete second, the users have already left.
+    if (second.atMs === 0 || untilMs <= this.#elapsedMs)
+      this.#recorder.countedUsers(this.#users.inSecond(second.atMs / 1_000), second.atMs);
+    if (this.#live.crossed(untilMs, loadTimes, () => this.#figures(untilMs)).length > 0 || hasScriptStopped(this.#recorder))
       this.#crossed.abort(new Error('a threshold ended the run'));
   }
 
@@ -393,7 +393,8 @@ class Measurement {
     const dropped = droppedProblems(scenario, this.#recorder);
     const limited = limitedLoads(load.generators, scenario, this.#recorder.measured());
     // A late generator starts many operations at once, and may drop arrivals for that reason alone.
-    const droppedLate = late.length > 0 ? dropped : [];
+    // In k6, only a threshold on dropped_iterations fails a test for them, so a script that runs by itself gets a warning too.
+    const droppedLate = late.length > 0 || scenario.script?.onlyThresholds === true ? dropped : [];
     return {
       originMs: this.#originMs,
       startedWallMs: this.#startedWallMs,
@@ -413,7 +414,6 @@ class Measurement {
       tracker: this.#tracker,
       times: this.#times,
       live: this.#live,
-      script: this.#script,
       faults,
       skippedFaults: skipped,
       saturation,
@@ -421,10 +421,11 @@ class Measurement {
       instrument,
       lateness: {
         problems: [...late, ...limited, ...droppedLate],
+        wasDelayed: late.length + limited.length > 0,
         // Checkers judge the operations that were sent, however many those are.
         hasUnsent: droppedLate.length > 0 && !Object.values(scenario.loads).every(({ workload }) => isChecked(workload)),
       },
-      invalid: [...(late.length > 0 ? [] : dropped), ...this.#problems({ faults, skipped })],
+      invalid: [...(droppedLate.length > 0 ? [] : dropped), ...this.#problems({ faults, skipped })],
     };
   }
 

@@ -10,6 +10,7 @@ import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/output/violation-files.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
+import { scriptNotes } from '../load/statistics/script-result.ts';
 import type { Part } from '../systems/parts.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';
 import { faultKind } from '../faults/kinds/registry.ts';
@@ -126,6 +127,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   cleanup.defer(async () => void (await generators.hooks.tearDown()));
   if (scenario.hooks?.setup === true) onStep('setup', 'setting-up');
   await generators.hooks.setUp();
+  await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
   if (!signal.aborted) await generators.readInitialData(signal);
   const memberSpans = (traces && askedFor(scenario).protocol ? await system.spans?.() : undefined) ?? [];
   cleanup.defer(() => memberSpans.forEach((member) => member.close()));
@@ -253,7 +255,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   const allTraces = kept && options.traces && withLosses(kept, traceCounts, options.traces);
   const historyFiles = histories.files.map((path) => relative(options.folder, path));
   const seen = await members.figures(measured.metricsPath, measured);
-  for (const sample of generators.hooks.samples) measured.script?.scriptSampled(sample);
+  measured.recorder.sampledInHook(generators.hooks.samples, measured.durationMs);
   const judged = resultOf(scenario, {
     ...measured,
     ...seen,
@@ -272,7 +274,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   const failedTeardown = failures.length === 1 && !options.signal.aborted ? run.teardownProblem : undefined;
   const result = await members.addedTo({ ...judged, ...(failedTeardown !== undefined && { failedTeardown }) }, seen.resources);
   const cutLogs = system.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
-  notes.push(...(system.notes ?? []), ...(measured.script?.notes ?? []));
+  notes.push(...(system.notes ?? []), ...scriptNotes(scenario.script, measured.recorder));
   const summary = result.script?.summary && withoutTokens(result).script?.summary;
   if (summary !== undefined && options.print !== undefined) {
     const input = { summary, scenario, setup: generators.hooks.setupResult, print: options.print };

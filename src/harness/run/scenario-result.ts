@@ -6,6 +6,7 @@ import { sum } from '../../runtime/sum.ts';
 import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
 import type { FaultRecord } from '../faults/scheduling/schedule.ts';
 import { withUnseenLoad } from '../faults/proofs/unseen-load.ts';
+import { scriptResultOf } from '../load/statistics/script-result.ts';
 import type { LoadSummary } from '../load/users/running-load.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../load/statistics/fault-figures.ts';
@@ -17,7 +18,7 @@ import type { NetworkRecorder } from '../load/statistics/network-recorder.ts';
 import { lengthOf } from '../load/statistics/rates.ts';
 import { requestFiguresOf } from '../load/statistics/request-figures.ts';
 import type { Recorder } from '../load/statistics/recorder.ts';
-import { evaluateThresholds, type Knee, type LiveThresholds } from '../load/statistics/threshold-verdicts.ts';
+import { allThresholds, evaluateThresholds, type Knee, type LiveThresholds } from '../load/statistics/threshold-verdicts.ts';
 import { memberMetrics } from '../observe/metrics/member-charts.ts';
 import { figuresOf, type MemberSeries } from '../observe/metrics/member-metrics.ts';
 import { resourceFiguresOf } from '../observe/resources/resource-figures.ts';
@@ -47,8 +48,7 @@ import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-
 import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 import { defaultThresholds } from '../verdict/default-thresholds.ts';
-import { findSpoiled, judgeGenerators, type LatenessInput } from '../verdict/lateness.ts';
-import type { ScriptRecorder, TestCourse } from '../load/statistics/script-recorder.ts';
+import { findSpoiled, judgeGenerators, judgeGeneratorsOfScript, type LatenessInput } from '../verdict/lateness.ts';
 import { asRequests } from '../load/statistics/flow-figures.ts';
 
 /** Everything measured while the load ran. */
@@ -74,8 +74,6 @@ export interface Measured {
   readonly traffic?: Pick<ScenarioResult, 'users' | 'requestTimeline'>;
   readonly subjects: Subject[];
   readonly silences: LoadSilences[];
-  /** Undefined unless the loads come from a k6 script. */
-  readonly script?: ScriptRecorder | undefined;
   readonly tracker: PhaseTracker;
   readonly times: LoadTimes;
   readonly live: LiveThresholds;
@@ -90,7 +88,7 @@ export interface Measured {
   /** Reasons why the measurement is invalid. */
   readonly invalid: string[];
   /** How the generators were late. Whether that makes the run invalid depends on the thresholds. */
-  readonly lateness?: Pick<LatenessInput, 'problems' | 'hasUnsent'>;
+  readonly lateness?: Pick<LatenessInput, 'problems' | 'hasUnsent'> & { readonly wasDelayed?: boolean };
 }
 
 export interface ResultParts extends Measured {
@@ -120,10 +118,13 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const counted = countedOf(scenario, parts, phases);
   const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
   const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
-  const { problems = [], hasUnsent = false } = parts.lateness ?? {};
+  const { problems = [], hasUnsent = false, wasDelayed = false } = parts.lateness ?? {};
   const [errors, configuration] = [recorder.errors(), configurationOf(scenario)];
   const spoiled = findSpoiled({ thresholds, errors, configuration, instrument: parts.instrument });
-  const late = judgeGenerators({ problems, hasUnsent, spoiled, seeksKnee: saturation !== undefined });
+  const late =
+    scenario.script?.onlyThresholds === true
+      ? judgeGeneratorsOfScript(problems, wasDelayed ? spoiled : [])
+      : judgeGenerators({ problems, hasUnsent, spoiled, seeksKnee: saturation !== undefined });
   const invalid = [...late.invalid, ...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
   const checked = checkedOperations(scenario, recorder);
   const nodes = nodesVerdict(checks);
@@ -162,7 +163,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     instrument: parts.instrument,
     ...(parts.traces && { traces: parts.traces }),
     thresholds,
-    ...(parts.script && { script: parts.script.result(courseOf(parts)) }),
+    ...(scenario.script && { script: scriptResultOf(scenario.script, recorder, own, durationMs) }),
     checks,
     checked,
     invalid,
@@ -247,16 +248,14 @@ function judgeThresholds(
 ) {
   const { recorder, times, saturation, checks, failure, subjects } = parts;
   const findings = {
+    test: { durationMs: parts.durationMs, onlyThresholds: scenario.script?.onlyThresholds },
     faults: parts.figures,
     operationsLost: operationsLost(checks),
     knee: saturation && kneeOf(saturation),
     members: figuresOf(parts.memberSeries, phases),
     resources: resourceFiguresOf(parts.resources, phases),
   };
-  const own = [
-    ...(parts.script?.thresholds(courseOf(parts)) ?? []),
-    ...evaluateThresholds(scenario.thresholds, recorder, times.during(phases), findings, parts.live.aborted),
-  ];
+  const own = evaluateThresholds(allThresholds(scenario), recorder, times.during(phases), findings, parts.live.aborted);
   const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;
   const defaults = defaultThresholds({ loads, subjects, thresholds: own, saturatedLoad: scenario.saturation?.load, isWhole });
   const warnings = defaults.filter(({ passed }) => !passed).map((each) => ({ ...each, onlyWarns: true as const }));
@@ -265,10 +264,6 @@ function judgeThresholds(
   const isCutShort = parts.interrupted || (failure !== undefined && parts.invalid.length > 0);
   const thresholds = isCutShort ? all.filter(({ observed }) => observed !== undefined) : all;
   return { own, thresholds };
-}
-
-function courseOf({ durationMs, traffic }: Measured): TestCourse {
-  return { durationMs, users: traffic?.users };
 }
 
 function statusOf(

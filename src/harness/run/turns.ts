@@ -40,6 +40,7 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const generators = await startGenerators(scenario, folder, { ...options, traces: undefined }, [], launched);
   starting.defer(() => generators.terminate());
   await generators.hooks.setUp();
+  await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
 
   async function play(slices?: Slices): Promise<ScenarioResult> {

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { importUserModule } from '../../runtime/user-modules.ts';
+import type { Share } from '../workloads/executors/share.ts';
 import { executors } from '../workloads/executors/registry.ts';
 import { faultKinds } from '../faults/kinds/registry.ts';
 import { reference } from '../systems/reference/reference.ts';
@@ -12,6 +14,7 @@ import type { Check } from '../workloads/checks.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { problemsOf, ScenarioError } from '../options/options.ts';
 import { bareNumberWarnings } from './bare-numbers.ts';
+import type { PreparedUsers } from './k6/valid-script.ts';
 import { percentileWarning } from './thresholds.ts';
 import { checkLoadFiles } from './data-consistency.ts';
 import { modernised } from './old-options.ts';
@@ -170,6 +173,16 @@ export async function scenarioIn(module: string): Promise<Scenario> {
 export async function handleScriptSummary({ module = '' }: ValidScenario, input: SummaryInput): Promise<string[]> {
   const { loaded } = await importScenario(module, module);
   return loaded === undefined ? [] : (await import('./k6/handle-summary.ts')).handleSummary(loaded, input);
+}
+
+/** Returns the steps that load one generator's users of the scenario's k6 script. @param setup the result of `setup` */
+export async function prepareScriptUsers(
+  { module = '', loads }: ValidScenario,
+  share: Share,
+  setup: unknown,
+): Promise<Iterator<PreparedUsers, PreparedUsers>> {
+  const { loaded } = await importScenario(module, module);
+  return known(loaded, 'the scenario has a script').users.prepare(loads, share, setup);
 }
 
 /** Returns the paths of the modules and data files of the scenario's k6 script. */

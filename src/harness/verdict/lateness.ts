@@ -98,6 +98,18 @@ export function judgeGenerators({ problems, spoiled, hasUnsent, seeksKnee }: Lat
   return { lateness: [reason, ...others], invalid: [reason] };
 }
 
+/**
+ * Like `judgeGenerators`, for a k6 script whose thresholds alone decide. A late generator makes times longer and rates lower, so
+ * a threshold that has held stands, with a warning. One that has failed must not be blamed on the system.
+ */
+export function judgeGeneratorsOfScript(
+  problems: readonly string[],
+  spoiled: readonly ThresholdResult[],
+): ReturnType<typeof judgeGenerators> {
+  const missed = spoiled.filter(({ script, passed }) => script !== undefined && !passed);
+  return judgeGenerators({ problems, spoiled: missed, hasUnsent: false, seeksKnee: false });
+}
+
 function describeLoss(spoiled: readonly ThresholdResult[], hasUnsent: boolean, seeksKnee: boolean): string | undefined {
   const [first, ...others] = spoiled;
   if (first !== undefined) {

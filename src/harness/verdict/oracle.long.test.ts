@@ -13,7 +13,7 @@ import type { ScenarioResult } from '../result/schema.ts';
 import { runScenario } from '../run/run.ts';
 import { loadScenarios } from '../scenario/discover.ts';
 import { defaultThresholds } from './default-thresholds.ts';
-import { type Draw, type Shape, SHAPES } from './testing/drawn-scenario.ts';
+import { type Draw, DRAWN_SCRIPT, type Shape, SHAPES } from './testing/drawn-scenario.ts';
 import { type Misbehaviour, type MisbehavingServer, misbehavingServer, type Route } from './testing/misbehaving-server.ts';
 
 const SEED = Number(process.env['VERDICT_SEED'] ?? (isNightly ? Math.floor(systemClock.wallTime()) % 1e9 : 1));
@@ -25,7 +25,7 @@ interface Trial {
   readonly hasFault?: boolean;
 }
 
-const FLOWS: readonly Shape[] = ['flow', 'step', 'stream', 'forgetful-flow'];
+const FLOWS: readonly Shape[] = ['flow', 'step', 'stream', 'forgetful-flow', 'script'];
 
 function failing(random: Random, shapes: readonly Shape[], route: Route, every: number, afterFault = false): Trial {
   const shape = random.pick(shapes);
@@ -56,6 +56,7 @@ const KINDS: Record<string, (random: Random) => Trial> = {
   'failures that the flow catches': (random) => failing(random, ['catching-flow'], 'rare', 1),
   'connections that are dropped': () => ({ shape: 'websocket', misbehaviour: { route: 'common', how: 'drop', every: 200 } }),
   'a route that never recovers': (random) => failing(random, ['two-loads', 'mix', 'catching-flow', ...FLOWS], 'rare', 1, true),
+  'a rare request of a script that often fails': (random) => failing(random, ['script'], 'rare', 2),
 };
 
 /** A threshold, and what it means to its author. It holds in every trial, unless everything fails. */
@@ -108,6 +109,7 @@ function mustFail({ shape, misbehaviour }: Trial, server: MisbehavingServer, wis
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'windtunnel-oracle-'));
+writeFileSync(join(folder, 'drawn.js'), DRAWN_SCRIPT);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function run(name: string, draw: Draw, seed: number): Promise<ScenarioResult> {

@@ -85,3 +85,25 @@ test('a scenario starts the system that a script reaches at its own address, and
     notes: expect.arrayContaining(["the script's requests to localhost:3000 go to api"]),
   });
 });
+
+test('two thresholds of one name say whose they are, and a request that hangs is in the table', async () => {
+  const server = await openServer(
+    ({ line }, response) => line === 'GET /hangs' || response.writeHead(line === 'GET /broken' ? 500 : 200).end(),
+  );
+  writeScript(`export const options = { thresholds: { http_reqs: ['count==3'] },
+      scenarios: { a: { executor: 'shared-iterations', maxDuration: '3s', gracefulStop: '0s' } } };
+    const get = (path) => void http.get('${server.origin}' + path);
+    export const setup = () => ['/a', '/b'].forEach(get);
+    export default () => ['/broken', '/hangs'].forEach(get);`);
+  const ended = await run(
+    folder.writeOwn(`system: { kind: 'external' }, thresholds: { http_reqs: ['count==2'] },
+    loads: (await import('@windtunnel/harness/scenario')).k6Script('./load.js')`),
+  );
+  expect(ended.code, ended.output).toBe(EXIT.thresholds);
+  const { thresholds = [], requests = [] } = (await ended.scenario()) ?? {};
+  expect(requests.at(-1)).toMatchObject({ name: 'GET /hangs', count: 1, failed: 1 });
+  expect(thresholds.slice(0, 2)).toMatchObject([
+    { passed: true, note: expect.stringMatching(/^the script's.*with 2 samples of setup.*without 1 unfinished request/) },
+    { passed: true, note: "the scenario's, over the loads" },
+  ]);
+});

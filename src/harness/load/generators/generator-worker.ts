@@ -17,6 +17,7 @@ import { GENERATOR_METRICS } from '../../../telemetry/harness-metrics.ts';
 import { DistributedMetrics } from '../../../telemetry/metrics.ts';
 import { sendContext } from '../../../telemetry/sent-context.ts';
 import { watchTracing } from '../../../telemetry/trace-metrics.ts';
+import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import { type Slices, waitForSlice } from '../../workloads/executors/slices.ts';
 import { runLoads } from '../users/run-loads.ts';
@@ -27,7 +28,7 @@ import { readInitialData } from '../users/initial-reads.ts';
 import { OperationIds } from '../users/operation-ids.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { WarmUp } from '../../result/schema.ts';
-import { loadOwnKinds } from '../../scenario/discover.ts';
+import { loadOwnKinds, prepareScriptUsers } from '../../scenario/discover.ts';
 import { lasting, runsUserCode } from '../../scenario/valid-scenario.ts';
 import { frozen } from '../../workloads/users/frozen.ts';
 import type { SetupResult } from '../../workloads/users/load-users.ts';
@@ -78,6 +79,7 @@ class GeneratorHost {
   #nextSampleMs = SAMPLE_EVERY_MS;
   #cancelBatch: Cancel = () => {};
   #slices: Slices | undefined;
+  #preparing: Iterator<PreparedUsers, PreparedUsers> | undefined;
   /** Number of times that the load has run, and the operations that each load has started in them. */
   #runs = 0;
   readonly #started = new Map<string, number>();
@@ -166,6 +168,11 @@ class GeneratorHost {
         if (this.#data.isRemote === true) rememberSecretsOfSetup(message.value);
         this.#setup.value = frozen(message.value);
         return;
+      case 'prepare-users': {
+        const { scenario, share } = this.#data;
+        this.#preparing ??= await prepareScriptUsers(scenario, share, this.#setup.value);
+        return this.#post({ type: 'users-prepared', ...this.#preparing.next().value });
+      }
       case 'read-initial': {
         const context = {
           scenario: this.#data.scenario,

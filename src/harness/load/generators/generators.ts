@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { type Clock, sharedTimeOffsetMs } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import type { ResourceAttributes } from '../../../telemetry/readable-span.ts';
 import { generatorResource } from '../../../telemetry/resource.ts';
@@ -12,6 +14,7 @@ import type { Span } from '../../../telemetry/span.ts';
 import { cryptoIds } from '../../../telemetry/trace-ids.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import { mergeHistories } from '../../history/merge.ts';
+import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
 import { withoutRepetitions } from '../users/run-loads.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { Slices } from '../../workloads/executors/slices.ts';
@@ -175,6 +178,25 @@ export class Generators {
   /** The latest metrics of each generator and its client, in Prometheus text format. */
   get metrics(): readonly string[] {
     return this.#threads.map((thread) => thread.metrics);
+  }
+
+  /**
+   * Runs the top-level code of a k6 script for each user, so that it delays no request. Ends early if `signal` is aborted.
+   * @throws GeneratorError if that code throws
+   */
+  async prepareUsers(signal: AbortSignal, onProgress: (text: string) => void): Promise<void> {
+    if (this.#options.scenario.script === undefined) return;
+    const counts = new Map<Generator, PreparedUsers>();
+    const count = (field: keyof PreparedUsers): string => formatCount(sum([...counts.values()], (each) => each[field]));
+    const prepare = async (thread: Generator): Promise<void> => {
+      while (!signal.aborted && this.failures.length === 0) {
+        const own = await thread.ask({ type: 'prepare-users' }, 'users-prepared');
+        counts.set(thread, own);
+        if (own.prepared === own.total) return;
+        onProgress(`preparing users: ${count('prepared')} of ${count('total')}`);
+      }
+    };
+    await Promise.all(this.#threads.map(prepare));
   }
 
   /**

@@ -5,6 +5,7 @@ import type { Span } from '../../../telemetry/span.ts';
 import type { SentContext } from '../../../telemetry/sent-context.ts';
 import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
+import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
 import type { KnownMember } from '../../workloads/driver.ts';
 import type { PlannedOperation } from '../../workloads/operation.ts';
 import type { Share } from '../../workloads/executors/share.ts';
@@ -65,6 +66,8 @@ export type ToGenerator =
   | { readonly type: 'take-acknowledged' }
   /** Delivers the result of `setup`. */
   | { readonly type: 'set-up'; readonly value: unknown }
+  /** Loads some more users of a k6 script. It is repeated until all are ready. */
+  | { readonly type: 'prepare-users' }
   /** Reads what the system holds before the load. This message goes to only one generator. */
   | { readonly type: 'read-initial' }
   /** Starts the warm-up: load on separate tables, which no statistic counts. */
@@ -110,6 +113,7 @@ export type FromGenerator =
       readonly finalReads: readonly PlannedOperation[];
       readonly loads?: readonly LoadSummary[];
     }
+  | ({ readonly type: 'users-prepared' } & PreparedUsers)
   | { readonly type: 'was-reset' }
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }
   /** The histories are on disk, the spans are sent, and the connections are closed. */

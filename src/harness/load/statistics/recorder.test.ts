@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Distribution } from '../../result/statistics/distribution.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
+import type { ValidScript } from '../../scenario/k6/valid-script.ts';
 import type { EndEvent, PlannedOperation } from '../../workloads/operation.ts';
 import { Recorder } from './recorder.ts';
 
@@ -55,7 +56,7 @@ describe('the recorder', () => {
   });
 
   test('under a k6 script, failed requests are an outage although their iterations succeed', () => {
-    const recorder = new Recorder(phaseAt, 0, [], undefined, undefined, undefined, ['a']);
+    const recorder = new Recorder(phaseAt, 0, [], undefined, undefined, undefined, { loads: ['a'] } as unknown as ValidScript);
     for (let scheduledMs = 3_000; scheduledMs < 7_000; scheduledMs += 100) {
       const outcome = scheduledMs >= 4_000 && scheduledMs < 6_000 ? 'fail' : 'ok';
       const times = { scheduledMs, sentMs: scheduledMs, atMs: scheduledMs + 5 };
@@ -214,7 +215,7 @@ describe('the recorder', () => {
 });
 
 test("the live count of failures has a script's failed requests, but not those that a flow has caught", () => {
-  const recorder = new Recorder(phaseAt, 0, [], undefined, undefined, undefined, ['script']);
+  const recorder = new Recorder(phaseAt, 0, [], undefined, undefined, undefined, { loads: ['script'] } as unknown as ValidScript);
   const request = { operation: 'GET /', scheduledMs: 1, sentMs: 1, atMs: 2, code: 'HTTP_500', exchange: { waitMs: 0 } };
   recorder.stepEnded({ ...request, load: 'script', outcome: 'info' });
   recorder.stepEnded({ ...request, load: 'script', outcome: 'ok', code: undefined });

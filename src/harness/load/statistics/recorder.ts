@@ -6,6 +6,7 @@ import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { latencyOf } from '../../result/parts/latency.ts';
 import { PHASES } from '../../result/schema.ts';
 import type { Failure, Outcome, Phase, ScenarioResult, Second, Statistic } from '../../result/schema.ts';
+import { OUTSIDE_LOADS, type ValidScript } from '../../scenario/k6/valid-script.ts';
 import { ArrivalCounts } from './arrival-counts.ts';
 import { Availability } from './availability.ts';
 import { countedAs, type Dropped, type Ended, type Measured } from './ended.ts';
@@ -51,7 +52,6 @@ export interface Listener {
   /** Called when the error of a step or request has failed its operation. */
   uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void;
   sampled?(sample: Sample): void;
-  scriptSampled?(sample: Sample): void;
 }
 
 type Errors = ScenarioResult['errors'];
@@ -95,10 +95,11 @@ export class Recorder {
   #failedScriptRequests = 0;
   readonly #listeners: readonly Listener[];
   readonly #scriptLoads: readonly string[];
+  readonly #script: ValidScript | undefined;
 
   /**
    * @param times when the loads ran; by default always
-   * @param scriptLoads the loads of a k6 script. Their iterations succeed even if every request fails, so their requests show the
+   * @param script a k6 script. Its iterations succeed even if every request fails, so its requests show the
    * impact of faults
    */
   constructor(
@@ -108,9 +109,10 @@ export class Recorder {
     times?: LoadTimes,
     judged = NOTHING_JUDGED,
     filters?: TagFilters,
-    scriptLoads: readonly string[] = [],
+    script?: ValidScript,
   ) {
-    this.#scriptLoads = scriptLoads;
+    this.#script = script;
+    this.#scriptLoads = script?.loads ?? [];
     this.#failures = new FailureCounts(judged.code);
     this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
     this.#phaseAt = phaseAt;
@@ -119,7 +121,7 @@ export class Recorder {
     this.#timeline = new Timeline(phaseAt);
     this.#createTally = (load) => new Tally(phaseAt, times?.spanOf(load));
     this.#flow = new FlowRecorder(phaseAt, judged, this.#createTally);
-    this.samples = new SampleRecorder(judged, this.#createTally);
+    this.samples = new SampleRecorder(judged, this.#createTally, script?.series);
     this.tagged = filters?.size ? new TaggedRecorder(filters, phaseAt, judged, this.#createTally) : undefined;
     this.recovery = new P99Recovery(phaseAt);
     this.faults = new FaultSpans(recoveryMs);
@@ -135,6 +137,7 @@ export class Recorder {
 
   dropped(load: string, atMs: number): void {
     this.#droppedCount++;
+    this.#sampleForScript('dropped_iterations', 1, atMs, load);
     this.#timeline.dropped(atMs);
     this.arrivals.dropped(load, atMs);
     this.availability.settled(atMs);
@@ -172,7 +175,7 @@ export class Recorder {
 
   sampled(given: Sample): void {
     if (given.kind === 'script') {
-      for (const listener of this.#listeners) listener.scriptSampled?.(given);
+      this.samples.add(given, this.#phaseAt(given.atMs));
       return;
     }
     if (given.kind === 'uncaught-request' || given.kind === 'uncaught-step') {
@@ -185,6 +188,26 @@ export class Recorder {
     const sample = name === given.name ? given : { ...given, name };
     this.tagged?.sampled(sample, phase);
     for (const listener of this.#listeners) listener.sampled?.(sample);
+  }
+
+  /** Records the samples that a script has made in `setup` or `teardown`. */
+  sampledInHook(samples: readonly Pick<Sample, 'name' | 'value'>[], atMs: number): void {
+    for (const sample of samples) this.sampled({ ...sample, kind: 'script', load: OUTSIDE_LOADS, atMs });
+  }
+
+  /** Records the users of one second, for a script's metrics `vus` and `vus_max`. */
+  countedUsers(users: number, atMs: number): void {
+    this.#sampleForScript('vus', users, atMs, OUTSIDE_LOADS);
+    this.#sampleForScript('vus_max', this.#script?.maxUsers ?? 0, atMs, OUTSIDE_LOADS);
+  }
+
+  /** Records a sample of a script's metric that only the run can know. */
+  #sampleForScript(metric: string, value: number, atMs: number, load: string): void {
+    const tags = this.#script?.tags[load];
+    if (tags === undefined) return;
+    for (const series of this.#script?.series ?? [])
+      if (series.metric === metric && series.tags.every(([name, wanted]) => String(tags[name]) === wanted))
+        this.sampled({ load, kind: 'script', name: series.name, value, atMs });
   }
 
   started(scheduledMs: number, sentMs: number): void {

@@ -1,11 +1,12 @@
-// Records the checks and metrics of flows, and the events of streamed responses.
+// Records the checks and metrics of flows, the series of k6 scripts, and the events of streamed responses.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/parts/own-metrics.ts';
 import type { Phase } from '../../result/schema.ts';
+import type { Series } from '../../scenario/k6/valid-script.ts';
 import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../workloads/measures.ts';
 import type { RunningTime } from './load-times.ts';
-import { type Judged, MAX_OPERATIONS, NameLimit } from './name-limit.ts';
+import { type Judged, MAX_OPERATIONS, NameLimit, OTHER } from './name-limit.ts';
 import { type CreateTally, rateIn, type Tally } from './rates.ts';
 import { ValueHistogram } from './value-histogram.ts';
 
@@ -25,43 +26,78 @@ export interface SampleCell extends Pick<Sample, 'load' | 'kind' | 'name'> {
   readonly phase: Phase;
   count: number;
   sum: number;
+  /** The newest sample, which is the value of a gauge. */
+  last: number;
+  lastAtMs: number;
   /** When the samples were taken, for rates. A counter adds its values, and any other sample counts once. */
   readonly ends: Tally;
   /** The distribution of the values. Empty for checks, rates and counters. */
   readonly values: ValueHistogram;
 }
 
+/** Limit on the checks or messages of a script, whose names may contain ids. Its series do not count. */
+const MAX_SCRIPT_NAMES = 1_000;
+
 export class SampleRecorder {
-  readonly #cells = new Map<string, SampleCell>();
+  readonly #cells: SampleCell[] = [];
+  /** The same cells by name. A name has only a few, and searching them is faster than building a key. */
+  readonly #byName = new Map<string, SampleCell[]>();
   readonly #names: NameLimit;
+  readonly #scriptNames = new Map<string, number>();
+  readonly #series: ReadonlyMap<string, Series>;
   readonly #createTally: CreateTally;
 
-  constructor(judged: Judged, createTally: CreateTally) {
+  constructor(judged: Judged, createTally: CreateTally, series: readonly Series[] = []) {
     this.#createTally = createTally;
     this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
+    this.#series = new Map(series.map((each) => [each.name, each]));
   }
 
   /** Records a sample, and returns the cell that counts it. The cell is named '(other)' if the limit on names was reached. */
-  add({ load, kind, name: given, value, atMs }: Sample, phase: Phase): SampleCell {
-    // The key is unambiguous, because names of loads contain no spaces.
-    const name = this.#names.of(`${load} ${kind}`, given);
-    const key = `${load} ${kind} ${phase} ${name}`;
-    let cell = this.#cells.get(key);
-    if (cell === undefined)
-      this.#cells.set(
-        key,
-        (cell = { load, kind, name, phase, count: 0, sum: 0, ends: this.#createTally(load), values: new ValueHistogram() }),
-      );
+  add(sample: Sample, phase: Phase): SampleCell {
+    const { kind, value, atMs } = sample;
+    const cell = this.#find(sample, sample.name, phase) ?? this.#findOrCreate(sample, phase);
     cell.count++;
-    cell.ends.add(atMs, kind === 'counter' ? value : 1);
     cell.sum = Math.min(Number.MAX_VALUE, cell.sum + value);
-    if (kind !== 'check' && kind !== 'rate' && kind !== 'counter') cell.values.record(value);
+    if (atMs >= cell.lastAtMs) {
+      cell.last = value;
+      cell.lastAtMs = atMs;
+    }
+    // The rate of a script's series covers the whole test, and not the time of one load.
+    if (kind !== 'script') cell.ends.add(atMs, kind === 'counter' ? value : 1);
+    const type = kind === 'script' ? (this.#series.get(cell.name)?.type ?? 'counter') : kind;
+    if (type !== 'check' && type !== 'rate' && type !== 'counter') cell.values.record(value);
     return cell;
+  }
+
+  #find({ load, kind }: Sample, name: string, phase: Phase): SampleCell | undefined {
+    return this.#byName.get(name)?.find((cell) => cell.phase === phase && cell.load === load && cell.kind === kind);
+  }
+
+  #findOrCreate(sample: Sample, phase: Phase): SampleCell {
+    const { load, kind } = sample;
+    const name = kind === 'script' ? this.#limitScriptName(sample.name) : this.#names.of(`${load} ${kind}`, sample.name);
+    const found = this.#find(sample, name, phase);
+    if (found !== undefined) return found;
+    const empty = { count: 0, sum: 0, last: 0, lastAtMs: 0, ends: this.#createTally(load), values: new ValueHistogram() };
+    const cell = { load, kind, name, phase, ...empty };
+    this.#cells.push(cell);
+    this.#byName.set(name, [...(this.#byName.get(name) ?? []), cell]);
+    return cell;
+  }
+
+  /** Each SAMPLE_PREFIX has a limit of its own, so that many checks cannot hide the end of a test. */
+  #limitScriptName(name: string): string {
+    if (this.#series.has(name) || this.#byName.has(name)) return name;
+    const prefix = name.slice(0, name.indexOf(':') + 1);
+    const count = (this.#scriptNames.get(prefix) ?? 0) + 1;
+    this.#scriptNames.set(prefix, count);
+    return count <= MAX_SCRIPT_NAMES ? name : `${prefix}::${OTHER}`;
   }
 
   /** Returns the cells in order of appearance. They are updated in place: do not change them. */
   cells(): SampleCell[] {
-    return [...this.#cells.values()];
+    return [...this.#cells];
   }
 
   /** Returns the users' checks and metrics. */

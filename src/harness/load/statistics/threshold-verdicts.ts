@@ -1,9 +1,8 @@
-// Judges measurements by a scenario's thresholds, at the end and during the run.
+// Judges measurements by the thresholds of a scenario and of its k6 script, at the end and during the run.
 
 import { sum } from '../../../runtime/sum.ts';
-import { restsOnFewSamples } from '../../result/parts/latency.ts';
-import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { ThresholdResult } from '../../result/schema.ts';
+import type { ScriptThreshold } from '../../scenario/k6/valid-script.ts';
 import {
   type Aggregation,
   type FaultMetric,
@@ -14,6 +13,8 @@ import {
   type ThresholdTags,
 } from '../../scenario/thresholds.ts';
 import { isResourceMetric, type ResourceMetric } from '../../scenario/resource-metrics.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { aggregate } from './aggregate.ts';
 import type { FaultFigures } from './fault-figures.ts';
 import {
   asRequests,
@@ -26,6 +27,7 @@ import {
 } from './flow-figures.ts';
 import { lengthOf } from './rates.ts';
 import { afterWarmup, valuesOf } from './sample-recorder.ts';
+import { applyScriptPolicy, explainNamesakes, observeSeries, type ScriptTest } from './script-policy.ts';
 import { coveredBy, missingTags, OF_REQUESTS, selectTagged } from './tagged-thresholds.ts';
 import type { RunningTime } from './load-times.ts';
 import {
@@ -45,7 +47,15 @@ import {
 
 export type { Observation };
 
+export type AnyThreshold = Threshold | ScriptThreshold;
+
+export function allThresholds({ script, thresholds }: Pick<ValidScenario, 'script' | 'thresholds'>): AnyThreshold[] {
+  return [...(script?.thresholds ?? []), ...thresholds];
+}
+
 export interface Findings {
+  /** The test of a k6 script. Only its thresholds need it. */
+  readonly test?: ScriptTest | undefined;
   readonly faults: readonly FaultFigures[];
   /** Number of lost operations. Undefined before the checkers have run, and if they could not tell. */
   readonly operationsLost?: number | undefined;
@@ -88,42 +98,48 @@ interface Evidence {
 
 /**
  * Evaluates the thresholds in order. A threshold on times judges only successes, unless it names an outcome. Without any
- * measurement, a threshold fails and `observed` is absent.
+ * measurement, a threshold fails and `observed` is absent. script-policy.ts has what differs for the thresholds of a k6 script.
  * @param aborted thresholds that ended the run, from LiveThresholds
  */
 export function evaluateThresholds(
-  thresholds: readonly Threshold[],
+  thresholds: readonly AnyThreshold[],
   measurements: Measurements,
   runningTime: RunningTime,
   findings: Findings = { faults: [] },
-  aborted: ReadonlySet<Threshold> = new Set(),
+  aborted: ReadonlySet<AnyThreshold> = new Set(),
 ): ThresholdResult[] {
-  return thresholds.map((threshold) => {
+  const ofScenario = thresholds.filter((each) => 'selector' in each);
+  const results = thresholds.map((threshold): ThresholdResult => {
     const observation = observe(threshold, { measurements, runningTime, findings, view: 'final' });
     const passed = judge(observation, threshold.expression) === true;
+    const result = {
+      metric: threshold.metric,
+      threshold: threshold.threshold,
+      ...observation,
+      passed,
+      aborted: aborted.has(threshold),
+    };
+    if ('series' in threshold) return applyScriptPolicy(result, threshold, measurements, findings.test);
     const whole =
       passed && leavesOutWarmup(threshold)
         ? observe(threshold, { measurements, runningTime, findings, view: 'whole' })
         : undefined;
     return {
-      metric: threshold.metric,
-      threshold: threshold.threshold,
-      ...observation,
+      ...result,
       ...(whole?.observed !== undefined && !holds(whole.observed, threshold.expression) && { withWarmUp: whole.observed }),
-      ...coveredBy(threshold, thresholds, measurements),
-      passed,
-      aborted: aborted.has(threshold),
+      ...coveredBy(threshold, ofScenario, measurements),
     };
   });
+  return explainNamesakes(results);
 }
 
 /** Decides during the run whether a threshold with `abortOnFail` ends it. */
 export class LiveThresholds {
-  readonly #thresholds: readonly Threshold[];
+  readonly #thresholds: readonly AnyThreshold[];
   readonly #measurements: Measurements;
-  readonly #aborted = new Set<Threshold>();
+  readonly #aborted = new Set<AnyThreshold>();
 
-  constructor(thresholds: readonly Threshold[], measurements: Measurements) {
+  constructor(thresholds: readonly AnyThreshold[], measurements: Measurements) {
     this.#thresholds = thresholds.filter((threshold) => threshold.abortOnFail);
     this.#measurements = measurements;
   }
@@ -133,18 +149,18 @@ export class LiveThresholds {
    * merges histograms, so call it once a second, not for every operation.
    * @param faults returns the impact of each fault so far
    */
-  crossed(atMs: number, runningTime: RunningTime, faults: () => readonly FaultFigures[] = () => []): readonly Threshold[] {
+  crossed(atMs: number, runningTime: RunningTime, faults: () => readonly FaultFigures[] = () => []): readonly AnyThreshold[] {
     const crossed = this.#thresholds.filter((threshold) => {
       if (atMs < threshold.delayAbortEvalMs) return false;
-      const { selector } = threshold;
-      if (isFaultMetric(selector.name)) {
+      const selector = 'selector' in threshold ? threshold.selector : undefined;
+      if (selector !== undefined && isFaultMetric(selector.name)) {
         const largestMs = largestSoFar(selector.name, selector.tags, faults());
         return largestMs !== undefined && !holds(largestMs, threshold.expression);
       }
       const observation = observe(threshold, {
         measurements: this.#measurements,
         runningTime,
-        findings: { faults: [] },
+        findings: { faults: [], test: { durationMs: atMs } },
         view: 'live',
       });
       return judge(observation, threshold.expression) === false;
@@ -153,7 +169,7 @@ export class LiveThresholds {
     return crossed;
   }
 
-  get aborted(): ReadonlySet<Threshold> {
+  get aborted(): ReadonlySet<AnyThreshold> {
     return this.#aborted;
   }
 }
@@ -194,7 +210,9 @@ function notes(first: string | undefined, second: string): string {
 const OF_STREAMS: ReadonlySet<string> = new Set(['first_event', 'event_gap', 'event_rate', 'events']);
 
 /** Returns the observed value of a threshold. Undefined if nothing was measured. */
-function observe(threshold: Threshold, evidence: Evidence): Observation | undefined {
+function observe(threshold: AnyThreshold, evidence: Evidence): Observation | undefined {
+  if ('series' in threshold)
+    return observeSeries(threshold.series, threshold.expression.aggregation, evidence.measurements, evidence.findings.test);
   const { name, tags } = threshold.selector;
   const note = missingTags(evidence.measurements, threshold.selector);
   // As without tags, a counter that was never increased is 0.
@@ -219,7 +237,13 @@ function observeTimes(
   const tags = view === 'whole' ? asked : timedTags(measurements, asked);
   const isOnlyInWarmup = tags.phase !== asked.phase;
   if (isOnlyInWarmup && view === 'live') return undefined;
-  const figure = aggregate(timesOf(measurements, tags, TIMES[metric]), threshold.expression, view, 1_000);
+  const { expression } = threshold;
+  const figure = aggregate(
+    timesOf(measurements, tags, TIMES[metric]),
+    expression.aggregation,
+    1_000,
+    view === 'live' ? expression : undefined,
+  );
   const bounded = metric === 'first_byte' ? figure : withDrops(figure, droppedFor(measurements, tags));
   return withNote(withUntimed(bounded, untimedOperations(measurements, tags)), isOnlyInWarmup ? ONLY_IN_WARMUP : undefined);
 }
@@ -250,7 +274,9 @@ function figureOf(threshold: Threshold, evidence: Evidence): Observation | numbe
     case 'event_rate': {
       const cells = samplesFor(measurements, ({ kind }) => kind === selector.name, tags);
       const values = valuesOf(view === 'whole' ? cells : afterWarmup(cells));
-      const figure = missingSample(measurements, selector.name, tags) ?? aggregate(values, expression, view, 1);
+      const figure =
+        missingSample(measurements, selector.name, tags) ??
+        aggregate(values, expression.aggregation, 1, view === 'live' ? expression : undefined);
       return selector.name === 'first_event' ? withUntimed(figure, streamsWithoutEvent(measurements, tags)) : figure;
     }
     case 'checks':
@@ -319,38 +345,6 @@ function largestSoFar(metric: FaultMetric, tags: ThresholdTags, faults: readonly
 
 function concerns({ span }: FaultFigures, { fault }: ThresholdTags): boolean {
   return fault === undefined || span.kind === fault;
-}
-
-type Ranked = Pick<LatencyHistogram, 'count' | 'min' | 'mean' | 'max' | 'nearestRank' | 'enclosing95'>;
-
-/** @param per how many of the histogram's units make one unit of the threshold */
-function aggregate(
-  values: Ranked,
-  expression: ThresholdExpression,
-  view: Evidence['view'],
-  per: number,
-): Observation | undefined {
-  const { aggregation } = expression;
-  if (values.count === 0) return undefined;
-  switch (aggregation.kind) {
-    case 'avg':
-    case 'min':
-    case 'max':
-      return { observed: values[aggregation.kind === 'avg' ? 'mean' : aggregation.kind] / per };
-    case 'med':
-    case 'percentile': {
-      const percentile = aggregation.kind === 'percentile' ? aggregation.percentile : 50;
-      const observed = values.nearestRank(percentile) / per;
-      if (!restsOnFewSamples(values.count, percentile)) return { observed };
-      // Do not end a run for its first slow operations. Wait until the true percentile breaks the limit with 97.5 % confidence.
-      const mayHold = view === 'live' && values.enclosing95(percentile).some((bound) => holds(bound / per, expression));
-      return { observed, fewSamples: values.count, ...(mayHold && { undecided: true }) };
-    }
-    case 'count':
-    case 'rate':
-    case 'value':
-      return undefined;
-  }
 }
 
 function withUntimed(observation: Observation | undefined, untimed: number): Observation | undefined {

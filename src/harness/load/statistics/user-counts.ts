@@ -33,6 +33,14 @@ export class UserCounts {
     return sum([...(this.#loads.get(load)?.values() ?? [])], ({ latest }) => latest);
   }
 
+  /** Returns the number of users of all loads in one second of the run. */
+  inSecond(second: number): number {
+    return sum(
+      [...this.#loads.values()].flatMap((each) => [...each.values()]),
+      ({ peaks }) => peaks[second] ?? 0,
+    );
+  }
+
   /** Returns the result's field `users`, if any were counted. */
   result(): { users?: LoadUsers[] } {
     const users = [...this.#loads].map(([load, byGenerator]) => {

@@ -5,6 +5,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { GeneratorInstrument, GeneratorMoment, Instrument } from '../../result/schema.ts';
+import { SCRIPT_TIMEOUT_MS } from '../../scenario/k6/valid-script.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 
 /**
@@ -144,6 +145,8 @@ export interface InstrumentLimits {
 
 const MIN_LATENESS_MS = 10;
 const TIMEOUT_PARTS = 40;
+/** The limit of a flow with the default timeout. */
+const SCRIPT_LATENESS_MS = 50;
 
 /**
  * Allows a lateness of 1/40 of an operation's timeout (50 ms by default). That is still far below what the scenario itself calls
@@ -153,8 +156,13 @@ const TIMEOUT_PARTS = 40;
  * for 10-25 ms while a node restarts. This hides nothing, because response times count from the schedule, and the lag is
  * reported.
  */
-export function defaultLimits({ operationTimeoutMs }: Pick<ValidScenario, 'operationTimeoutMs'>): InstrumentLimits {
-  return { latenessMs: Math.max(MIN_LATENESS_MS, operationTimeoutMs / TIMEOUT_PARTS), cpu: 0.95 };
+export function defaultLimits({
+  operationTimeoutMs,
+  script,
+}: Pick<ValidScenario, 'operationTimeoutMs' | 'script'>): InstrumentLimits {
+  // The default timeout of k6 says nothing about what a script calls slow.
+  const isOfK6 = script !== undefined && operationTimeoutMs === SCRIPT_TIMEOUT_MS;
+  return { latenessMs: isOfK6 ? SCRIPT_LATENESS_MS : Math.max(MIN_LATENESS_MS, operationTimeoutMs / TIMEOUT_PARTS), cpu: 0.95 };
 }
 
 /**
@@ -174,7 +182,8 @@ export function instrumentProblems(
   limits: InstrumentLimits = defaultLimits(scenario),
   who = 'the generator',
 ): string[] {
-  const origin = limits.latenessMs > MIN_LATENESS_MS ? ` (operationTimeout / ${TIMEOUT_PARTS})` : '';
+  const origin =
+    limits.latenessMs === scenario.operationTimeoutMs / TIMEOUT_PARTS ? ` (operationTimeout / ${TIMEOUT_PARTS})` : '';
   const limit = `${formatDuration(limits.latenessMs)}${origin}`;
   const problems: string[] = [];
   // With too few operations for a p99, the median decides, because the maximum is too noisy.

@@ -88,6 +88,7 @@ export const reason = z.discriminatedUnion('kind', [
   z
     .strictObject({ kind: z.literal('only-thresholds'), exitCode })
     .describe('A warning: other warnings would have failed the run, but the thresholds of a k6 script decide'),
+  z.strictObject({ kind: z.literal('no-response'), exitCode }).describe('No request of a k6 script got a response'),
   z.strictObject({ kind: z.literal('late-generator'), exitCode }).describe('A warning. `lateness` has the details'),
   z
     .strictObject({ kind: z.enum(['failed', 'aborted', 'slower']), exitCode })

@@ -17,7 +17,7 @@ import type { ValidScenario } from '../valid-scenario.ts';
 import type { SummaryGroup } from './libraries/summary-values.ts';
 import { toBuffer } from './modules/bytes.ts';
 import type { LoadedScript } from './script.ts';
-import { copyOf, scriptDataOf } from './to-scenario.ts';
+import { copyOf, scriptDataOf } from './setup-data.ts';
 
 type Summary = NonNullable<ScriptResult['summary']>;
 

@@ -265,7 +265,7 @@ describe('a scenario that takes its loads from a script', () => {
     ]);
     expect(auth.received.map(({ headers }) => headers.host)).toEqual(['127.0.0.1:4000', 'auth:8080']);
     expect(run.notes).toContain("the script's requests to localhost:3000 go to api");
-    expect(run.scenario.script).toMatchObject({ onlyThresholds: false, thresholds: [{ series: 'http_reqs' }] });
+    expect(run.scenario.script).toMatchObject({ onlyThresholds: false, thresholds: [{ metric: 'http_reqs' }] });
   });
 
   test('a published side port of a service is not taken for its main one', async () => {

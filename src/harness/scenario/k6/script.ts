@@ -15,12 +15,14 @@ import { describeIgnoredVariables, optionsOfEnvironment, readOptions, type Writt
 import { SeriesIndex } from './series.ts';
 import { SharedState } from './shared-state.ts';
 import { parseSeries, readThresholds } from './thresholds.ts';
+import { UserPool } from './user-pool.ts';
 import { ScriptUser } from './user.ts';
-import type { ValidScript } from './valid-script.ts';
+import { OUTSIDE_LOADS, type ValidScript } from './valid-script.ts';
 
 export class LoadedScript extends SharedState {
   readonly loads: readonly ScriptLoad[];
   readonly valid: Omit<ValidScript, 'onlyThresholds'>;
+  readonly users: UserPool;
   readonly hasSetup: boolean;
   readonly hasTeardown: boolean;
 
@@ -57,20 +59,20 @@ export class LoadedScript extends SharedState {
     this.addresses = new ScriptAddresses(addresses, this.options.hosts);
     this.maxUsers = Math.max(...this.loads.map(({ firstUser, users }) => firstUser + users));
     const summaryStats = this.hasSummary ? this.options.summaryTrendStats : undefined;
+    this.users = new UserPool(this, this.loads);
+    const { tags } = this.options;
     this.valid = {
       loads: this.loads.map(({ name }) => name),
+      tags: {
+        [OUTSIDE_LOADS]: tags,
+        ...Object.fromEntries(this.loads.map((load) => [load.name, { ...tags, scenario: load.scenario, ...load.tags }])),
+      },
       series: all,
       thresholds,
       summaryStats,
       maxUsers: this.maxUsers,
       notes,
     };
-  }
-
-  /** Makes a user of a load. @param number its number in that load, from 0 */
-  createUser(load: ScriptLoad, number: number): ScriptUser {
-    this.loadBegan(load.startTimeMs);
-    return new ScriptUser(this, BUILT_INS, load.firstUser + number + 1, load);
   }
 
   /** Makes the user with the number 0, which reads the options, or runs `setup`, `teardown` or `handleSummary`. */

@@ -2,9 +2,9 @@
 // many values cost no memory.
 
 import type { MetricKind } from '../../result/parts/script.ts';
-import type { Series } from './valid-script.ts';
+import type { Series, Tags } from './valid-script.ts';
 
-export type Tags = Readonly<Record<string, string | number | boolean | undefined>>;
+export type { Tags };
 
 const TIME: MetricKind = { type: 'trend', contains: 'time' };
 const COUNTER: MetricKind = { type: 'counter', contains: 'default' };

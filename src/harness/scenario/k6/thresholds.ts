@@ -61,7 +61,8 @@ export function parseSeries(name: string, metrics: ReadonlyMap<string, MetricKin
   return { ...kind, name, metric, tags };
 }
 
-function readThreshold({ name, type }: Series, entry: unknown): ScriptThreshold {
+function readThreshold(series: Series, entry: unknown): ScriptThreshold {
+  const { name, type } = series;
   const written = (typeof entry === 'object' && entry !== null ? entry : { threshold: entry }) as Readonly<
     Record<string, unknown>
   >;
@@ -75,7 +76,8 @@ function readThreshold({ name, type }: Series, entry: unknown): ScriptThreshold 
       `a ${type} has no '${statistic}'; it has ${[...STATISTICS[type], ...(type === 'trend' ? ['p(N)'] : [])].join(', ')}`,
     );
   return {
-    series: name,
+    metric: name,
+    series,
     threshold,
     expression: { aggregation, operator: operator.replace('===', '==') as ThresholdExpression['operator'], limit: Number(limit) },
     abortOnFail: written['abortOnFail'] === true,

@@ -12,11 +12,12 @@ import type { SetupContext, TeardownContext } from '../hook-inputs.ts';
 import type { Load } from '../loads.ts';
 import type { Scenario } from '../scenario.ts';
 import { isScriptReference, type K6ScriptOptions } from './k6-script.ts';
+import { withPlace } from './loading/parse.ts';
 import type { ScriptLoad } from './loads.ts';
 import { LoadedScript } from './script.ts';
-import type { ScriptUser, UserHost } from './user.ts';
-import type { ValidScript } from './valid-script.ts';
-import { stackOf } from '../../workloads/function-errors.ts';
+import { copyOf, SCRIPT_DATA, scriptDataOf } from './setup-data.ts';
+import type { UserHost } from './user.ts';
+import { SCRIPT_TIMEOUT_MS, type ValidScript } from './valid-script.ts';
 
 /** How long an iteration waits after the test was stopped, so that users do not spin until the run has heard of it. */
 const STOPPED_PAUSE = '1s';
@@ -101,7 +102,7 @@ function withScript(scenario: Scenario, script: LoadedScript): Scenario {
   return {
     // These options describe all users together, which only one thread can know.
     ...((options.rps > 0 || script.files.mentions('instance')) && { generators: 1 }),
-    operationTimeout: '60s',
+    operationTimeout: `${SCRIPT_TIMEOUT_MS}ms`,
     setupTimeout: `${Math.max(options.setupTimeout, options.teardownTimeout).toFixed(3)}ms`,
     ...scenario,
     clients: { ...clients, http },
@@ -122,28 +123,11 @@ function withScript(scenario: Scenario, script: LoadedScript): Scenario {
   };
 }
 
-/** The property of the scenario's `setup` that has the result of the script's `setup`. */
-const SCRIPT_DATA = 'k6';
-
-export function scriptDataOf(setup: unknown): unknown {
-  return (setup as Readonly<Record<string, unknown>> | undefined)?.[SCRIPT_DATA];
-}
-
-/** Copies the result of `setup` through JSON, as k6 does. */
-export function copyOf(data: unknown): unknown {
-  const text = JSON.stringify(data) as string | undefined;
-  return text === undefined ? undefined : JSON.parse(text);
-}
-
 function hostOf(http: FlowContext['http'], flow: UserHost['flow']): UserHost {
   const { shared, use, pools } = partsOf(http);
   const { clock, measures, clients } = shared.context;
   const timeoutMs = clients?.http?.timeoutMs ?? (flow === undefined ? undefined : use.timeoutMs);
   return { shared, use, pools, clock, measures, load: use.load, flow, timeoutMs };
-}
-
-interface UserState {
-  own?: { readonly user: ScriptUser; readonly data: unknown };
 }
 
 function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => Promise<void> {
@@ -153,8 +137,7 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
       await flow.pause(STOPPED_PAUSE);
       throw script.stoppedBy;
     }
-    const state = flow.state as UserState;
-    const { user, data } = (state.own ??= { user: addUser(script, load, flow.user), data: copyOf(scriptDataOf(flow.setup)) });
+    const { user, data } = script.users.take(load, flow.user, flow.setup);
     const host = hostOf(flow.http, flow);
     const startMs = host.clock.now();
     user.beginIteration(flow.iteration);
@@ -176,21 +159,4 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
       }
     }
   };
-}
-
-function addUser(script: LoadedScript, load: ScriptLoad, number: number): ScriptUser {
-  try {
-    return script.createUser(load, number);
-  } catch (error) {
-    script.files.mapStack(error);
-    throw withPlace(error);
-  }
-}
-
-/** Adds the line of the script to the message of an error, because the screen shows no stack traces. */
-function withPlace(error: unknown): unknown {
-  const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;
-  if (error instanceof Error && place !== undefined && !error.message.endsWith(place))
-    Reflect.set(error, 'message', `${error.message}, ${place}`);
-  return error;
 }

@@ -2,10 +2,12 @@
 
 import { type Clock, sleep, systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
 import type { ClientParts } from '../../workloads/clients/client-parts.ts';
 import { stackOf } from '../../workloads/function-errors.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
 import type { Measures } from '../../workloads/measures.ts';
+import type { Answer } from '../../workloads/operation.ts';
 import { scriptConsole } from './console.ts';
 import type { BuiltIns } from './loading/files.ts';
 import { type Exports, ModuleInstances } from './loading/instances.ts';
@@ -28,11 +30,14 @@ export interface UserHost extends ClientParts {
   readonly timeoutMs: number | undefined;
 }
 
+const UNFINISHED = { outcome: 'info', code: CUT_OFF, message: 'no response before the end of the graceful stop' } as const;
+
 export class ScriptUser {
   readonly script: SharedState;
   /** `__VU`. 0 outside the loads. */
   readonly id: number;
-  readonly load: ScriptLoad | undefined;
+  /** The load of the current or last iteration. */
+  load: ScriptLoad | undefined;
   readonly exports: Exports;
   readonly timers: Timers = new Timers(this);
   /** The tags that the script has set for this user. */
@@ -41,9 +46,11 @@ export class ScriptUser {
   group = '';
   /** `__ITER`. */
   iteration = -1;
+  iterationInScenario = -1;
   iterationInTest = 0;
   /** Undefined while the modules are loading. */
   host: UserHost | undefined;
+  readonly #environment: Record<string, string | undefined>;
   readonly #modules: ModuleInstances;
   readonly #refuse = (problem: string): Error => this.refuse(problem);
   #jar: CookieJar | undefined;
@@ -55,10 +62,10 @@ export class ScriptUser {
   #reject: ((error: unknown) => void) | undefined;
 
   /** Runs the script's modules. Throws what they throw. */
-  constructor(script: SharedState, builtIns: BuiltIns<ScriptUser>, id: number, load?: ScriptLoad) {
+  constructor(script: SharedState, builtIns: BuiltIns<ScriptUser>, id: number) {
     this.script = script;
     this.id = id;
-    this.load = load;
+    this.#environment = { ...script.environment };
     this.#work = script.isAsynchronous ? new Set() : undefined;
     const math: unknown = script.files.mentions('randomSeed')
       ? Object.create(Math, { random: { value: () => this.random.float() } })
@@ -70,7 +77,7 @@ export class ScriptUser {
       },
       open: (path, mode, folders) => (this.requireInit('open'), script.dataFiles.open(path, mode, folders)),
       variables: {
-        __ENV: { ...script.environment, ...load?.env },
+        __ENV: this.#environment,
         __VU: id,
         console: scriptConsole(script),
         Math: math,
@@ -99,7 +106,22 @@ export class ScriptUser {
     return this.#reject === undefined || this.host?.use.isCancelled === true || isStopped;
   }
 
+  /** Like `hasEnded`, after a wait. The user may have begun another iteration since the wait began in `host`. */
+  isOver(host: UserHost): boolean {
+    return host !== this.host || this.hasEnded;
+  }
+
+  /** Gives the user to a load. Its module variables keep their values. */
+  enter(load: ScriptLoad): void {
+    for (const name of Object.keys(this.load?.env ?? {})) this.#environment[name] = this.script.environment[name];
+    Object.assign(this.#environment, load.env);
+    for (const name of Object.keys(this.tags)) delete this.tags[name];
+    this.load = load;
+    this.iterationInScenario = -1;
+  }
+
   beginIteration(iterationInTest: number): void {
+    this.iterationInScenario++;
     this.iterationInTest = iterationInTest;
     this.#modules.beginIteration(++this.iteration);
     if (!this.script.options.noCookiesReset) this.#jar = undefined;
@@ -107,6 +129,11 @@ export class ScriptUser {
 
   /** Calls an exported function, and resolves with its result when all that it has started has ended. */
   async call(name: string, argument: unknown, host: UserHost): Promise<unknown> {
+    // An iteration that a ramp-down has cut off may still be waiting.
+    if (this.#reject !== undefined) {
+      void this.abandon();
+      this.#endCall();
+    }
     this.host = host;
     this.group = host.flow === undefined ? `::${name}` : '';
     const called = this.exports[name] as (argument: unknown) => unknown;
@@ -123,11 +150,15 @@ export class ScriptUser {
       this.script.files.mapStack(error);
       throw error;
     } finally {
-      this.#reject = undefined;
-      this.#lastBlocking = undefined;
-      this.#work?.clear();
-      this.timers.cancelAll();
+      if (this.host === host) this.#endCall();
     }
+  }
+
+  #endCall(): void {
+    this.#reject = undefined;
+    this.#lastBlocking = undefined;
+    this.#work?.clear();
+    this.timers.cancelAll();
   }
 
   async #finishWork(): Promise<void> {
@@ -148,6 +179,11 @@ export class ScriptUser {
   abandon(error: unknown = this.script.stoppedBy ?? new Error('the iteration was cut off')): Promise<never> {
     this.#reject?.(error);
     return new Promise(() => {});
+  }
+
+  /** Like `abandon`, for a wait that began in `host`. */
+  abandonIn(host: UserHost, error?: unknown): Promise<never> {
+    return host === this.host ? this.abandon(error) : new Promise(() => {});
   }
 
   /** Makes the script wait for something. Return the result to the script. */
@@ -173,14 +209,15 @@ export class ScriptUser {
 
   /** Waits, as think time. */
   async pause(ms: number): Promise<void> {
-    const { flow, clock } = this.requireRunning('sleep');
+    const host = this.requireRunning('sleep');
+    const { flow, clock } = host;
     if (ms === 0 && !this.hasEnded) return new Promise((resolve) => void systemClock.scheduleImmediate(resolve));
     try {
       if (!this.hasEnded) await (flow?.pause(`${ms.toFixed(3)}ms`) ?? sleep(clock, ms));
     } catch (error) {
-      return this.abandon(error);
+      return this.abandonIn(host, error);
     }
-    return this.hasEnded ? this.abandon() : undefined;
+    return this.isOver(host) ? this.abandonIn(host) : undefined;
   }
 
   /** @param what names the subject of the error */
@@ -206,6 +243,26 @@ export class ScriptUser {
     for (const series of this.script.series.of(metric))
       if (series.tags.every(([name, wanted]) => String(tags?.[name] ?? this.tagOf(name)) === wanted))
         this.report(series.name, value);
+  }
+
+  /**
+   * Counts a request in the tables of the run. Every protocol calls this, and each redirect is a request of its own.
+   * @returns whether the script gets the response, and its metrics a sample. As in k6, an unfinished request has none
+   */
+  countRequest(host: UserHost, name: string, startMs: number, endMs: number, answer: Answer): boolean {
+    const { load, measures, use } = host;
+    if (load !== undefined) {
+      measures?.request(
+        load,
+        name,
+        startMs,
+        endMs,
+        use.isCancelled && answer.outcome !== 'ok' ? { ...answer, ...UNFINISHED } : answer,
+      );
+      // The default rules excuse a failed request that a flow has caught. A script has no way to catch one.
+      if (answer.outcome !== 'ok') measures?.sample(load, 'uncaught-request', name, 1);
+    }
+    return !this.isOver(host);
   }
 
   /** Records one condition of `check`, and returns whether it holds. */

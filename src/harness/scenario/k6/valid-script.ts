@@ -3,6 +3,14 @@
 import type { MetricKind } from '../../result/parts/script.ts';
 import type { ThresholdExpression } from '../thresholds.ts';
 
+export type Tags = Readonly<Record<string, string | number | boolean | undefined>>;
+
+/** The default time limit of a request in k6. */
+export const SCRIPT_TIMEOUT_MS = 60_000;
+
+/** The load of samples that belong to none, such as those of `setup`. */
+export const OUTSIDE_LOADS = '';
+
 /** The samples of one metric that have certain tags, such as 'http_req_duration{type:api}'. */
 export interface Series extends MetricKind {
   /** The metric with its tags, as the script has written it. */
@@ -12,7 +20,9 @@ export interface Series extends MetricKind {
 }
 
 export interface ScriptThreshold {
-  readonly series: string;
+  /** The metric with its tags, as the script has written it. */
+  readonly metric: string;
+  readonly series: Series;
   readonly threshold: string;
   readonly expression: ThresholdExpression;
   readonly abortOnFail: boolean;
@@ -24,6 +34,8 @@ export interface ValidScript {
   readonly files?: readonly string[];
   /** The names of the script's loads. */
   readonly loads: readonly string[];
+  /** The tags that all samples of a load have, by its name or OUTSIDE_LOADS. */
+  readonly tags: Readonly<Record<string, Tags>>;
   /** The series that thresholds or `handleSummary` read. No others are recorded. */
   readonly series: readonly Series[];
   readonly thresholds: readonly ScriptThreshold[];
@@ -51,3 +63,9 @@ export const SAMPLE_PREFIX = {
   /** The script has used something that Windtunnel lacks. */
   unsupported: 'unsupported:',
 } as const;
+
+/** How many of a generator's users have run the top-level code of the script. */
+export interface PreparedUsers {
+  readonly prepared: number;
+  readonly total: number;
+}

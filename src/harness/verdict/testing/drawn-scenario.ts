@@ -1,9 +1,19 @@
 // The scenarios of the oracle test. Each has a common route and a rare one, in another kind of subject.
 
 import { z } from 'zod';
-import { defineFault, external, type FlowContext, type Load, type Scenario } from '../../scenario/scenario.ts';
+import { defineFault, external, type FlowContext, k6Script, type Load, type Scenario } from '../../scenario/scenario.ts';
 
-export const SHAPES = ['two-loads', 'mix', 'flow', 'step', 'stream', 'catching-flow', 'forgetful-flow', 'websocket'] as const;
+export const SHAPES = [
+  'two-loads',
+  'mix',
+  'flow',
+  'step',
+  'stream',
+  'catching-flow',
+  'forgetful-flow',
+  'websocket',
+  'script',
+] as const;
 export type Shape = (typeof SHAPES)[number];
 
 export interface Draw {
@@ -25,6 +35,19 @@ export const tellServer = defineFault({
   },
 });
 
+/** The file drawn.js, which must be beside the scenario. Like a flow, it ends an iteration at a failed request. */
+export const DRAWN_SCRIPT = `import http from 'k6/http'; import { check, fail } from 'k6'; import { scenario } from 'k6/execution';
+export const options = JSON.parse(__ENV.OPTIONS);
+function visit(name) {
+  const response = http.get('http://api/' + name, { tags: { name } });
+  if (response.status !== 200) fail(name);
+  check(response, { [name]: (r) => r.json('isRight') === true });
+}
+export default function () {
+  visit('common');
+  if (scenario.iterationInTest % __ENV.RARE_EVERY === 0) visit('rare');
+}`;
+
 const ITERATIONS = 1_500;
 
 export function drawnScenario({ shape, address, hasFault, thresholds }: Draw): Scenario<string, string> {
@@ -40,6 +63,12 @@ export function drawnScenario({ shape, address, hasFault, thresholds }: Draw): S
   const loads: Partial<Record<Shape, Scenario['loads']>> = {
     'two-loads': { main: load(request('common')), small: load(request('rare'), ITERATIONS / rareEvery) },
     mix: { main: load({ kind: 'mix', of: choices }) },
+    script: k6Script('./drawn.js', {
+      env: {
+        OPTIONS: JSON.stringify({ scenarios: { main: { ...load(request('')), workload: undefined } } }),
+        RARE_EVERY: String(rareEvery),
+      },
+    }),
     websocket: { main: load({ kind: 'websocket', url: '/', send: 'hello', until: () => true }) },
   };
   return {

@@ -48,14 +48,13 @@ test('a turn has time for 100 arrivals, and keeps only the limits on shares', ()
 
 test('of the thresholds of a k6 script, a turn keeps those on shares, and one on a count needs restarts', () => {
   const withScript = (...types: string[]) => {
-    const series = types.map((type) => ({ name: type, type }));
     const expression = { aggregation: { kind: 'count' } };
-    const thresholds = types.map((type) => ({ series: type, threshold: 'x<1', expression, abortOnFail: true }));
-    return { ...scenarioWith(), script: { series, thresholds } } as unknown as ValidScenario;
+    const thresholds = types.map((type) => ({ metric: type, series: { type }, threshold: 'x<1', expression, abortOnFail: true }));
+    return { ...scenarioWith(), script: { thresholds } } as unknown as ValidScenario;
   };
   const usual = withScript('trend', 'rate');
   expect(findRestartReason(usual, [usual.system])).toBeUndefined();
-  expect(shortened(usual, 1_000).script?.thresholds).toMatchObject([{ series: 'rate', abortOnFail: false }]);
+  expect(shortened(usual, 1_000).script?.thresholds).toMatchObject([{ metric: 'rate', abortOnFail: false }]);
   expect(findRestartReason(withScript('counter'), [usual.system])).toBe('the threshold counter x<1 is about a whole run');
 });
 

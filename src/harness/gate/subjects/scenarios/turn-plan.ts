@@ -38,14 +38,13 @@ export function findRestartReason(scenario: ValidScenario, systems: readonly Sys
   const withRows = loads.find(([, { inputs }]) => usesUpRows(inputs));
   if (withRows !== undefined) return `the load ${withRows[0]} uses up its rows of data`;
   const whole = thresholds.find((threshold) => !isLeftToComparison(threshold) && !holdsInEveryTurn(threshold));
-  const ofScript = scenario.script?.thresholds.find((threshold) => scopeInScript(threshold, scenario) === 'run');
-  const text = whole ? `${whole.metric} ${whole.threshold}` : ofScript && `${ofScript.series} ${ofScript.threshold}`;
+  const ofScript = scenario.script?.thresholds.find((threshold) => scopeInScript(threshold) === 'run');
+  const text = whole ? `${whole.metric} ${whole.threshold}` : ofScript && `${ofScript.metric} ${ofScript.threshold}`;
   return text && `the threshold ${text} is about a whole run`;
 }
 
 /** Says what can judge a threshold of a k6 script: the comparison of the sides, every turn, or only a whole run. */
-function scopeInScript({ series, expression }: ScriptThreshold, { script }: ValidScenario): 'comparison' | 'turn' | 'run' {
-  const type = script?.series.find(({ name }) => name === series)?.type;
+function scopeInScript({ series: { type }, expression }: ScriptThreshold): 'comparison' | 'turn' | 'run' {
   if (type === 'rate') return 'turn';
   return type === 'trend' || (type === 'counter' && expression.aggregation.kind === 'rate') ? 'comparison' : 'run';
 }
@@ -104,7 +103,7 @@ export function shortened(scenario: ValidScenario, durationMs: number): ValidSce
   const script = scenario.script && {
     ...scenario.script,
     thresholds: scenario.script.thresholds
-      .filter((threshold) => scopeInScript(threshold, scenario) === 'turn')
+      .filter((threshold) => scopeInScript(threshold) === 'turn')
       .map((threshold) => ({ ...threshold, abortOnFail: false })),
   };
   return { ...scenario, loads: Object.fromEntries(loads), thresholds, script, warmupMs: 0, totalDurationMs: durationMs };

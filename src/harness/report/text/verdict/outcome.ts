@@ -25,6 +25,7 @@ const FAILURES: ReadonlyMap<Reason['kind'], string> = new Map([
   ['stopped-working', 'the system stopped working'],
   ['outage', 'the system had an outage'],
   ['no-progress', 'the system made no progress'],
+  ['no-response', 'nothing succeeded'],
   ['never-succeeded', 'something never succeeded'],
   ['too-many-failures', 'too many failures'],
   ['ambiguous-threshold', 'a threshold is ambiguous'],

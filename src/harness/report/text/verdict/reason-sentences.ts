@@ -78,6 +78,8 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
       const { metric, threshold } = known(scenario.thresholds[reason.threshold], 'the threshold of a reason');
       return `threshold ${metric} ${threshold} has passed without any sample, as it does in k6: check its metric and its tags`;
     }
+    case 'no-response':
+      return "no request got a response, so nothing was measured: check the script's addresses, and that the server runs";
     case 'only-thresholds':
       return "as in k6, only the script's thresholds decide the exit code; with --strict, Windtunnel's default rules above fail the run too";
     case 'late-generator':

@@ -105,7 +105,7 @@ export class ScriptFiles {
       if (/^\([^()]*\)(,new\.target)?\)\}/.test(text.slice(offset, offset + 200)) && text.startsWith('})', offset - 2)) return [];
       return [line.replace(place, () => `${path}:${file.position(file.code.sourceOffset(offset))}`)];
     });
-    Reflect.set(error, 'stack', lines.join('\n'));
+    Reflect.set(error, 'stack', lines.join('\n').replaceAll(`${OWN}default`, 'default'));
   }
 
   #read(path: string, problems: string[]): ScriptFile | undefined {

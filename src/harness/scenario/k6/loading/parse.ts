@@ -6,6 +6,7 @@ import { errorMessage } from '../../../../runtime/error-message.ts';
 import { shortPath } from '../../../../runtime/folders.ts';
 import { readSavedTextSync } from '../../../../runtime/saved-text.ts';
 import { compileTypeScript } from '../../../../runtime/typescript.ts';
+import { stackOf } from '../../../workloads/function-errors.ts';
 import { isModuleStatement } from '../rewriting/module-syntax.ts';
 
 export interface ParsedFile {
@@ -61,4 +62,12 @@ function withoutTypes(path: string): string {
     const line = error instanceof SyntaxError ? /^.*(:\d+)\n/.exec(error.stack ?? '')?.[1] : undefined;
     throw new ScriptError(`${shortPath(path)}${line ?? ''}: ${errorMessage(error)}`);
   }
+}
+
+/** Adds the line of the script to the message of an error, because the screen shows no stack traces. */
+export function withPlace(error: unknown): unknown {
+  const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;
+  if (error instanceof Error && place !== undefined && !error.message.endsWith(place))
+    Reflect.set(error, 'message', `${error.message}, ${place}`);
+  return error;
 }

@@ -73,7 +73,7 @@ export function execution(user: ScriptUser): Exports {
         return user.iteration;
       },
       get iterationInScenario() {
-        return user.iteration;
+        return user.iterationInScenario;
       },
       tags,
       metrics: { tags, metadata: {} },

@@ -9,7 +9,9 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { listen } from '../../../../runtime/listen.ts';
 import { Random } from '../../../../runtime/random.ts';
 import { connectDrivers, type RunAddresses } from '../../../load/generators/connect.ts';
-import { ScriptRecorder } from '../../../load/statistics/script-recorder.ts';
+import { Recorder } from '../../../load/statistics/recorder.ts';
+import { hasScriptStopped, scriptNotes, scriptResultOf } from '../../../load/statistics/script-result.ts';
+import { allThresholds, evaluateThresholds, LiveThresholds } from '../../../load/statistics/threshold-verdicts.ts';
 import type { Measures } from '../../../workloads/measures.ts';
 import type { Answer, PlannedOperation } from '../../../workloads/operation.ts';
 import { loadScenarios } from '../../discover.ts';
@@ -67,13 +69,14 @@ export async function runScript(
   { users = 1, iterations = 1, addresses = { endpoints: [], httpEndpoints: [] } }: ScriptRun = {},
 ) {
   const scenario = await loadScript(files);
-  const recorder = new ScriptRecorder(scenario.script as NonNullable<ValidScenario['script']>);
+  const script = scenario.script as NonNullable<ValidScenario['script']>;
+  const recorder = new Recorder(() => 'baseline', 0, [], undefined, undefined, undefined, script);
   const requests: string[] = [];
   const checks: Record<string, number[]> = {};
   const measures: Measures = {
     request: (_load, name, _startMs, _endMs, answer) => requests.push(`${name}: ${answer.outcome === 'ok' ? 'ok' : answer.code}`),
-    sample(_load, kind, name, value) {
-      if (kind === 'script') recorder.scriptSampled({ name, value });
+    sample(load, kind, name, value) {
+      if (kind === 'script') recorder.sampled({ load, kind, name, value, atMs: 0 });
       if (kind === 'check') (checks[name] ??= []).push(value);
     },
   };
@@ -83,7 +86,7 @@ export async function runScript(
   const runHook = async (name: 'setup' | 'teardown') => {
     const { value, problem, samples = [] } = (await drivers.runHook?.(name)) ?? {};
     if (problem !== undefined) throw new Error(problem);
-    for (const sample of samples) recorder.scriptSampled(sample);
+    recorder.sampledInHook(samples, 0);
     return value;
   };
   setup.value = await runHook('setup');
@@ -98,7 +101,10 @@ export async function runScript(
     await Promise.all(Array.from({ length: users }, (_, user) => runUser(user)));
   }
   await runHook('teardown');
-  const course = { durationMs: 2_000, users: undefined };
+  const test = { durationMs: 2_000, onlyThresholds: script.onlyThresholds };
+  const runningTime = () => test.durationMs;
+  const thresholds = evaluateThresholds(allThresholds(scenario), recorder, runningTime, { faults: [], test });
+  const crossed = new LiveThresholds(script.thresholds, recorder).crossed(test.durationMs, runningTime);
   return {
     scenario,
     requests,
@@ -106,10 +112,10 @@ export async function runScript(
     failedChecks: Object.keys(checks).filter((name) => checks[name]?.includes(0)),
     errors: answers.flatMap((answer) => (answer.outcome === 'ok' ? [] : [answer.message])),
     steps: answers.flatMap(({ steps = [] }) => steps.map(({ name }) => name)),
-    observed: Object.fromEntries(recorder.thresholds(course).map(({ metric, observed }) => [metric, observed])),
-    thresholds: recorder.thresholds(course),
-    result: recorder.result(course),
-    notes: recorder.notes,
-    mustEnd: recorder.mustEnd(course),
+    observed: Object.fromEntries(thresholds.map(({ metric, observed }) => [metric, observed])),
+    thresholds,
+    result: scriptResultOf(script, recorder, thresholds, test.durationMs),
+    notes: scriptNotes(script, recorder),
+    mustEnd: crossed.length > 0 || hasScriptStopped(recorder),
   };
 }

@@ -11,12 +11,12 @@ import { Outgoing } from '../../../../workloads/http/outgoing.ts';
 import { isContentHeader, REDIRECTS, resolveLocation } from '../../../../workloads/http/redirect-rules.ts';
 import type { Answer } from '../../../../workloads/operation.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
+import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
 import { STORE } from './cookie-jar.ts';
 import { ExpectedStatuses, type ScriptRequest } from './request.ts';
 import { INVALID_URL } from './invalid-url.ts';
 import { ScriptResponse } from './response.ts';
 
-const DEFAULT_TIMEOUT_MS = 60_000;
 const TIMEOUT_OPTION = 'the parameter timeout of the request';
 const ANY_STATUS = new ExpectedStatuses([{ min: 200, max: 999 }]);
 const TIMINGS = ['duration', 'blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
@@ -26,9 +26,9 @@ const CREDENTIALS = /^(authorization|cookie|www-authenticate)$/;
 /** Resolves with the last response. Rejects only if the script has asked for that with the option `throw`. */
 export async function send(user: ScriptUser, first: ScriptRequest): Promise<ScriptResponse> {
   const host = user.requireRunning('a request');
-  const { shared, use, pools, clock, measures, load } = host;
+  const { shared, use, pools, clock } = host;
   const { script } = user;
-  const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? DEFAULT_TIMEOUT_MS, option: TIMEOUT_OPTION };
+  const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? SCRIPT_TIMEOUT_MS, option: TIMEOUT_OPTION };
   for (let request = first, redirects = 0; ; redirects++) {
     if (script.options.rps > 0) await user.pause(script.takeRequestSlot());
     if (user.hasEnded) return user.abandon();
@@ -60,14 +60,9 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
       use.underWay.add(hop);
       answer = await hop.answer;
       use.underWay.delete(hop);
-      if (user.hasEnded) return user.abandon();
     }
     const endMs = hop?.endMs ?? clock.now();
-    if (load !== undefined) {
-      measures?.request(load, name, startMs, endMs, answer);
-      // The default rules excuse a failed request that a flow has caught. A script has no way to catch one.
-      if (answer.outcome !== 'ok') measures?.sample(load, 'uncaught-request', name, 1);
-    }
+    if (!user.countRequest(host, name, startMs, endMs, answer)) return user.abandonIn(host);
     const response = new ScriptResponse(user, request, hop, answer, endMs - startMs);
     if (script.series.watchesRequests) recordRequest(user, request, response, hop);
     if (response.status === 0 && script.options.throw)
