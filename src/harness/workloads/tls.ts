@@ -1,7 +1,7 @@
 // Reads the TLS files of a workload.
 
 import { readFileSync } from 'node:fs';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import { ScenarioError } from '../options/options.ts';
@@ -33,9 +33,13 @@ export function tlsOptionsOf(load: string, tls: ValidTls): TlsClientOptions {
   return tlsOptionsAt(`loads.${load}.workload.tls`, tls);
 }
 
-/** Like `tlsOptionsOf`. `place` names the option in messages. */
-export function tlsOptionsAt(place: string, tls: ValidTls): TlsClientOptions {
-  const { ca, cert, key, pfx, passphrase, insecure, serverName } = tls;
+/** Certificates and a key as PEM text. */
+export type PemTexts = Pick<SecureContextOptions, 'ca' | 'cert' | 'key' | 'passphrase'>;
+
+/** Like `tlsOptionsOf`. `place` names the option in messages, and `texts` take the place of files. */
+export function tlsOptionsAt(place: string, tls: ValidTls, texts: PemTexts = {}): TlsClientOptions {
+  const { ca, cert, key, pfx, insecure, serverName } = tls;
+  const passphrase = texts.passphrase ?? tls.passphrase;
   if (pfx !== undefined && (cert ?? key) !== undefined)
     throw new ScenarioError([`${place} must have either pfx, or cert and key: a PFX file holds both`]);
   const read = (option: string, path: string | undefined) => {
@@ -46,7 +50,7 @@ export function tlsOptionsAt(place: string, tls: ValidTls): TlsClientOptions {
       throw new ScenarioError([`${place}.${option}: ${errorMessage(error)}`], { cause: error });
     }
   };
-  const files = { ...read('ca', ca), ...read('cert', cert), ...read('key', key), ...read('pfx', pfx) };
+  const files = { ...read('ca', ca), ...read('cert', cert), ...read('key', key), ...read('pfx', pfx), ...texts };
   try {
     return { context: createSecureContext({ ...files, ...(passphrase !== undefined && { passphrase }) }), insecure, serverName };
   } catch (error) {

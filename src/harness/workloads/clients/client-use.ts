@@ -45,10 +45,12 @@ export interface KeptSample {
 /** Limit on kept samples, which go to the run in one message. */
 const MAX_SAMPLES = 200_000;
 
-/** A WebSocket that a flow has opened. */
+/** A WebSocket that a flow has opened, or a connection of a k6 script. */
 interface OpenSocket {
   readonly isKept: boolean;
-  findUnnoticedLoss(): Error | undefined;
+  /** Whether a script waits for its events. That is no work, so the end of the load does not fail the iteration. */
+  readonly isListening?: boolean;
+  findUnnoticedLoss?(): Error | undefined;
   close(): void;
 }
 
@@ -132,6 +134,10 @@ export class ClientUse implements ClientDefaults {
     if (this.samples.length < MAX_SAMPLES) this.samples.push({ name, value });
   }
 
+  get isOnlyListening(): boolean {
+    return this.underWay.size === 0 && [...this.sockets].some(({ isListening }) => isListening);
+  }
+
   /** Waits for the requests in flight. */
   async settle(): Promise<void> {
     await Promise.allSettled(this.#promises.splice(0));
@@ -160,7 +166,7 @@ export class ClientUse implements ClientDefaults {
     let loss: Error | undefined;
     for (const socket of this.sockets) {
       if (socket.isKept) continue;
-      loss ??= socket.findUnnoticedLoss();
+      loss ??= socket.findUnnoticedLoss?.();
       socket.close();
       this.sockets.delete(socket);
     }

@@ -1,7 +1,5 @@
 // A WebSocket that a flow has opened. Opening it and each wait for a message are measured as requests.
 
-import type { Socket } from 'node:net';
-import type { ClientOptions } from 'ws';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { markSource } from '../error-sources.ts';
@@ -17,6 +15,7 @@ import { adviseOnTimeout, type ClientUse } from './client-use.ts';
 import { refuseUnknown, RequestError, unsendable } from './request-error.ts';
 import { defaultName } from './request-parts.ts';
 import type { SharedHttp } from './shared-http.ts';
+import { UpgradeConnector } from './upgrade-connector.ts';
 
 const RECEIVE_OPTIONS: ReadonlySet<string> = new Set(['name', 'timeout']);
 /** Close codes of an orderly end. 1005 stands for a close frame without a code (RFC 6455, section 7.1.5). */
@@ -41,10 +40,7 @@ export class ClientWebSocket implements FlowWebSocket {
   readonly #options: WebSocketOptions;
   readonly #name: string;
   readonly #connection: Connection;
-  /** The socket, until it is connected. */
-  #connecting: Socket | undefined;
-  /** Times of connecting that no request has reported yet. */
-  #times: { connectMs?: number; tlsMs?: number } = {};
+  readonly #connector: UpgradeConnector;
   /** The error with which the server ended the connection, until the flow has been told. */
   #loss: Error | undefined;
   #isClosed = false;
@@ -64,15 +60,15 @@ export class ClientWebSocket implements FlowWebSocket {
     this.#headers = headers;
     this.#options = options;
     this.#name = options.name ?? defaultName('WS', url.pathname);
-    // The types of ws lack the form of `createConnection` that takes a callback.
-    const createConnection = this.#connect as unknown as ClientOptions['createConnection'];
+    this.#connector = new UpgradeConnector(shared, url, headers['host']);
+    const { createConnection } = this.#connector;
     try {
       this.#connection = new Connection(this.#address, protocols, { headers, maxPayload, createConnection }, heartbeat);
     } catch (error) {
       throw unsendable(`${this.#name}: ${errorMessage(error)}`);
     }
     this.#connection.onEnd = () => {
-      this.#connecting?.destroy();
+      this.#connector.cancel();
       if (this.#isClosed) return;
       this.#isClosed = true;
       if (!ORDERLY_CLOSES.has(this.#connection.closeCode)) this.#loss = this.#connection.endReason;
@@ -128,20 +124,6 @@ export class ClientWebSocket implements FlowWebSocket {
     return new RequestError('Http', this.#name, { outcome: 'info', code, message: `${message} while the connection was idle` });
   }
 
-  readonly #connect = (_: unknown, done: (error: Error | null, socket: Socket | null) => void): void => {
-    const { clock } = this.#shared.context;
-    const { origin, host, hostname, protocol, port } = this.#url;
-    const startMs = clock.now();
-    const place = { host: this.#headers['host'] ?? host, hostname: hostname.replace(/^\[|\]$/g, ''), protocol, port };
-    this.#connecting = this.#shared.transport
-      .connectorForUpgrade(origin)(place, (error, socket) => {
-        this.#connecting = undefined;
-        if (error === null && protocol === 'https:') this.#times.tlsMs = clock.now() - startMs - (this.#times.connectMs ?? 0);
-        done(error, socket);
-      })
-      .once('connect', () => (this.#times.connectMs = clock.now() - startMs));
-  };
-
   async #measure<T extends WebSocketMessage | void>(wait: Wait<T>): Promise<T> {
     const [use, { clock, clients, measures }] = [this.#use, this.#shared.context];
     const timeout = use.chooseTimeout('http', wait.timeout, clients?.http?.timeoutMs);
@@ -153,8 +135,7 @@ export class ClientWebSocket implements FlowWebSocket {
     const end = (answer: Answer) => {
       cancelTimer();
       use.underWay.delete(request);
-      const exchange = { ...this.#times, ...this.#connection.takeBytes() };
-      this.#times = {};
+      const exchange = { ...this.#connector.takeTimes(), ...this.#connection.takeBytes() };
       if (use.load !== undefined) measures?.request(use.load, wait.name, startMs, clock.now(), { ...answer, exchange });
     };
     const verb = wait.awaited === 'connection' ? 'OPEN' : 'RECEIVE';

@@ -154,7 +154,7 @@ export class GrpcCalls {
 }
 
 /** Calls `make`, and turns a ScenarioError into the TypeError of an invalid call. */
-function usable<T>(make: () => T): T {
+export function usable<T>(make: () => T): T {
   try {
     return make();
   } catch (error) {

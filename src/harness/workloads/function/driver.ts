@@ -85,7 +85,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
 
   answerOfPausing(operation: NumberedAction): Answer | undefined {
     const iteration = this.#iterationOf(operation);
-    if (iteration?.flow.isPausing !== true) return undefined;
+    if (iteration === undefined || !(iteration.flow.isPausing || iteration.use.isOnlyListening)) return undefined;
     const { flow, use, call } = iteration;
     const error = use.mistake ?? call.error;
     return error === undefined ? { outcome: 'ok', ...flow.times } : this.#describeFailure(error, flow);

@@ -42,6 +42,10 @@ export interface GrpcCallOptions {
    * that the message is refused. Any other error means that the message cannot be read.
    */
   readonly onMessage: (message: Buffer) => boolean;
+  /** Receives the server's headers, and then its trailers. */
+  readonly onMetadata?: (fields: readonly HeaderField[], areTrailers: boolean) => void;
+  /** Leaves the request open after `frames`. It gets the function that sends more, once the call has a connection. */
+  readonly onWritable?: ((write: (frames: readonly Buffer[], isLast: boolean) => void) => void) | undefined;
   /** Limit for a message of the server, before and after decompression. Default 4 MiB. */
   readonly maxMessageBytes?: number | undefined;
   /** Limit for the whole call, including the wait for a connection. */
@@ -105,7 +109,7 @@ class GrpcCall extends Timed implements Waiting, StreamListener {
   }
 
   send(connection: GrpcConnection): void {
-    const { clock, path, headers, traceparent, frames, timeoutMs } = this.#options;
+    const { clock, path, headers, traceparent, frames, timeoutMs, onWritable } = this.#options;
     this.#attempts++;
     this.#connection = connection;
     this.#sentMs = clock.now();
@@ -114,7 +118,12 @@ class GrpcCall extends Timed implements Waiting, StreamListener {
     if (connection.beganMs >= this.#beganMs) this.#connectionTimes = connection.takeTimes();
     const leftMs = Math.max(1, Math.ceil(timeoutMs - (this.#sentMs - this.#beganMs)));
     for (const frame of frames) this.#bytesSent += frame.length;
-    this.#stream = connection.request({ path, timeoutMs: leftMs, headers, traceparent }, frames, this);
+    const stream = connection.request({ path, timeoutMs: leftMs, headers, traceparent }, frames, this, onWritable !== undefined);
+    this.#stream = stream;
+    onWritable?.((more, isLast) => {
+      for (const frame of more) this.#bytesSent += frame.length;
+      connection.extend(stream, more, isLast);
+    });
   }
 
   refuse(reason: string): void {
@@ -122,6 +131,7 @@ class GrpcCall extends Timed implements Waiting, StreamListener {
   }
 
   onHeaders(fields: readonly HeaderField[], endsStream: boolean): void {
+    this.#options.onMetadata?.(fields, endsStream);
     const headers = readHeaders(fields);
     if (endsStream) this.#trailers = headers;
     if (this.#headers !== undefined) return;
@@ -150,7 +160,9 @@ class GrpcCall extends Timed implements Waiting, StreamListener {
   }
 
   onReset(code: number, problem?: string): void {
-    if (code === HTTP2_ERROR.refusedStream && this.#headers === undefined) this.#sendAgain();
+    // The later messages of an open request are not kept, so it cannot be sent again.
+    const canResend = this.#headers === undefined && this.#options.onWritable === undefined;
+    if (code === HTTP2_ERROR.refusedStream && canResend) this.#sendAgain();
     else this.#finish(problem === undefined ? statusOfReset(code) : { code: GRPC_STATUS.INTERNAL, message: problem });
   }
 

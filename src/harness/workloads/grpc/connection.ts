@@ -110,8 +110,15 @@ export class GrpcConnection {
   }
 
   /** Opens a stream. Call it only if `hasRoom`. */
-  request(head: CallHead, body: readonly Buffer[], listener: StreamListener): Http2Stream {
-    return this.#session.open({ addHeaders: (encoder) => addRequestHeaders(encoder, this.#options, head), body }, listener);
+  request(head: CallHead, body: readonly Buffer[], listener: StreamListener, expectsMore = false): Http2Stream {
+    return this.#session.open(
+      { addHeaders: (encoder) => addRequestHeaders(encoder, this.#options, head), body, expectsMore },
+      listener,
+    );
+  }
+
+  extend(stream: Http2Stream, pieces: readonly Buffer[], isLast: boolean): void {
+    this.#session.extend(stream, pieces, isLast);
   }
 
   cancel(stream: Http2Stream): void {

@@ -1,5 +1,5 @@
 import { create, createFileRegistry } from '@bufbuild/protobuf';
-import { type DescriptorProto, type FileDescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { type DescriptorProto, EmptySchema, type FileDescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
 
 /**
@@ -8,7 +8,11 @@ import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
  */
 export function servicesOfDescriptors(files: readonly FileDescriptorProto[]): Services {
   complete(files);
-  const ordered = new Set<FileDescriptorProto>();
+  // Node servers leave out a file whose types only methods use. That is usual for Empty.
+  const hasEmpty = files.some(
+    (file) => file.package === 'google.protobuf' && file.messageType.some(({ name }) => name === 'Empty'),
+  );
+  const ordered = new Set<FileDescriptorProto>(hasEmpty ? [] : [EmptySchema.file.proto]);
   const visited = new Set<string>();
   const add = (file: FileDescriptorProto): void => {
     if (visited.has(file.name)) return;

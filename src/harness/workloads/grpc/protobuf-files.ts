@@ -38,7 +38,17 @@ export async function protoFiles(path: string, importPaths: readonly string[]): 
   return files.filter(existsSync);
 }
 
-async function loadProto(path: string, importPaths: readonly string[]): Promise<protobuf.Root> {
+/** Like `readProto` and `protoFiles`, for code that cannot wait. */
+export function readProtoSync(
+  path: string,
+  importPaths: readonly string[],
+): { readonly services: Services; readonly files: readonly string[] } {
+  const root = createRoot(path, importPaths).loadSync(resolve(path), { keepCase: true });
+  root.resolveAll();
+  return { services: describe(root), files: root.files.filter(existsSync) };
+}
+
+function createRoot(path: string, importPaths: readonly string[]): protobuf.Root {
   const file = resolve(path);
   const folders = [...importPaths.map((folder) => resolve(folder)), dirname(file), process.cwd()];
   // Register descriptor.proto, which files with custom options import.
@@ -47,12 +57,17 @@ async function loadProto(path: string, importPaths: readonly string[]): Promise<
   const root = new protobuf.Root();
   root.resolvePath = (_, wanted) =>
     isAbsolute(wanted) ? wanted : (folders.map((folder) => join(folder, wanted)).find(existsSync) ?? wanted);
+  return root;
+}
+
+async function loadProto(path: string, importPaths: readonly string[]): Promise<protobuf.Root> {
+  const root = createRoot(path, importPaths);
   root.fetch = (wanted, done) =>
     void readSavedText(wanted).then(
       (text) => done(null as never, text),
       (error: Error) => done(error),
     );
-  await root.load(file, { keepCase: true });
+  await root.load(resolve(path), { keepCase: true });
   root.resolveAll();
   return root;
 }

@@ -2,6 +2,7 @@
 
 export const ANSWER_TOO_LARGE = 'ANSWER_TOO_LARGE';
 export const DEFAULT_MAX_ANSWER_BYTES = 32 * 2 ** 20;
+export const RAISE_THE_LIMIT = ' (maxAnswerBytes raises the limit)';
 
 /** Limit for the memory of all responses that a thread is receiving, as a multiple of the limit for one response. */
 const TOGETHER = 8;
@@ -18,7 +19,7 @@ export class AnswerTooLarge extends Error {
   /** @param what the start of the message, before the size, such as 'the body has' */
   constructor(what: string, maxBytes: number) {
     const size = maxBytes % 2 ** 20 === 0 ? `${maxBytes / 2 ** 20} MiB` : `${maxBytes} bytes`;
-    super(`${what} more than ${size} (maxAnswerBytes raises the limit)`);
+    super(`${what} more than ${size}${RAISE_THE_LIMIT}`);
   }
 }
 

@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { DeadlineLists, type Deadlines, type Timed } from '../../../runtime/deadlines.ts';
-import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
+import { type PemTexts, type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
 import { HttpConnections } from './connections.ts';
 import { type Connector, connectorOf } from './connector.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
@@ -15,6 +15,7 @@ export class HttpTransport {
   readonly #clock: Clock;
   readonly #tls: TlsClientOptions | undefined;
   readonly #connectionsByOrigin = new Map<string, HttpConnections>();
+  readonly #tlsByOrigin = new Map<string, TlsClientOptions | undefined>();
   readonly #deadlines: DeadlineLists;
 
   /**
@@ -39,6 +40,13 @@ export class HttpTransport {
     return this.#connectionsByOrigin.has(origin);
   }
 
+  /** Gives an origin a client certificate of its own. Call it before the first request. `find` is called once for each origin. */
+  chooseCertificate(origin: string, find: () => PemTexts | undefined): void {
+    if (this.#tlsByOrigin.has(origin)) return;
+    const texts = find();
+    this.#tlsByOrigin.set(origin, texts && tlsOptionsAt(origin, this.options.tls ?? { insecure: false }, texts));
+  }
+
   connectionsTo(origin: string): HttpConnections {
     let connections = this.#connectionsByOrigin.get(origin);
     if (connections === undefined) {
@@ -47,7 +55,7 @@ export class HttpTransport {
         origin,
         clock: this.#clock,
         http2,
-        tls: this.#tls,
+        tls: this.#tlsByOrigin.get(origin) ?? this.#tls,
         socketPath,
         hosts,
         proxy,
@@ -61,7 +69,15 @@ export class HttpTransport {
   /** Returns a function that opens a connection outside the pools, for a request that upgrades it to another protocol. */
   connectorForUpgrade(origin: string): Connector {
     const { socketPath, hosts, proxy } = this.options;
-    return connectorOf({ origin, http2: false, tls: this.#tls, socketPath, hosts, proxy, needsTunnel: true });
+    return connectorOf({
+      origin,
+      http2: false,
+      tls: this.#tlsByOrigin.get(origin) ?? this.#tls,
+      socketPath,
+      hosts,
+      proxy,
+      needsTunnel: true,
+    });
   }
 
   /** Returns the deadline list for this timeout. The list uses a single timer for all requests that have this timeout. */

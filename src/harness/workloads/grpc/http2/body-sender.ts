@@ -43,9 +43,20 @@ export class BodySender {
         stream.piece++;
         stream.offset = 0;
       }
-      this.#writer.add(FRAME.data, stream.isSending ? 0 : FLAG.endStream, stream.id, piece, start, start + length);
+      this.#writer.add(FRAME.data, stream.isUnfinished ? 0 : FLAG.endStream, stream.id, piece, start, start + length);
     }
-    this.forget(stream);
+    if (stream.expectsMore) this.#blocked.add(stream);
+    else this.forget(stream);
+  }
+
+  /** Adds pieces to a body that was left open. */
+  extend(stream: Http2Stream, pieces: readonly Buffer[], isLast: boolean): void {
+    if (!stream.isOpen || !stream.expectsMore) return;
+    stream.body = [...stream.body.slice(stream.piece), ...pieces];
+    stream.piece = 0;
+    stream.expectsMore = !isLast;
+    if (isLast && !stream.isSending) this.#writer.add(FRAME.data, FLAG.endStream, stream.id, Buffer.alloc(0), 0, 0);
+    this.send(stream);
   }
 
   forget(stream: Http2Stream): void {

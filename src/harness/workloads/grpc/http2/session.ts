@@ -39,6 +39,8 @@ export interface Http2Request {
   addHeaders(encoder: Pick<HpackEncoder, 'add'>): void;
   /** The pieces of the body. None is empty. */
   readonly body: readonly Buffer[];
+  /** Leaves the body open for `extend`. Default false. */
+  readonly expectsMore?: boolean;
 }
 
 const NO_BYTES = Buffer.alloc(0);
@@ -95,6 +97,7 @@ export class Http2Session {
   /** Opens a stream. Call it only between `onSettings` and `onDraining`, with fewer than `maxStreams` open. */
   open(request: Http2Request, listener: StreamListener): Http2Stream {
     const stream = new Http2Stream(this.#nextStreamId, listener, request.body, this.#bodies.initialWindow);
+    stream.expectsMore = request.expectsMore === true;
     this.#nextStreamId += 2;
     this.#streams.set(stream.id, stream);
     this.#encoder.begin();
@@ -102,13 +105,18 @@ export class Http2Session {
     const { block, length } = this.#encoder;
     for (let start = 0, end = 0; end < length; start = end) {
       end = Math.min(length, start + DEFAULT_FRAME_BYTES);
-      const flags = (end === length ? FLAG.endHeaders : 0) | (start === 0 && !stream.isSending ? FLAG.endStream : 0);
+      const flags = (end === length ? FLAG.endHeaders : 0) | (start === 0 && !stream.isUnfinished ? FLAG.endStream : 0);
       this.#writer.add(start === 0 ? FRAME.headers : FRAME.continuation, flags, stream.id, block, start, end);
     }
     this.#bodies.send(stream);
     this.#writer.countRequest();
     if (this.#nextStreamId > MAX_31_BITS) this.#host.onDraining();
     return stream;
+  }
+
+  /** Sends more of a request body that was left open. */
+  extend(stream: Http2Stream, pieces: readonly Buffer[], isLast: boolean): void {
+    this.#bodies.extend(stream, pieces, isLast);
   }
 
   /** Resets a stream, unless it has closed. Its listener is not told. */
@@ -220,7 +228,7 @@ export class Http2Session {
   #endResponse(stream: Http2Stream): void {
     if (!stream.isOpen) return;
     // A server may respond before it has read the whole request. The rest is then not sent.
-    if (stream.isSending) this.#reset(stream, HTTP2_ERROR.cancel);
+    if (stream.isUnfinished) this.#reset(stream, HTTP2_ERROR.cancel);
     else this.#remove(stream);
     stream.listener.onEnd();
   }
@@ -304,7 +312,7 @@ export class Http2Session {
     if (bytes === 0) throw violation('a WINDOW_UPDATE frame of 0 bytes');
     if (frame.streamId === 0) return this.#bodies.growConnectionWindow(bytes);
     const stream = this.#findStream(frame.streamId);
-    if (stream?.isSending === true) this.#bodies.growStreamWindow(stream, bytes);
+    if (stream?.isUnfinished === true) this.#bodies.growStreamWindow(stream, bytes);
   }
 }
 

@@ -22,7 +22,9 @@ export class Http2Stream {
   readonly id: number;
   readonly listener: StreamListener;
   /** The request body. The next byte to send is `body[piece][offset]`. */
-  readonly body: readonly Buffer[];
+  body: readonly Buffer[];
+  /** Whether more of the request body may be added. */
+  expectsMore = false;
   piece = 0;
   offset = 0;
   /** Bytes that may be sent. A smaller initial window in SETTINGS can make this negative. */
@@ -37,6 +39,11 @@ export class Http2Stream {
     this.listener = listener;
     this.body = body;
     this.sendWindow = sendWindow;
+  }
+
+  /** Whether the end of the request has not been sent. */
+  get isUnfinished(): boolean {
+    return this.isSending || this.expectsMore;
   }
 
   get isSending(): boolean {
