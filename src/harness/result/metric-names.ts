@@ -42,3 +42,15 @@ export function countsFailures(name: string): boolean {
 export function hasShare(name: string): boolean {
   return countsFailures(name) || name === 'rate';
 }
+
+const GROUP_SEPARATOR = ' › ';
+
+/** Names a check of a k6 script after its groups: 'shop › cart › is 200'. @param group such as '::shop::cart', or '' */
+export function nameCheck(group: string, name: string): string {
+  return group === '' ? name : `${group.slice('::'.length).replaceAll('::', GROUP_SEPARATOR)}${GROUP_SEPARATOR}${name}`;
+}
+
+/** Whether the name in a threshold selects a subject. The name of a check selects it in every group. */
+export function selectsName(wanted: string | undefined, name: string): boolean {
+  return wanted === undefined || wanted === name || name.endsWith(GROUP_SEPARATOR + wanted);
+}

@@ -2,7 +2,7 @@
 // the defaults only for the subjects, phases and errors that it selects.
 
 import { attempt } from '../../runtime/attempt.ts';
-import { countsFailures } from '../result/metric-names.ts';
+import { countsFailures, selectsName } from '../result/metric-names.ts';
 import type { Phase, ThresholdResult } from '../result/schema.ts';
 import { isDisturbed, isOperation, type Period, type SubjectId } from '../result/parts/subjects.ts';
 import { codesMeantBy } from '../scenario/code-tag.ts';
@@ -50,8 +50,7 @@ export function limitsOn({ kind, load, name }: SubjectId, limits: readonly Limit
     if ((metric === 'checks') !== (kind === 'check') || (tags.load ?? load) !== load) return false;
     // A threshold on failed requests does not cover iterations and steps, because a flow can also fail between its requests.
     if (metric === 'requests_failed' && (kind === 'iteration' || kind === 'step')) return false;
-    const named = tags.operation ?? tags.name;
-    return named === undefined || named === name;
+    return selectsName(tags.operation ?? tags.name, name);
   });
 }
 

@@ -1,6 +1,7 @@
 // Computes the values that thresholds judge for requests, checks, metrics of flows, and streamed responses.
 
 import { sum } from '../../../runtime/sum.ts';
+import { selectsName } from '../../result/metric-names.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
 import type { SampleKind } from '../../workloads/measures.ts';
 import type { Measured } from './ended.ts';
@@ -65,7 +66,7 @@ export function samplesFor(
 ): SampleCell[] {
   const { name = tags.operation } = tags;
   return (measurements.samples?.cells() ?? []).filter(
-    (cell) => isMeant(cell) && (name ?? cell.name) === cell.name && matches({ ...cell, operation: cell.name }, tags),
+    (cell) => isMeant(cell) && selectsName(name, cell.name) && matches({ ...cell, operation: cell.name }, tags),
   );
 }
 
@@ -77,7 +78,7 @@ export function missingSample(
 ): Observation | undefined {
   const cells = samplesFor(measurements, (cell) => cell.kind === kind, load === undefined ? {} : { load });
   const names = [...new Set(cells.map((cell) => cell.name))];
-  if (name === undefined || names.includes(name)) return undefined;
+  if (name === undefined || names.some((each) => selectsName(name, each))) return undefined;
   return { note: `no ${kind} was called '${name}'${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
 }
 

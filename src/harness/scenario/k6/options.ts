@@ -6,6 +6,7 @@ import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { parseK6Duration } from './duration.ts';
 import { parseStatistic } from './thresholds.ts';
+import { tlsAuthOption } from './tls-auth.ts';
 
 export type WrittenOptions = Readonly<Record<string, unknown>>;
 
@@ -66,6 +67,7 @@ const schema = z.object({
   tags: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()], 'must be text').optional()).default({}),
   teardownTimeout: duration('60s'),
   throw: flag,
+  tlsAuth: tlsAuthOption,
   userAgent: z.string('must be text').optional(),
 });
 
@@ -97,18 +99,16 @@ const VARIABLES_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
 ]);
 
 const RESOLVING = "each new connection asks the system's resolver, and prefers its first address";
-const IN_A_SCENARIO = 'in a scenario that takes its loads from this script';
 const MISSING: ReadonlyMap<string, string> = new Map([
   ...['blacklistIPs', 'blockHostnames'].map((name) => [name, 'remove the requests to these hosts from the script'] as const),
   ...['executionSegment', 'executionSegmentSequence'].map((name) => [name, '--agents divides a load among machines'] as const),
   ...['tlsVersion', 'tlsCipherSuites'].map(
-    (name) => [name, "Node's flags, such as NODE_OPTIONS=--tls-max-v1.2, choose versions and ciphers"] as const,
+    (name) => [name, "remove it: Node's flags, such as NODE_OPTIONS=--tls-max-v1.2, choose versions and ciphers"] as const,
   ),
   ['dns', `${RESOLVING}; remove select and policy, or name an address in the option hosts`],
   ['localIPs', '--agents sends the load from several machines'],
   ['paused', 'a run begins at once'],
-  ['tlsAIAFetch', `set clients.http.tls.ca ${IN_A_SCENARIO}`],
-  ['tlsAuth', `set clients.http.tls.cert and key ${IN_A_SCENARIO}`],
+  ['tlsAIAFetch', 'remove it, and name a file with the missing certificates in NODE_EXTRA_CA_CERTS'],
 ]);
 
 const KNOWN = [...Object.keys(schema.shape), ...READ_ELSEWHERE, ...WITHOUT_EFFECT, ...MISSING.keys()];
@@ -124,7 +124,7 @@ export function optionsOfEnvironment(environment: Readonly<Record<string, string
     return text === 'true' || text === 'false' ? text === 'true' : /^\d+$/.test(text) ? Number(text) : text;
   };
   return Object.fromEntries(
-    KNOWN.filter((name) => !['scenarios', 'thresholds', 'hosts'].includes(name)).flatMap((name) => {
+    KNOWN.filter((name) => !['scenarios', 'thresholds', 'hosts', 'tlsAuth'].includes(name)).flatMap((name) => {
       const variable = `K6_${name.replaceAll(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/g, '_').toUpperCase()}`;
       const text = environment[variable];
       return text === undefined || text === '' ? [] : [[name, read(name, text)]];

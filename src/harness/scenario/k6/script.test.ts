@@ -26,6 +26,20 @@ describe('modules', () => {
     expect(server.lines().sort()).toEqual(['GET /1/0/1/2/1', 'GET /1/1/2/4/2', 'GET /2/0/1/4/2', 'GET /2/1/2/8/4']);
   });
 
+  test('each user has its own additions to built-in objects, and Windtunnel has none', async () => {
+    const server = await openServer();
+    const { errors } = await runScript(
+      `${HTTP}let calls = 0;
+      Object.defineProperty(String.prototype, 'visit', { value() { return http.get('${server.origin}/' + [this, __VU, ++calls], { headers: {} }) } });
+      if (!('owner' in [])) Array.prototype.owner = () => __VU;
+      export default function () { 'a'.visit(); String([].owner()).visit() }`,
+      { users: 2 },
+    );
+    expect(errors).toEqual([]);
+    expect(server.lines().sort()).toEqual(['GET /1,1,2', 'GET /2,2,2', 'GET /a,1,1', 'GET /a,2,1']);
+    expect(Reflect.get([], 'owner')).toBeUndefined();
+  });
+
   test('modules may import each other', async () => {
     const { checks } = await runScript({
       'test.js':
@@ -104,8 +118,8 @@ describe('options', () => {
 describe('what is missing or wrong is refused before the load, with its place', () => {
   test.each([
     [
-      "import ws from 'k6/ws';\nimport x from 'https://example.invalid/x.js';",
-      /test.js:1:16: the module 'k6\/ws'.*openWebSocket[^]*test.js:2:15: .*downloads nothing/,
+      "import db from 'k6/x/sql';\nimport x from 'https://example.invalid/x.js';",
+      /test.js:1:16: the module 'k6\/x\/sql'.*extensions[^]*test.js:2:15: .*downloads nothing/,
     ],
     ["import http from 'k6/htp';", /did you mean.*k6\/http/],
     [`${HTTP}import './none.js';`, /test.js:2:8: there is no file '.\/none.js'/],
@@ -129,6 +143,7 @@ describe('what is missing or wrong is refused before the load, with its place', 
       /duration and options.stages exclude each other/,
     ],
     [withOptions("{ duration: '1 minute' }"), /duration must be a duration such as/],
+    [withOptions("{ tlsAuth: [{ cert: 'client.pem', key: 'client.key' }] }"), /options.tlsAuth.0 is no certificate/],
     [withOptions('{ maxRedirects: -1 }'), /options.maxRedirects must be >= 0/],
     [
       withOptions("{ scenarios: { a: { executor: 'externally-controlled' } } }"),

@@ -10,7 +10,8 @@ import type { K6ScriptOptions } from './k6-script.ts';
 import { ScriptFiles } from './loading/files.ts';
 import { ScriptError } from './loading/parse.ts';
 import { deriveScenarios, readLoads, type ScriptLoad } from './loads.ts';
-import { BUILT_INS } from './modules/registry.ts';
+import { loadCssSelect } from './modules/html/css-selector.ts';
+import { BUILT_INS, loadProtocols } from './modules/registry.ts';
 import { describeIgnoredVariables, optionsOfEnvironment, readOptions, type WrittenOptions } from './options.ts';
 import { SeriesIndex } from './series.ts';
 import { SharedState } from './shared-state.ts';
@@ -27,17 +28,23 @@ export class LoadedScript extends SharedState {
   readonly hasTeardown: boolean;
 
   /** Reads the script, and runs its modules once to get its options. @throws ScenarioError */
-  constructor(path: string, { env, addresses = {} }: K6ScriptOptions, isQuiet: boolean) {
-    super(
-      loading(path, undefined, () => new ScriptFiles(path, BUILT_INS)),
-      { ...process.env, ...env },
-    );
+  static async load(path: string, options: K6ScriptOptions, isQuiet: boolean): Promise<LoadedScript> {
+    const files = loading(path, undefined, () => new ScriptFiles(path, BUILT_INS));
+    // A file that is loaded with `require` is not known yet, and may need any protocol.
+    await loadProtocols((specifier) => files.includes(specifier) || files.mentions('require'));
+    return new LoadedScript(path, files, options, isQuiet);
+  }
+
+  private constructor(path: string, files: ScriptFiles, { env, addresses = {} }: K6ScriptOptions, isQuiet: boolean) {
+    super(files, { ...process.env, ...env });
     this.isQuiet = isQuiet;
     const { exports } = loading(path, this.files, () => this.createHookUser());
     this.isQuiet = false;
+    // Loading a package in an iteration would delay the requests of all users.
+    if (['html', 'parseHTML', 'submitForm', 'clickLink'].some((name) => this.files.mentions(name))) loadCssSelect();
     const problems: string[] = [];
     const variables = { ...optionVariables(process.env), ...env };
-    const notes = describeIgnoredVariables(variables);
+    const notes = [...this.loadingNotes, ...describeIgnoredVariables(variables)];
     const written = (exports['options'] ?? {}) as WrittenOptions;
     const overrides = optionsOfEnvironment(variables);
     const scenarios = deriveScenarios(written, overrides, problems, notes);

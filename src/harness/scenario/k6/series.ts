@@ -19,6 +19,10 @@ export const BUILT_IN_METRICS: ReadonlyMap<string, MetricKind> = new Map(
     data_sent: BYTES,
     dropped_iterations: COUNTER,
     group_duration: TIME,
+    grpc_req_duration: TIME,
+    grpc_streams: COUNTER,
+    grpc_streams_msgs_received: COUNTER,
+    grpc_streams_msgs_sent: COUNTER,
     http_req_blocked: TIME,
     http_req_connecting: TIME,
     http_req_duration: TIME,
@@ -32,6 +36,12 @@ export const BUILT_IN_METRICS: ReadonlyMap<string, MetricKind> = new Map(
     iterations: COUNTER,
     vus: GAUGE,
     vus_max: GAUGE,
+    ws_connecting: TIME,
+    ws_msgs_received: COUNTER,
+    ws_msgs_sent: COUNTER,
+    ws_ping: TIME,
+    ws_session_duration: TIME,
+    ws_sessions: COUNTER,
   }),
 );
 

@@ -16,6 +16,10 @@ export class SharedState {
   readonly files: ScriptFiles;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly isAsynchronous: boolean;
+  /** Whether the script may change an object that its users share. */
+  readonly changesPrototypes: boolean;
+  /** Notes from the top-level code. */
+  readonly loadingNotes = new Set<string>();
   readonly dataFiles = new DataFiles();
   readonly sharedArrays = new Map<string, readonly unknown[]>();
   readonly metrics = new Map<string, MetricKind>(BUILT_IN_METRICS);
@@ -42,6 +46,7 @@ export class SharedState {
   constructor(files: ScriptFiles, environment: SharedState['environment']) {
     this.files = files;
     this.environment = environment;
+    this.changesPrototypes = files.mentions('prototype') || files.mentions('require') || files.includes('/k6chaijs/');
     this.isAsynchronous = ASYNCHRONOUS.some((name) => files.mentions(name));
   }
 

@@ -29,18 +29,18 @@ export interface ScriptScenario {
 }
 
 /** A thread loads a script once, like a module. */
-const scripts = new Map<string, LoadedScript>();
+const scripts = new Map<string, Promise<LoadedScript>>();
 
-function loadScript(path: string, options: K6ScriptOptions): LoadedScript {
+function loadScript(path: string, options: K6ScriptOptions): Promise<LoadedScript> {
   const key = JSON.stringify([path, options]);
-  const script = scripts.get(key) ?? new LoadedScript(path, options, !isMainThread);
+  const script = scripts.get(key) ?? LoadedScript.load(path, options, !isMainThread);
   scripts.set(key, script);
   return script;
 }
 
 /** Returns the scenario for a script that runs by itself, against the addresses that it names. @throws ScenarioError */
-export function scenarioOfScript(path: string): ScriptScenario {
-  const loaded = loadScript(path, {});
+export async function scenarioOfScript(path: string): Promise<ScriptScenario> {
+  const loaded = await loadScript(path, {});
   const name = basename(path)
     .replace(/\.[cm]?[jt]s$/, '')
     .toLowerCase()
@@ -61,7 +61,7 @@ export function scenarioOfScript(path: string): ScriptScenario {
 }
 
 /** Replaces the result of `k6Script` among a scenario's loads. @param module the scenario's file @throws ScenarioError */
-export function expandScript(scenario: Scenario, module: string, origin: string): ScriptScenario {
+export async function expandScript(scenario: Scenario, module: string, origin: string): Promise<ScriptScenario> {
   const entries = Object.entries<unknown>(scenario.loads);
   const [reference, second] = entries.map(([, load]) => load).filter(isScriptReference);
   if (reference === undefined || second !== undefined)
@@ -72,7 +72,7 @@ export function expandScript(scenario: Scenario, module: string, origin: string)
     throw new ScenarioError([`${origin}: k6Script has no option '${unknown}'; it has env and addresses`]);
   const path = resolve(dirname(module), file);
   if (!existsSync(path)) throw new ScenarioError([`${origin}: k6Script names ${shortPath(path)}, which does not exist`]);
-  const loaded = loadScript(path, options);
+  const loaded = await loadScript(path, options);
   const loads = Object.fromEntries(entries.filter(([, load]) => !isScriptReference(load))) as Scenario['loads'];
   const twice = loaded.loads.find(({ name }) => name in loads);
   if (twice !== undefined) throw new ScenarioError([`${origin}: loads.${twice.name} is also a scenario of ${file}; rename one`]);

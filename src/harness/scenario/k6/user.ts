@@ -2,19 +2,21 @@
 
 import { type Clock, sleep, systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
+import { nameCheck } from '../../result/metric-names.ts';
 import { CUT_OFF } from '../../result/parts/subjects.ts';
 import type { ClientParts } from '../../workloads/clients/client-parts.ts';
 import { stackOf } from '../../workloads/function-errors.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
-import type { Measures } from '../../workloads/measures.ts';
+import type { Measures, OwnKind } from '../../workloads/measures.ts';
 import type { Answer } from '../../workloads/operation.ts';
 import { scriptConsole } from './console.ts';
 import type { BuiltIns } from './loading/files.ts';
 import { type Exports, ModuleInstances } from './loading/instances.ts';
+import { OwnPrototypes } from './loading/own-prototypes.ts';
 import type { ScriptLoad } from './loads.ts';
 import { CookieJar } from './modules/http/cookie-jar.ts';
 import { Timers } from './modules/timers.ts';
-import { type Pending, settle, waitFor } from './rewriting/waiting.ts';
+import { chain, type Pending, settle, waitFor } from './rewriting/waiting.ts';
 import type { Tags } from './series.ts';
 import type { SharedState } from './shared-state.ts';
 import { SAMPLE_PREFIX } from './valid-script.ts';
@@ -39,6 +41,7 @@ export class ScriptUser {
   /** The load of the current or last iteration. */
   load: ScriptLoad | undefined;
   readonly exports: Exports;
+  readonly prototypes: OwnPrototypes | undefined;
   readonly timers: Timers = new Timers(this);
   /** The tags that the script has set for this user. */
   readonly tags: Record<string, string | number | boolean | undefined> = {};
@@ -56,7 +59,7 @@ export class ScriptUser {
   #jar: CookieJar | undefined;
   #random: Random | undefined;
   /** Requests and timers that the running function must wait for. Undefined if the script has no asynchronous code. */
-  readonly #work: Set<Promise<unknown>> | undefined;
+  #work: Set<Promise<unknown>> | undefined;
   #lastBlocking: Promise<unknown> | undefined;
   /** Ends the running function with an error. Undefined if none is running. */
   #reject: ((error: unknown) => void) | undefined;
@@ -71,7 +74,7 @@ export class ScriptUser {
       ? Object.create(Math, { random: { value: () => this.random.float() } })
       : Math;
     this.#modules = new ModuleInstances(script.files, {
-      builtIn: (specifier) => builtIns.find(specifier)?.(this),
+      builtIn: (specifier) => builtIns.find(specifier)?.(this, specifier),
       missing: (specifier) => {
         throw new Error(builtIns.whyMissing(specifier));
       },
@@ -84,7 +87,8 @@ export class ScriptUser {
         ...this.timers.functions,
       },
     });
-    this.exports = this.#modules.runEntry();
+    this.prototypes = script.changesPrototypes ? new OwnPrototypes() : undefined;
+    this.exports = this.prototypes?.load(() => this.#modules.runEntry()) ?? this.#modules.runEntry();
   }
 
   get jar(): CookieJar {
@@ -140,9 +144,8 @@ export class ScriptUser {
     try {
       return await new Promise((resolve, reject) => {
         this.#reject = reject;
-        const result = settle(() => called(argument));
-        (this.#work === undefined ? result : result.then(async (value) => (await this.#finishWork(), value))).then(
-          resolve,
+        this.#settle(() => called(argument)).then(
+          (value) => (this.#work === undefined ? resolve(value) : this.#finishWork().then(() => resolve(value))),
           reject,
         );
       });
@@ -152,6 +155,29 @@ export class ScriptUser {
     } finally {
       if (this.host === host) this.#endCall();
     }
+  }
+
+  /** Calls a function of the script from outside it. */
+  #settle(call: () => unknown): Promise<unknown> {
+    return this.prototypes?.run(() => settle(call)) ?? settle(call);
+  }
+
+  /**
+   * Calls the script for an event or a timer, unless the iteration has ended. An error ends the iteration. Never rejects.
+   * @param host the iteration that has asked for the event
+   */
+  async dispatch(callback: () => unknown, host = this.host): Promise<void> {
+    // As in k6, no callback runs while a request or `sleep` blocks the user.
+    while (this.#lastBlocking !== undefined && this.#work?.has(this.#lastBlocking) === true) {
+      await Promise.allSettled([this.#lastBlocking]);
+      // The code that was blocked comes first, and may block again.
+      await new Promise<void>((resolve) => void systemClock.scheduleImmediate(resolve));
+    }
+    if (host === undefined) return;
+    if (this.isOver(host)) return void this.abandonIn(host);
+    // The next event does not wait for the promise of an async callback.
+    const fail = (error: unknown): void => void this.abandonIn(host, error);
+    await this.#settle(() => chain(callback, (result) => void (result instanceof Promise && result.catch(fail)))).catch(fail);
   }
 
   #endCall(): void {
@@ -171,7 +197,7 @@ export class ScriptUser {
 
   track(work: Promise<unknown>): void {
     const forget = (): unknown => this.#work?.delete(work);
-    this.#work?.add(work);
+    (this.#work ??= new Set()).add(work);
     work.then(forget, forget);
   }
 
@@ -269,11 +295,17 @@ export class ScriptUser {
   recordCheck(name: string, holds: boolean, tags: Tags | undefined): boolean {
     const { measures, load } = this.requireRunning('check');
     const value = Number(holds);
-    if (load !== undefined) measures?.sample(load, 'check', name.trim() || '(no name)', value);
+    if (load !== undefined) measures?.sample(load, 'check', nameCheck(this.group, name.trim() || '(no name)'), value);
     else if (!holds) this.note(`the check '${name}' failed in ${this.group.split('::')[1]}`);
     this.record('checks', value, this.script.series.hasTags ? { check: name, ...tags } : undefined);
     if (this.script.hasSummary) this.report(`${SAMPLE_PREFIX.check}${this.group}::${name.replaceAll('::', ': ')}`, value);
     return holds;
+  }
+
+  /** Adds a value to a metric that the screen and the page show, and that a scenario's thresholds can select. */
+  show(kind: OwnKind, name: string, value: number): void {
+    const { measures, load } = this.requireRunning('a sample');
+    if (load !== undefined) measures?.sample(load, kind, name, value);
   }
 
   /** Sends a sample to the run. */
@@ -285,7 +317,8 @@ export class ScriptUser {
 
   /** Adds a sentence to the notes of the run, once. */
   note(text: string): void {
-    if (this.script.isNewNote(text)) this.report(SAMPLE_PREFIX.note + text, 1);
+    if (this.host === undefined) this.script.loadingNotes.add(text);
+    else if (this.script.isNewNote(text)) this.report(SAMPLE_PREFIX.note + text, 1);
   }
 
   /** Ends the run, because the script uses something that Windtunnel lacks. Returns the error to throw. */

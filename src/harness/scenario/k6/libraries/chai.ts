@@ -2,14 +2,17 @@
 // check.
 
 import { createRequire } from 'node:module';
+import { known } from '../../../../runtime/assert.ts';
 import { attempt } from '../../../../runtime/attempt.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
 import { scriptConsole } from '../console.ts';
 import type { Exports } from '../loading/instances.ts';
+import { OwnPrototypes } from '../loading/own-prototypes.ts';
 import { runGroup } from '../modules/core.ts';
 import { chain } from '../rewriting/waiting.ts';
 import type { ScriptUser } from '../user.ts';
+import { SAMPLE_PREFIX } from '../valid-script.ts';
 
 type Template = string | (() => string) | undefined;
 type AssertArguments = [holds: unknown, message: Template, negatedMessage: Template, expected?: unknown, actual?: unknown];
@@ -23,7 +26,6 @@ interface Assertion {
 interface Chai {
   readonly Assertion: { readonly prototype: Assertion; addMethod(name: string, method: (this: Assertion) => void): void };
   readonly AssertionError: new () => Error;
-  readonly expect: (value: unknown, message?: string) => Assertion;
   readonly util: {
     flag(assertion: Assertion, name: string, value?: unknown): unknown;
     getActual(assertion: Assertion, args: AssertArguments): unknown;
@@ -32,8 +34,10 @@ interface Chai {
   };
 }
 
-/** The flag of an assertion that holds its `Listener`. Chai copies flags along a chain. */
-const LISTENER = 'windtunnel';
+/** All users share Chai, so an assertion goes to the listener of the user that is running. */
+const listeners = new WeakMap<OwnPrototypes, Listener>();
+/** Files that import different versions of the library share its configuration. */
+const modules = new WeakMap<ScriptUser, Exports>();
 
 let extended: Chai | undefined;
 
@@ -43,19 +47,33 @@ function loadChai(): Chai {
   const { Assertion, util } = loaded;
   const { assert } = Assertion.prototype;
   Assertion.prototype.assert = function (...args) {
-    (util.flag(this, LISTENER) as Listener | undefined)?.(this, args);
+    const { current } = OwnPrototypes;
+    if (current !== undefined) listeners.get(current)?.(this, args);
     assert.apply(this, args);
   };
   Assertion.addMethod('validJsonBody', function () {
     const response = util.flag(this, 'object') as { json(): unknown };
     this.assert(attempt(() => response.json()) !== undefined, 'has valid json body', 'has no valid json body');
   });
+  OwnPrototypes.watch(Assertion.prototype);
   return (extended = loaded);
 }
 
 export function chai(user: ScriptUser): Exports {
-  const { AssertionError, expect, util } = loadChai();
-  const config = { truncateMsgThreshold: 300, truncateVariableThreshold: 100, aggregateChecks: true, logFailures: false };
+  const exports = modules.get(user) ?? createModule(user);
+  modules.set(user, exports);
+  return exports;
+}
+
+function createModule(user: ScriptUser): Exports {
+  const { AssertionError, util } = loadChai();
+  const config = {
+    truncateMsgThreshold: 300,
+    truncateVariableThreshold: 100,
+    aggregateChecks: true,
+    logFailures: false,
+    exitOnError: false,
+  };
   /** Whether an assertion has just failed, so that its error is already counted as a check. */
   let hasFailed = false;
 
@@ -80,6 +98,8 @@ export function chai(user: ScriptUser): Exports {
       undefined,
     );
     if (hasFailed && config.logFailures) scriptConsole(user.script)['warn']?.(nameCheck(assertion, args, false));
+    if (hasFailed && config.exitOnError)
+      throw user.stop(SAMPLE_PREFIX.abort, `exitOnError of k6chaijs has aborted the test: ${nameCheck(assertion, args, false)}`);
   };
   const countError = (error: unknown): boolean => {
     if (user.hasEnded) throw error;
@@ -87,13 +107,16 @@ export function chai(user: ScriptUser): Exports {
       user.recordCheck(fit(`Exception raised "${errorMessage(error)}"`, config.truncateMsgThreshold), false, undefined);
     return (hasFailed = false);
   };
-  return {
+  listeners.set(known(user.prototypes, 'a script with k6chaijs has prototypes of its own'), listener);
+  const exports: Exports = {
+    ...loadChai(),
     config,
-    expect(value: unknown, message?: string) {
-      const assertion = expect(value, message);
-      util.flag(assertion, LISTENER, listener);
-      return assertion;
+    use(plugin: (chai: Exports, util: Chai['util']) => void) {
+      user.requireInit('chai.use');
+      plugin(exports, util);
+      return exports;
     },
     describe: (name: unknown, body: () => unknown) => runGroup(user, String(name), () => chain(body, () => true, countError)),
   };
+  return Object.assign(exports, { chai: exports, default: exports });
 }

@@ -11,7 +11,7 @@ import type { ScriptUser } from '../user.ts';
 /** Half the width of the bell curve of `normalDistributionStages`, in standard deviations. */
 const CURVE_WIDTH = 2;
 
-function findBetween(content: string, left: string, right: string, repeat = false): string | string[] {
+function findBetween(content: string, left: string, right: string, repeat = false): string | string[] | undefined {
   const found: string[] = [];
   for (let start = content.indexOf(left); start >= 0;) {
     const end = content.indexOf(right, start + left.length);
@@ -19,16 +19,21 @@ function findBetween(content: string, left: string, right: string, repeat = fals
     found.push(content.slice(start + left.length, end));
     start = repeat && end + right.length > start ? content.indexOf(left, end + right.length) : -1;
   }
-  return repeat ? found : (found[0] ?? '');
+  return repeat && found.length > 0 ? found : found[0];
 }
 
-function normalDistributionStages(maxUsers: number, seconds: number, count = 10): object[] {
-  const heights = Array.from({ length: count }, (_, at) => Math.exp(-((CURVE_WIDTH * ((2 * (at + 1)) / count - 1)) ** 2) / 2));
+/** The curve takes the middle two thirds of the time. One stage leads up to it, and one down to no users. */
+function normalDistributionStages(user: ScriptUser, maxUsers: number, seconds: number, count = 10): object[] {
+  const heights = Array.from({ length: count + 1 }, (_, at) => Math.exp(-((CURVE_WIDTH * ((2 * at) / count - 1)) ** 2) / 2));
   const highest = Math.max(...heights);
-  return heights.map((height) => ({
-    duration: `${Math.ceil(seconds / count)}s`,
+  const stages = [...heights, 0].map((height, at) => ({
+    duration: `${Math.ceil(at === 0 || at > count ? seconds / 6 : (2 * seconds) / (3 * count))}s`,
     target: Math.round((maxUsers * height) / highest),
   }));
+  user.note(
+    `the curve of normalDistributionStages is not documented; here it is ${stages.map(({ duration, target }) => `${duration}:${target}`).join(' ')}`,
+  );
+  return stages;
 }
 
 /** Like `check` of k6, but it awaits conditions that are promises. */
@@ -52,12 +57,18 @@ function currentStage({ load, script }: ScriptUser): { readonly index: number; r
   return { index: index < 0 ? load.stages.length - 1 : index, stages: load.stages };
 }
 
-export function utils(user: ScriptUser): Exports {
+export function utils(user: ScriptUser, specifier: string): Exports {
+  const noMatch = /\/1\.[01]\.\d+\//.test(specifier) ? '' : null;
   const below = (limit: number): number => Math.floor(user.random.float() * limit);
   return {
     check: (value: unknown, conditions: unknown, tags?: Tags) => check(user, value, conditions, tags),
-    findBetween,
-    normalDistributionStages,
+    findBetween(content: string, left: string, right: string, repeat?: boolean) {
+      const found = findBetween(content, left, right, repeat);
+      if (found === undefined && noMatch === null) user.note('findBetween has found nothing, and returned null');
+      return found ?? noMatch;
+    },
+    normalDistributionStages: (users: number, seconds: number, count?: number) =>
+      normalDistributionStages(user, users, seconds, count),
     randomIntBetween: (min: number, max: number) => Math.floor(user.random.float() * (max - min + 1) + min),
     randomItem: (items: ArrayLike<unknown>) => items[below(items.length)],
     randomString: (length: number, characters: ArrayLike<string> = 'abcdefghijklmnopqrstuvwxyz') =>

@@ -22,11 +22,11 @@ test('an assertion of k6chaijs is a check, and a failed one ends only its descri
       expect(1).to.be.above(2);
     }`);
   expect(run.checks).toEqual({
-    'expected status to equal 200': [1],
-    'has valid json body': [1],
-    "expected ${this} to not have property 'b'": [1],
-    'expected flag to be true': [0],
-    'Exception raised "no stock"': [0],
+    'good › expected status to equal 200': [1],
+    'good › has valid json body': [1],
+    "good › expected ${this} to not have property 'b'": [1],
+    'bad › expected flag to be true': [0],
+    'broken › Exception raised "no stock"': [0],
     'expected 1 to be above 2': [0],
   });
   expect(server.lines()).toEqual(['GET /', 'GET /true,false,false']);
@@ -52,4 +52,27 @@ test('a session of httpx adds its address, headers and tags to requests', async 
     ['GET /api/list', undefined, 'you'],
   ]);
   expect(run).toMatchObject({ errors: [], notes: [], observed: { 'http_reqs{team:a}': 2 } });
+});
+
+test('a plugin of Chai belongs to its user, and exitOnError aborts the test', async () => {
+  const source = (body: string) => `import chai, { describe, expect } from 'https://jslib.k6.io/k6chaijs/4.5.0.1/index.js';
+    chai.config.exitOnError = true;
+    chai.use(({ Assertion }) => Assertion.addMethod('mine', function () { new Assertion(this._obj, 'id').to.equal(__VU) }));
+    export default function () { ${body} }`;
+  expect((await runScript(source('expect(__VU).to.be.mine()'), { users: 2 })).checks).toEqual({
+    'expected id to equal 1': [1],
+    'expected id to equal 2': [1],
+  });
+  const aborted = await runScript(source("describe('a', () => expect(9).to.be.mine()); expect(1).to.equal(1)"));
+  expect(aborted.checks).toEqual({ 'a › expected id to equal 1': [0] });
+  expect(aborted.result.stops).toMatchObject([{ kind: 'abort' }]);
+});
+
+test('a subclass of httpx sees every request, and the short methods have async forms', async () => {
+  const server = await openServer();
+  const { errors } = await runScript(`import { Httpx } from 'https://jslib.k6.io/httpx/0.1.0/index.js';
+    class Api extends Httpx { request(method, url, ...rest) { return super.request(method, url + '?' + method, ...rest) } }
+    const api = new Api({ baseURL: '${server.origin}' });
+    export default async function () { api.get('/' + (await api.asyncPut('/a')).status) }`);
+  expect([errors, server.lines()]).toEqual([[], ['PUT /a', 'GET /200?GET']]);
 });

@@ -34,7 +34,7 @@ export interface ScriptFile extends Omit<ParsedFile, 'program'> {
 /** The modules that a script can import without a file. */
 export interface BuiltIns<User = never> {
   /** Returns the function that makes a module's exports for one user, or undefined if there is no such module. */
-  find(specifier: string): ((user: User) => Record<string, unknown>) | undefined;
+  find(specifier: string): ((user: User, specifier: string) => Record<string, unknown>) | undefined;
   /** Explains why a module cannot be imported, and names the nearest alternative. */
   whyMissing(specifier: string): string;
 }
@@ -57,12 +57,23 @@ export class ScriptFiles {
     return [...this.#files.keys()];
   }
 
-  /** Whether any file has a variable or property with this name. */
+  /** Whether any file has a variable, a property or an import with this name. */
   mentions(name: string): boolean {
     let isMentioned = this.#mentions.get(name);
     if (isMentioned === undefined)
-      this.#mentions.set(name, (isMentioned = [...this.#files.values()].some(({ names }) => names.has(name))));
+      this.#mentions.set(
+        name,
+        (isMentioned = [...this.#files.values()].some(
+          ({ names, syntax }) =>
+            names.has(name) || syntax?.imports.some((each) => each.names.some(({ imported }) => imported === name)) === true,
+        )),
+      );
     return isMentioned;
+  }
+
+  /** Whether the text of any file contains this text. */
+  includes(text: string): boolean {
+    return [...this.#files.values()].some(({ source }) => source.includes(text));
   }
 
   /** Returns a file, and reads it and its imports if they are new. @throws AggregateError of ScriptErrors */

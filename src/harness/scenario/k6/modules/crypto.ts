@@ -45,7 +45,7 @@ export function crypto(user: ScriptUser): Exports {
   const createHMAC = (algorithm: unknown, secret: unknown): Hasher =>
     new Hasher(user, algorithm, toBuffer(secret, 'the secret of an HMAC'));
   const digest = (hasher: Hasher, input: unknown, encoding: string): unknown => (hasher.update(input), hasher.digest(encoding));
-  const hashes = ALGORITHMS.map(
+  const hashes = [...ALGORITHMS, 'md4'].map(
     (name) => [name, (input: unknown, encoding: string) => digest(new Hasher(user, name), input, encoding)] as const,
   );
   return {

@@ -24,7 +24,7 @@ class Metric {
     user.script.declareMetric(name, { type, contains: isTime ? 'time' : 'default' });
     this.name = name;
     this.add = (value, tags) => {
-      const { measures, load } = user.requireRunning(`add of the metric '${name}'`);
+      user.requireRunning(`add of the metric '${name}'`);
       const number = value === null ? NaN : Number(value);
       if (!Number.isFinite(number)) {
         const problem = `the metric '${name}' was given a value that is not a number`;
@@ -34,7 +34,7 @@ class Metric {
       }
       const sample = type === 'rate' ? Number(number !== 0) : number;
       user.record(name, sample, tags);
-      if (load !== undefined && (type !== 'counter' || sample >= 0)) measures?.sample(load, SHOWN_AS[type], name, sample);
+      if (type !== 'counter' || sample >= 0) user.show(SHOWN_AS[type], name, sample);
       return true;
     };
   }

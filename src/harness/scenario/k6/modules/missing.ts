@@ -19,15 +19,12 @@ export function missingAuthentication(method: unknown): string | undefined {
 
 /** Advice for modules, by a pattern of their specifier. The first that matches applies. */
 export const MISSING_MODULES: readonly (readonly [RegExp, string])[] = [
-  [/^k6\/(ws|(experimental\/)?websockets)$/, `use openWebSocket in ${IN_A_FLOW}, or the workload websocket`],
-  [/^k6\/(net|experimental)\/grpc$/, `use the grpc client in ${IN_A_FLOW}, or the workload grpc`],
   [
     /^k6\/(experimental\/)?browser$/,
     'Windtunnel drives no browser; record the requests of the page, and use windtunnel init --har',
   ],
   [/^k6\/experimental\/(fs|csv|streams)$/, 'read the file with open() in a SharedArray, and parse CSV with papaparse'],
   [/^k6\/secrets$/, 'read the value from __ENV, and set it with -e or --env-file'],
-  [/^k6\/experimental\/timers$/, 'import k6/timers'],
   [/^k6\/experimental\/webcrypto$/, 'use the global variable crypto'],
   [/^k6\/(x|experimental)\//, `extensions of k6 cannot be loaded; ${IN_A_FLOW} can import any npm package`],
   [/^https?:/, 'Windtunnel downloads nothing; save the file beside the script, and import it by its path'],

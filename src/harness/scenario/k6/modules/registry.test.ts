@@ -48,7 +48,7 @@ test('the libraries that scripts import by URL', async () => {
     const form = new FormData(); form.append('a', 'b');`;
   const values = `[users, new URLSearchParams([['a', 'b c']]).toString(), utils.findBetween('<a>1</a><a>2</a>', '<a>', '</a>', true),
     [...new Set(Array.from({ length: 200 }, () => utils.randomIntBetween(1, 3)))].sort(), utils.randomString(3, 'x'), utils.uuidv4().length,
-    Math.max(...utils.normalDistributionStages(8, 20, 5).map((stage) => stage.target)),
+    utils.findBetween('a', '<', '>'), utils.normalDistributionStages(8, 24, 4).map((stage) => stage.duration + stage.target).join(),
     String.fromCharCode(...new Uint8Array(form.body())).endsWith('b\\r\\n--' + form.boundary + '--\\r\\n')]`;
   expect(await valueOf(imports, values)).toEqual([
     [{ name: 'Lee, A', age: '3' }],
@@ -57,7 +57,8 @@ test('the libraries that scripts import by URL', async () => {
     [1, 2, 3],
     'xxx',
     36,
-    8,
+    null,
+    '4s1,4s5,4s8,4s5,4s1,4s0',
     true,
   ]);
 });

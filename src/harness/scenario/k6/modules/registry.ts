@@ -1,5 +1,6 @@
 // The modules that a script can import without a file: those of k6, and local equivalents of the usual imports by URL.
 
+import { known } from '../../../../runtime/assert.ts';
 import { didYouMean } from '../../../../runtime/did-you-mean.ts';
 import { shownUrl } from '../../../../runtime/hidden-values.ts';
 import { chai } from '../libraries/chai.ts';
@@ -23,7 +24,31 @@ import { metrics } from './metrics.ts';
 import { MISSING_MODULES } from './missing.ts';
 
 /** Makes the exports of a module for one user. */
-type BuiltIn = (user: ScriptUser) => Exports;
+type BuiltIn = (user: ScriptUser, specifier: string) => Exports;
+
+/** The modules whose clients take long to load. */
+const PROTOCOLS: ReadonlyMap<string, () => Promise<BuiltIn>> = new Map<string, () => Promise<BuiltIn>>([
+  ['k6/ws', async () => (await import('./websocket/ws.ts')).ws],
+  ['k6/websockets', async () => (await import('./websocket/websockets.ts')).websockets],
+  ['k6/net/grpc', async () => (await import('./grpc/grpc.ts')).grpc],
+]);
+const loadedProtocols = new Map<string, BuiltIn>();
+
+const EARLIER_NAMES: ReadonlyMap<string, string> = new Map([
+  ['k6/experimental/websockets', 'k6/websockets'],
+  ['k6/experimental/grpc', 'k6/net/grpc'],
+  ['k6/experimental/timers', 'k6/timers'],
+]);
+
+/** Loads the modules of PROTOCOLS that a script may import. Call it before the script runs. */
+export async function loadProtocols(mayImport: (specifier: string) => boolean): Promise<void> {
+  for (const specifier of [...PROTOCOLS.keys(), ...EARLIER_NAMES.keys()].filter(mayImport)) {
+    const load = PROTOCOLS.get(EARLIER_NAMES.get(specifier) ?? specifier);
+    if (load !== undefined) loadedProtocols.set(specifier, await load());
+  }
+}
+
+const protocol: BuiltIn = (user, specifier) => known(loadedProtocols.get(specifier), `${specifier} was loaded`)(user, specifier);
 
 const MODULES: ReadonlyMap<string, BuiltIn> = new Map<string, BuiltIn>([
   ['k6', core],
@@ -35,6 +60,7 @@ const MODULES: ReadonlyMap<string, BuiltIn> = new Map<string, BuiltIn>([
   ['k6/crypto', crypto],
   ['k6/html', html],
   ['k6/timers', (user) => ({ ...user.timers.functions })],
+  ...[...PROTOCOLS.keys()].map((name) => [name, protocol] as const),
   // This module has only types.
   ['k6/options', () => ({})],
 ]);
@@ -55,7 +81,7 @@ const LIBRARIES: readonly (readonly [RegExp, BuiltIn])[] = [
 export const BUILT_INS: BuiltIns<ScriptUser> = { find, whyMissing };
 
 function find(specifier: string): BuiltIn | undefined {
-  return MODULES.get(specifier) ?? LIBRARIES.find(([pattern]) => pattern.test(specifier))?.[1];
+  return MODULES.get(EARLIER_NAMES.get(specifier) ?? specifier) ?? LIBRARIES.find(([pattern]) => pattern.test(specifier))?.[1];
 }
 
 function whyMissing(specifier: string): string {

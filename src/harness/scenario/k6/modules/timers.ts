@@ -1,15 +1,14 @@
 // The timers of one user. As in k6, an iteration lasts until its timers have run.
 
 import { type Cancel, systemClock } from '../../../../runtime/clock.ts';
-import { settle } from '../rewriting/waiting.ts';
 
 type Callback = (...args: unknown[]) => unknown;
 
 export interface TimerOwner {
   /** Makes the iteration wait for a promise. */
   track(work: Promise<unknown>): void;
-  /** Ends the iteration with an error. */
-  abandon(error: unknown): unknown;
+  /** Calls a function of the script when it is its turn. Its errors end the iteration. */
+  dispatch(callback: () => unknown): Promise<void>;
 }
 
 export class Timers {
@@ -45,10 +44,9 @@ export class Timers {
     };
     const schedule = (): void => {
       cancelTimer = systemClock.schedule(Math.max(0, Number(delayMs) || 0), () => {
-        settle(callback).then(
-          () => (repeats && this.#running.has(id) ? schedule() : end()),
-          (error: unknown) => void this.#owner.abandon(error),
-        );
+        void this.#owner
+          .dispatch(() => this.#running.has(id) && callback())
+          .then(() => (repeats && this.#running.has(id) ? schedule() : end()));
       });
     };
     schedule();

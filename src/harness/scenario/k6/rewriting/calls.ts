@@ -12,6 +12,8 @@ export const RESULT = `${OWN}result`;
 
 export interface CallRewriting {
   readonly source: string;
+  /** Whether the enclosing function waits with `yield`, as waiting-generator.ts describes. */
+  readonly yields: boolean;
   /** Rewrites any other node. */
   readonly rewrite: (node: AnyNode) => Code;
   /** Rewrites a part of the source that contains these nodes. */
@@ -23,12 +25,13 @@ export interface CallRewriting {
 /** Appends the rest of a chain of properties and calls to its beginning. */
 type Rest = (beginning: Code) => Code;
 
-export function waited(call: Code): Code {
-  return [`(${RUNTIME}.mustWait(${RESULT}=`, call, `)?(await ${RESULT}.ended,${RESULT}.take()):${RESULT})`];
+export function waited(call: Code, { yields }: CallRewriting): Code {
+  const wait = yields ? `yield ${RESULT}` : `await ${RESULT}.ended`;
+  return [`(${RUNTIME}.mustWait(${RESULT}=`, call, `)?(${wait},${RESULT}.take()):${RESULT})`];
 }
 
-export function waitedConstruction(construction: Code): Code {
-  return waited([`${RUNTIME}.constructed(`, construction, ')']);
+export function waitedConstruction(construction: Code, rewriting: CallRewriting): Code {
+  return waited([`${RUNTIME}.constructed(`, construction, ')'], rewriting);
 }
 
 /**
@@ -40,10 +43,10 @@ export function rewriteChain(node: AnyNode, rewriting: CallRewriting, rest: Rest
   if (node.type !== 'CallExpression') return rest(rewriting.rewrite(node));
   const { callee } = node;
   const { open, list } = argumentsOf(node, rewriting);
-  if (callee.type === 'Super') return rest(waitedConstruction([callee, open, list]));
+  if (callee.type === 'Super') return rest(waitedConstruction([callee, open, list], rewriting));
   if (callee.type !== 'MemberExpression')
     return rewriteChain(callee, rewriting, (called) =>
-      unlessMissing(node, called, rewriting, (present) => rest(waited([present, open, list]))),
+      unlessMissing(node, called, rewriting, (present) => rest(waited([present, open, list], rewriting))),
     );
   return withObject(callee, rewriting, (object) => {
     const access = accessOf(callee, rewriting);
@@ -51,10 +54,12 @@ export function rewriteChain(node: AnyNode, rewriting: CallRewriting, rest: Rest
     const isSuper = callee.object.type === 'Super';
     const receiver =
       WAITING_METHODS.has(name) && !isSuper ? [`${RUNTIME}.withWaitingMethod(`, object, `,${quote(name)})`] : object;
-    if (!node.optional) return rest(waited([receiver, access, open, list]));
+    if (!node.optional) return rest(waited([receiver, access, open, list], rewriting));
     const self = isSuper ? 'this' : rewriting.declare();
     const method = isSuper ? [object, access] : [`(${self}=`, receiver, ')', access];
-    return unlessMissing(node, method, rewriting, (present) => rest(waited([present, '.call', open, `${self},`, list])));
+    return unlessMissing(node, method, rewriting, (present) =>
+      rest(waited([present, '.call', open, `${self},`, list], rewriting)),
+    );
   });
 }
 

@@ -75,3 +75,15 @@ export function wrapBody(node: AnyFunction, { statements, variables, parameters,
 export function returning(value: Code): Code {
   return [`void(${CALL}.value=(`, value, '))'];
 }
+
+/** Returns the generator functions that are arguments of calls, as compiled async functions are. */
+export function findPassedGenerators(program: AnyNode): Set<AnyNode> {
+  const found = new Set<AnyNode>();
+  walk(program, (node) => {
+    for (const given of node.type === 'CallExpression' ? node.arguments : []) {
+      const inner = given.type === 'ParenthesizedExpression' ? given.expression : given;
+      if (inner.type === 'FunctionExpression' && inner.generator && !inner.async && makesCalls(inner)) found.add(inner);
+    }
+  });
+  return found;
+}

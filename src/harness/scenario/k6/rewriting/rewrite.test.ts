@@ -34,6 +34,14 @@ test.each([
     'an error after a wait',
     'const f = () => { io(1); throw new RangeError() }; try { [1].forEach(f) } catch (e) { log(e.name) }',
   ],
+  [
+    'an async function that was compiled to a generator',
+    `const run = (make) => new Promise((done, fail) => { const steps = make();
+      const go = (how) => (x) => { try { const step = steps[how](x); step.done ? done(step.value) : Promise.resolve(step.value).then(go('next'), go('throw')) } catch (e) { fail(e) } };
+      go('next')() });
+    const bad = () => { io(7); throw 8 };
+    return run((function* () { const a = yield io(1) + io(2); try { yield Promise.reject(io(a)) } catch (e) { io(e) } try { bad() } catch (e) { return io(e) } }))`,
+  ],
   ['an array that grows', 'const all = [1, 2]; all.forEach((x) => all.push(io(x))); return all'],
   ['a directive', 'return (function () { "use strict"\n return [io(1), this] })()'],
   ['line breaks in a chain', 'return io([1, 2]) // one\n  .map(\n (x) => io(x)\n )\n  ?.join( /* none */ )'],
@@ -47,6 +55,7 @@ describe('a wait that would be lost is an error', () => {
     ['a replacer', '"a".replace(/a/, () => io("b"))'],
     ['a getter', 'const o = { get x() { return io(1) } }; return o.x'],
     ['a generator', 'function* g() { yield io(1) } for (const x of g()) x'],
+    ['a loop over a generator that was an argument', 'for (const x of log(function* () { yield io(1) })()) x'],
     ['a default value', '((x = io(1)) => log(x))()'],
     ['a field', 'new (class { x = io(1) })()'],
   ])('%s', async (_name, program) => {

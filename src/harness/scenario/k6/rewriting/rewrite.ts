@@ -1,9 +1,18 @@
 // Rewrites a module of a script into the body of a function, in which calls that look synchronous can wait.
 
 import type { AnyNode, CallExpression, FunctionDeclaration, MethodDefinition, Program, Property } from 'acorn';
-import { type CallRewriting, rewriteChain, waited, waitedConstruction } from './calls.ts';
+import { type CallRewriting, rewriteChain, RUNTIME, waited, waitedConstruction } from './calls.ts';
 import { type Code, lineBreaksIn, OWN, render, type RenderedCode, type SourceRange } from './code.ts';
-import { afterDirectives, CALL, declareVariables, findHoisted, makesCalls, returning, wrapBody } from './functions.ts';
+import {
+  afterDirectives,
+  CALL,
+  declareVariables,
+  findHoisted,
+  findPassedGenerators,
+  makesCalls,
+  returning,
+  wrapBody,
+} from './functions.ts';
 import { isModuleStatement, MODULE, type ModuleSyntax, rewriteModuleStatement } from './module-syntax.ts';
 import { type AnyFunction, childrenOf, isFunction, namesIn } from './syntax.ts';
 
@@ -21,8 +30,8 @@ export interface RewrittenModule extends RenderedCode {
 /** The function, or other place, that contains a node. */
 type Scope =
   | { readonly kind: 'immediate'; readonly place: string | undefined }
-  /** An async generator can await without being wrapped. */
-  | { readonly kind: 'plain' | 'async' | 'async-generator'; readonly variables: string[] };
+  /** The body of a generator can wait without being wrapped. */
+  | { readonly kind: 'plain' | 'async' | 'generator' | 'async-generator'; readonly variables: string[] };
 
 const immediate = (place: string | undefined): Scope => ({ kind: 'immediate', place });
 
@@ -31,7 +40,7 @@ const ASYNC = /(?:static|\s|\/\/.*|\/\*[^]*?\*\/)*async/y;
 
 /** @param syntax undefined for CommonJS */
 export function rewriteModule(program: Program, source: string, syntax: ModuleSyntax | undefined): RewrittenModule {
-  const rewriter = new Rewriter(source, syntax);
+  const rewriter = new Rewriter(program, source, syntax);
   const code = [syntax?.prologue ?? '', rewriter.copy(0, source.length, program.body, immediate(undefined))];
   return { ...render(code, blanked(source, rewriter.removed)), immediateCalls: rewriter.immediateCalls };
 }
@@ -51,8 +60,10 @@ class Rewriter {
   readonly #renamed = new Map<FunctionDeclaration, string>();
   /** The method that each function belongs to, which has its keywords. */
   readonly #methods = new Map<AnyNode, MethodDefinition | Property>();
+  readonly #passedGenerators: ReadonlySet<AnyNode>;
 
-  constructor(source: string, syntax: ModuleSyntax | undefined) {
+  constructor(program: Program, source: string, syntax: ModuleSyntax | undefined) {
+    this.#passedGenerators = /function\s*\*/.test(source) ? findPassedGenerators(program) : new Set();
     this.#source = source;
     this.#exported = syntax?.exportedVariables ?? new Set();
     this.removed = [...(syntax?.removed ?? [])];
@@ -109,9 +120,9 @@ class Rewriter {
       case 'ChainExpression':
         return hasCall(node.expression) ? rewriteChain(node.expression, this.#callRewriting(scope)) : undefined;
       case 'NewExpression':
-        return waitedConstruction(this.#copyNode(node, scope));
+        return waitedConstruction(this.#copyNode(node, scope), this.#callRewriting(scope));
       case 'TaggedTemplateExpression':
-        return waited(this.#copyNode(node, scope));
+        return waited(this.#copyNode(node, scope), this.#callRewriting(scope));
       case 'UnaryExpression':
         // `delete` needs the chain itself, and not its value.
         return node.operator === 'delete' && node.argument.type === 'ChainExpression'
@@ -137,6 +148,7 @@ class Rewriter {
   #callRewriting(scope: Exclude<Scope, { readonly kind: 'immediate' }>): CallRewriting {
     return {
       source: this.#source,
+      yields: scope.kind === 'generator',
       rewrite: (node) => this.#rewrite(node, scope),
       copy: (start, end, nodes) => this.copy(start, end, nodes, scope),
       declare: () => {
@@ -156,6 +168,7 @@ class Rewriter {
         ? this.copy(node.start, body.start, params, inParameters)
         : [{ start: node.start, end: node.id.start }, name, this.copy(node.id.end, body.start, params, inParameters)];
     const method = this.#methods.get(node);
+    if (this.#passedGenerators.has(node)) return [` ${RUNTIME}.waitingGenerator(`, head, this.#rewriteBody(node), ')'];
     const accessor = method?.kind === 'get' ? 'a getter' : method?.kind === 'set' ? 'a setter' : undefined;
     const place = accessor ?? (node.generator && !node.async ? 'a generator' : undefined);
     if (place !== undefined || !makesCalls(node)) return [head, this.#rewrite(body, immediate(place))];
@@ -166,7 +179,10 @@ class Rewriter {
   #rewriteBody(node: AnyFunction): Code {
     const { body } = node;
     const variables: string[] = [];
-    const scope = { kind: node.generator ? 'async-generator' : node.async ? 'async' : 'plain', variables } as const;
+    const scope = {
+      kind: node.generator ? (node.async ? 'async-generator' : 'generator') : node.async ? 'async' : 'plain',
+      variables,
+    } as const;
     const hoisted = findHoisted(node);
     if (!node.generator) for (const [each, name] of hoisted.renamed) this.#renamed.set(each, name);
     if (body.type !== 'BlockStatement') {

@@ -95,6 +95,9 @@ const OF_ARRAYS: Readonly<Record<string, Method>> = {
 /** Names of the methods whose calls the rewriting passes through `withWaitingMethod`. */
 export const WAITING_METHODS: ReadonlySet<string> = new Set([...Object.keys(OF_ARRAYS), 'from']);
 
+/** The methods of arrays before a script may have replaced one. */
+const BUILT_IN = new Map(Object.keys(OF_ARRAYS).map((name) => [name, Reflect.get(Array.prototype, name) as unknown]));
+
 function forEachEntry(collection: Map<unknown, unknown> | Set<unknown>, callback: Callback, self: unknown): unknown {
   return inTurn(collection.entries(), ([key, value]) => callback.call(self, value, key, collection), ignore, ignore);
 }
@@ -110,7 +113,8 @@ export function withWaitingMethod(receiver: unknown, name: string): unknown {
   if (typeof receiver !== 'object' || receiver === null) return receiver;
   const prototype = Object.getPrototypeOf(receiver) as Record<string, Callback> | null;
   const isCollection = name === 'forEach' && (prototype === (Map.prototype as object) || prototype === (Set.prototype as object));
-  const method = prototype === (Array.prototype as object) ? OF_ARRAYS[name] : undefined;
+  const method =
+    prototype === (Array.prototype as object) && prototype[name] === BUILT_IN.get(name) ? OF_ARRAYS[name] : undefined;
   if ((method === undefined && !isCollection) || Object.hasOwn(receiver, name)) return receiver;
   return {
     [name]: (callback: unknown, ...rest: unknown[]): unknown => {

@@ -48,7 +48,7 @@ test('forms and links lead to the requests of a browser, also from a callback', 
   expect(errors).toEqual([expect.stringContaining("no form that matches '#none'")]);
 });
 
-test.each(["find('li:nth-child(2n)')", "find('a[')", "find('ul >')", "find('a').contents()", "find('a').get(0).host()"])(
+test.each(["find('li:shiny')", "find('a[')", "find('a').contents()", "find('a').get(0).host()"])(
   '%s ends the run, and does not select nothing',
   async (call) => {
     const { result } = await runOnPage(`try { doc.${call} } catch {}`);

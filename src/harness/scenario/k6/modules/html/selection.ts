@@ -187,13 +187,33 @@ export class Selection {
     return new URLSearchParams(this.serializeArray().map(({ name, value }): [string, string] => [name, value])).toString();
   }
 
-  static {
-    for (const name of ['contents', 'data', 'nextUntil', 'prevUntil', 'parentsUntil'])
-      Object.defineProperty(this.prototype, name, {
-        get(this: Selection) {
-          throw this.#user.refuse(`${name}() of a selection is not available; use find, children and attr`);
-        },
-      });
+  nextUntil(end?: Filter, filter?: Filter): Selection {
+    return this.#until(siblingsAfter, end, filter);
+  }
+
+  prevUntil(end?: Filter, filter?: Filter): Selection {
+    return this.#until(siblingsBefore, end, filter);
+  }
+
+  parentsUntil(end?: Filter, filter?: Filter): Selection {
+    return this.#until(ancestorsOf, end, filter);
+  }
+
+  contents(): never {
+    throw this.#user.refuse('contents() of a selection is not available; use children() or text()');
+  }
+
+  data(): never {
+    throw this.#user.refuse("data() of a selection is not available; use attr('data-NAME')");
+  }
+
+  #until(of: (element: HtmlElement) => HtmlElement[], end: Filter | undefined, filter: Filter | undefined): Selection {
+    const isEnd = end ? this.#matcher(end) : () => false;
+    return this.#relatives((element) => {
+      const all = of(element);
+      const at = all.findIndex((each) => isEnd(each));
+      return at < 0 ? all : all.slice(0, at);
+    }, filter);
   }
 
   #select(elements: readonly HtmlElement[]): Selection {
@@ -209,8 +229,7 @@ export class Selection {
     if (typeof filter === 'function')
       return (element) => Boolean(filter(this[ELEMENTS].indexOf(element), this.#select([element])));
     const matches = compileSelector(filter);
-    if (matches === undefined)
-      throw this.#user.refuse(`the selector '${filter}' is not available; use names, ids, classes, attributes and combinators`);
+    if (matches === undefined) throw this.#user.refuse(`the selector '${filter}' is not available; use standard CSS`);
     return (element) => 'tagName' in element && matches(element);
   }
 

@@ -1,5 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { TLSSocket } from 'node:tls';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { listen } from '../../../../../runtime/listen.ts';
 import { openServer, runScript } from '../../testing/run-script.ts';
 
 const script = (origin: string, body: string, options = '{}') => `import http from 'k6/http';
@@ -197,4 +201,35 @@ test('headers are UTF-8, and a path keeps its dots', async () => {
   expect(await runScript(script(server.origin, body))).toMatchObject({ errors: [], checks: { same: [1] } });
   expect(server.lines()).toEqual(['GET /a%20b/../%2e%2e/c?d=/../']);
   expect(Buffer.from(String(server.received[0]?.headers['x-name']), 'latin1').toString()).toBe('é한');
+});
+
+test('a copy of a response has its parts, and the lists of cookiesForURL are cookies', async () => {
+  const server = await openServer((_, response) => response.setHeader('set-cookie', 'sid=s42').end('7'));
+  const { errors } = await runScript(`import http from 'k6/http';
+    export const setup = () => http.cookieJar().cookiesForURL(http.get('${server.origin}').url);
+    export default function (cookies) {
+      const response = http.get('${server.origin}', { cookies });
+      response.headers = 1;
+      const copy = { ...response };
+      throw [copy.body, copy.json(), copy.headers, response.hasOwnProperty('timings'), Object.freeze(response).json()].join();
+    }`);
+  expect([errors, server.received[1]?.headers.cookie]).toEqual([['7,7,1,true,7'], 'sid=s42']);
+});
+
+test.each([
+  ['127.0.0.1', 'ok'],
+  ['*.example', 'HTTP_401'],
+])('tlsAuth for %s gives %s', async (domain, outcome) => {
+  const pem = readFileSync(new URL('../../../../workloads/testing/server.pem', import.meta.url));
+  const server = createServer({ cert: pem, key: pem, requestCert: true, rejectUnauthorized: false }, ({ socket }, response) =>
+    response.writeHead((socket as TLSSocket).getPeerX509Certificate() === undefined ? 401 : 200).end(),
+  );
+  onTestFinished(() => server.close().closeAllConnections());
+  const { requests } = await runScript({
+    'test.js': `import http from 'k6/http';
+      export const options = { insecureSkipTLSVerify: true, tlsAuth: [{ domains: ['${domain}'], cert: open('a.pem'), key: open('a.pem') }] };
+      export default () => http.get('https://127.0.0.1:${await listen(server)}/');`,
+    'a.pem': pem,
+  });
+  expect(requests).toEqual([`GET /: ${outcome}`]);
 });

@@ -16,7 +16,20 @@ import {
 import { send } from './send.ts';
 
 /** A script that compares a value with a missing constant, or sets an option to it, would get no error. */
-const CONSTANTS = { TLS_1_0: 'tls1.0', TLS_1_1: 'tls1.1', TLS_1_2: 'tls1.2', TLS_1_3: 'tls1.3' };
+const CONSTANTS = {
+  SSL_3_0: 'ssl3.0',
+  TLS_1_0: 'tls1.0',
+  TLS_1_1: 'tls1.1',
+  TLS_1_2: 'tls1.2',
+  TLS_1_3: 'tls1.3',
+  ...nameConstants('OCSP_STATUS', 'good revoked server_failed unknown'),
+  ...nameConstants('OCSP_REASON', 'aa_compromise affiliation_changed ca_compromise certificate_hold cessation_of_operation'),
+  ...nameConstants('OCSP_REASON', 'key_compromise privilege_withdrawn remove_from_crl superseded unspecified'),
+};
+
+function nameConstants(prefix: string, values: string): Record<string, string> {
+  return Object.fromEntries(values.split(' ').map((value) => [`${prefix}_${value.toUpperCase()}`, value]));
+}
 
 /** A library that sends requests shares the module, and so its response callback, with the script. */
 const modules = new WeakMap<ScriptUser, Exports>();

@@ -173,7 +173,10 @@ function toHeaderValue(value: unknown): string {
   return /\P{ASCII}/u.test(text) ? Buffer.from(text).toString('latin1') : text;
 }
 
+/** A list, as `cookiesForURL` returns it, becomes text like any other value. */
 function toRequestCookie([name, given]: [string, unknown]): RequestCookie {
-  const { value, replace } = (typeof given === 'object' && given !== null ? given : { value: given }) as Record<string, unknown>;
+  const { value, replace } = (
+    typeof given === 'object' && given !== null && !Array.isArray(given) ? given : { value: given }
+  ) as Record<string, unknown>;
   return { name, value: toCookieValue(value ?? ''), replace: replace === true };
 }

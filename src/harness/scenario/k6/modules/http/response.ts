@@ -44,6 +44,12 @@ function fromHeaderValue(text: string): string {
   return /\P{ASCII}/u.test(text) ? Buffer.from(text, 'latin1').toString() : text;
 }
 
+export function toScriptHeaders(headers: Hop['headers']): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(headers).map(([name, values = '']) => [toCanonical(name), fromHeaderValue([values].flat().join(', '))]),
+  );
+}
+
 export class ScriptResponse {
   /** 0 if there was no complete response. */
   readonly status: number;
@@ -87,15 +93,8 @@ export class ScriptResponse {
     return (this.#body = bytes === undefined ? null : responseType === 'binary' ? toArrayBuffer(bytes) : bytes.toString());
   }
 
-  set body(body: string | ArrayBuffer | null) {
-    this.#body = body;
-  }
-
   get headers(): Record<string, string> {
-    const all = this.#headers === undefined ? Object.entries(this.#hop?.headers ?? {}) : [];
-    return (this.#headers ??= Object.fromEntries(
-      all.map(([name, values = '']) => [toCanonical(name), fromHeaderValue([values].flat().join(', '))]),
-    ));
+    return (this.#headers ??= toScriptHeaders(this.#hop?.headers ?? {}));
   }
 
   get cookies(): Record<string, object[]> {
@@ -184,11 +183,6 @@ export class ScriptResponse {
     return typeof body === 'string' ? body : Buffer.from(body).toString();
   }
 
-  toJSON(): object {
-    const { url, status, status_text, proto, headers, cookies, body, timings, error, error_code, request } = this;
-    return { url, status, status_text, proto, headers, cookies, body, timings, error, error_code, request };
-  }
-
   static {
     for (const [name, problem] of MISSING_OF_RESPONSE)
       Object.defineProperty(this.prototype, name, {
@@ -197,4 +191,41 @@ export class ScriptResponse {
         },
       });
   }
+}
+
+const METHODS: ReadonlySet<string | symbol> = new Set(['json', 'html', 'submitForm', 'clickLink']);
+const LAZY: ReadonlySet<string | symbol> = new Set([
+  'status_text',
+  'proto',
+  'headers',
+  'cookies',
+  'body',
+  'timings',
+  'request',
+  ...METHODS,
+]);
+const WRITABLE = { writable: true, enumerable: true, configurable: true };
+
+function readProperty(response: ScriptResponse, key: string | symbol): unknown {
+  const value = response[key as keyof ScriptResponse];
+  return typeof value === 'function' && METHODS.has(key) && !Object.hasOwn(response, key) ? value.bind(response) : value;
+}
+
+const AS_OWN: ProxyHandler<ScriptResponse> = {
+  get: readProperty,
+  set: (response, key, value: unknown) => Reflect.defineProperty(response, key, { value, ...WRITABLE }),
+  ownKeys: (response) => [...new Set([...Reflect.ownKeys(response), ...LAZY])],
+  getOwnPropertyDescriptor: (response, key) =>
+    Reflect.getOwnPropertyDescriptor(response, key) ??
+    (LAZY.has(key) ? { value: readProperty(response, key), ...WRITABLE } : undefined),
+  preventExtensions(response) {
+    if (Object.isExtensible(response))
+      for (const key of LAZY) Reflect.defineProperty(response, key, { value: readProperty(response, key), ...WRITABLE });
+    return Reflect.preventExtensions(response);
+  },
+};
+
+/** Makes all parts of a response its own properties, as in k6, so that a copy has them. Defining them on each would be slow. */
+export function withOwnProperties(response: ScriptResponse): ScriptResponse {
+  return new Proxy(response, AS_OWN);
 }

@@ -6,17 +6,20 @@ import { shownUrl } from '../../../../../runtime/hidden-values.ts';
 import type { RequestTimeout } from '../../../../workloads/clients/client-use.ts';
 import { Hop } from '../../../../workloads/clients/hop.ts';
 import { defaultName } from '../../../../workloads/clients/request-parts.ts';
-import { DEFAULT_MAX_ANSWER_BYTES } from '../../../../workloads/http/answer-limits.ts';
+import { ANSWER_TOO_LARGE, RAISE_THE_LIMIT } from '../../../../workloads/http/answer-limits.ts';
 import { Outgoing } from '../../../../workloads/http/outgoing.ts';
 import { isContentHeader, REDIRECTS, resolveLocation } from '../../../../workloads/http/redirect-rules.ts';
 import type { Answer } from '../../../../workloads/operation.ts';
+import { findCertificate } from '../../tls-auth.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
 import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
 import { STORE } from './cookie-jar.ts';
 import { ExpectedStatuses, type ScriptRequest } from './request.ts';
 import { INVALID_URL } from './invalid-url.ts';
-import { ScriptResponse } from './response.ts';
+import { ScriptResponse, withOwnProperties } from './response.ts';
 
+const MAX_BODY_BYTES = 128 * 2 ** 20;
+const TOO_LARGE_ADVICE = "; responseType: 'none' or the option discardResponseBodies reads a body of any size";
 const TIMEOUT_OPTION = 'the parameter timeout of the request';
 const ANY_STATUS = new ExpectedStatuses([{ min: 200, max: 999 }]);
 const TIMINGS = ['duration', 'blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
@@ -51,7 +54,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
       const options = {
         name,
         timeout,
-        maxAnswerBytes: DEFAULT_MAX_ANSWER_BYTES,
+        maxAnswerBytes: MAX_BODY_BYTES,
         follows: false,
         stream: undefined,
         keepsBody: body,
@@ -60,6 +63,8 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
       use.underWay.add(hop);
       answer = await hop.answer;
       use.underWay.delete(hop);
+      if (answer.outcome !== 'ok' && answer.code === ANSWER_TOO_LARGE)
+        answer = { ...answer, message: `${answer.message?.replace(RAISE_THE_LIMIT, '')}${TOO_LARGE_ADVICE}` };
     }
     const endMs = hop?.endMs ?? clock.now();
     if (!user.countRequest(host, name, startMs, endMs, answer)) return user.abandonIn(host);
@@ -67,24 +72,40 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     if (script.series.watchesRequests) recordRequest(user, request, response, hop);
     if (response.status === 0 && script.options.throw)
       throw new Error(`${request.method} ${shownUrl(request.url)}: ${response.error}`);
-    if (url === null || hop === undefined || response.status === 0) return response;
+    if (url === null || hop === undefined || response.status === 0) return withOwnProperties(response);
     const cookies = hop.headers['set-cookie'];
     if (cookies !== undefined) request.jar[STORE].receive(cookies, url.origin + url.pathname);
     const next = redirects < request.redirects && REDIRECTS.has(hop.status) ? redirected(request, url, hop) : undefined;
-    if (next === undefined) return response;
+    if (next === undefined) return withOwnProperties(response);
     request = next;
   }
 }
 
-function toOutgoing(user: ScriptUser, { shared }: UserHost, request: ScriptRequest, url: URL): Outgoing {
-  const { method, body = null, expected } = request;
-  const headers = { ...request.headers };
+/** Returns the origin to connect to, and adds the headers Host, Authorization and Cookie. A WebSocket begins in the same way. */
+export function routeRequest(
+  user: ScriptUser,
+  { shared }: UserHost,
+  request: ScriptRequest,
+  url: URL,
+  headers: Record<string, string>,
+): string {
   const origin = user.script.addresses.route(url, shared.context, user);
+  const { tlsAuth } = user.script.options;
+  if (tlsAuth.length > 0 && url.protocol === 'https:')
+    shared.transport.chooseCertificate(origin, () => findCertificate(tlsAuth, url.hostname, user));
   if (origin !== url.origin) headers['host'] ??= url.host;
   if (url.username !== '')
     headers['authorization'] ??= `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`;
   const cookies = cookieHeader(request, url);
   if (cookies !== '') headers['cookie'] = headers['cookie'] === undefined ? cookies : `${headers['cookie']}; ${cookies}`;
+  return origin;
+}
+
+function toOutgoing(user: ScriptUser, host: UserHost, request: ScriptRequest, url: URL): Outgoing {
+  const { method, body = null, expected } = request;
+  const { shared } = host;
+  const headers = { ...request.headers };
+  const origin = routeRequest(user, host, request, url, headers);
   const expectStatus = (expected ?? ANY_STATUS).statuses;
   return new Outgoing({
     method,
@@ -141,6 +162,7 @@ function recordRequest(user: ScriptUser, request: ScriptRequest, response: Scrip
         status,
         proto: response.proto,
         expected_response: isExpected,
+        error: response.error || undefined,
         error_code: errorCode || undefined,
         ...request.tags,
       }
