@@ -31,7 +31,9 @@ export async function execute(argv: readonly string[]): Promise<number> {
 }
 
 async function dispatch(argv: readonly string[]): Promise<number> {
-  const [name, ...rest] = argv;
+  // k6 also takes flags before its command.
+  const runAt = /^-(?!h$|-help$|-version$)/.test(argv[0] ?? '') ? argv.indexOf('run') : -1;
+  const [name, ...rest] = runAt < 0 ? argv : ['run', ...argv.toSpliced(runAt, 1)];
   if (name === undefined || name === '--help' || name === '-h' || name === 'help') {
     const scope: HelpScope = rest.includes('all') ? 'all' : 'everyday';
     const topic = name === 'help' ? rest.find((arg) => arg !== 'all') : undefined;

@@ -19,7 +19,7 @@ export interface CommandPlan extends Omit<Plan, 'countInstructions' | 'measureOb
 /** Resolves with the exit code. Throws the errors of `runPlan`. */
 export async function measure(
   invocation: { readonly line?: CommandLine },
-  { isVerbose, instructions = false, observerRounds: rounds, ...plan }: CommandPlan,
+  { isVerbose, isQuiet, summaryMode, instructions = false, observerRounds: rounds, ...plan }: CommandPlan,
 ): Promise<number> {
   const { micro, seed } = plan;
   const counting = instructions ? await import('./count-microbenchmarks.ts') : undefined;
@@ -37,6 +37,6 @@ export async function measure(
           ? (context) => observing.measureObserverCost({ ...context, rounds, seed, clock: systemClock })
           : undefined,
     },
-    createTerminalDisplay({ isVerbose }),
+    createTerminalDisplay({ isVerbose, isQuiet, summaryMode }),
   );
 }

@@ -75,7 +75,7 @@ const HARMLESS = `N D R DURATION SIZE BYTES SHARE PERCENT RATIO SEED I/N N[/s|/m
   FILE FILE.ts DIR PATH GLOB NAME[=FILE] FILE|URL WHERE KIND=WHERE IMAGE OS/CPU REF COMMIT
   PORT HOST:PORT [HOST:]PORT HOST:PORT,... HOST:PORT:ADDRESS ID=HOST:PORT ID=HOST:PORT,...
   NAME NAMES ID KIND KINDS LIST METHOD MODEL M FORMAT PATTERN ROWS DEPENDENCY WEAKNESS LABEL=VALUE TAINT
-  kubernetes[=CONTEXT] on|off own|head absent|unknown windtunnel|etcd`.split(/\s+/);
+  kubernetes[=CONTEXT] on|off true|false own|head absent|unknown windtunnel|etcd`.split(/\s+/);
 
 /** Rules by placeholder, and by flag where the placeholder does not say enough. */
 const RULES: ReadonlyMap<string, HidingRule> = new Map<string, HidingRule>([

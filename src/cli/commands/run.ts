@@ -22,7 +22,8 @@ import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag } from '
 import { findSizeOverrides, listPossibleScripts } from '../inputs/inputs.ts';
 import { loadInputs, printCoverage } from '../inputs/load-inputs.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
-import { FLAGS_OF_K6, passLoadToScripts, SCRIPT_OPTIONS } from '../options/script-options.ts';
+import { K6_FLAGS, OTHER_FLAGS_OF_K6, passFlagsToScripts, prepareScriptOutput, saveStandardInput } from '../options/k6-flags.ts';
+import { passLoadToScripts, SCRIPT_OPTIONS } from '../options/script-options.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from '../options/measure-options.ts';
@@ -42,6 +43,7 @@ const OPTIONS = groupsFirst(GROUPS, {
   once: { description: 'run one iteration of each load, and print each request and response' },
   ...INPUT_OPTIONS,
   ...SCRIPT_OPTIONS,
+  ...K6_FLAGS,
   ...SYSTEM_OPTIONS,
   ...grouped('System', {
     nodes: {
@@ -91,9 +93,8 @@ const OPTIONS = groupsFirst(GROUPS, {
 export const run: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
   elsewhere: {
-    ...FLAGS_OF_K6,
+    ...OTHER_FLAGS_OF_K6,
     '--users': '--vus',
-    '--out': '--reporter NAME=FILE, or --requests FILE',
   },
   rewriteArgs: resolveProfileFlag,
   everyday: [
@@ -137,7 +138,8 @@ More examples:
       out.write((await scenarioList(folder, options)) + kindList(options));
       return EXIT.passed;
     }
-    const inputs = await readInputs(invocation);
+    await using cleanup = new AsyncDisposableStack();
+    const inputs = await readInputs({ ...invocation, positionals: await saveStandardInput(invocation.positionals, cleanup) });
     if (inputs.kind === 'scenarios' && inputs.names.length === 0)
       throw new UsageError(
         `run takes a compose file, a URL, a k6 script or a scenario: the path of a module, or one of ${(await listScenarios(folder)).join(', ')}`,
@@ -155,6 +157,7 @@ More examples:
     };
     const recording = recordingOf(invocation);
     passLoadToScripts({ ...invocation, positionals: listPossibleScripts(inputs) }, inputs.size);
+    await passFlagsToScripts(invocation);
     const isMeasured = firstGiven(invocation, ['once', 'dry-run']) === undefined;
     await using loaded = await loadInputs(inputs, { leavesOut: isMeasured ? 'failing' : 'none' });
     const scenarios = loaded.scenarios.map((scenario) => {
@@ -164,6 +167,10 @@ More examples:
       const judged = { ...scenario, script: { ...script, onlyThresholds: !flag(invocation, 'strict') } };
       return withOverrides(judged, { ...overrides, vus: undefined, durationMs: undefined });
     });
+    const terminal = await prepareScriptOutput(
+      invocation,
+      scenarios.some(({ script }) => script),
+    );
     // More users may need more rows than a data file has.
     if ((overrides.vus ?? overrides.ratePerSecond) !== undefined)
       for (const scenario of scenarios) await checkFiles(scenario, scenario.name);
@@ -190,6 +197,7 @@ More examples:
       scenarios,
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,
+      ...terminal,
     });
     printCoverage(loaded);
     return code;

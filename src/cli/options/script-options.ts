@@ -34,16 +34,6 @@ export const SCRIPT_OPTIONS = grouped('k6 scripts', {
   strict: { description: "let the default rules fail the run, besides the script's thresholds" },
 });
 
-/** Alternatives to the flags of k6 that `run` lacks. */
-export const FLAGS_OF_K6: Readonly<Record<string, string>> = {
-  '--summary-export': '--reporter json=FILE, or a handleSummary in the script',
-  '--http-debug': '--once',
-  '--insecure-skip-tls-verify': "insecureSkipTLSVerify: true in the script's options",
-  '--summary-trend-stats': "summaryTrendStats in the script's options",
-  '--tag': "tags in the script's options",
-  '--config': "export const options = JSON.parse(open('FILE')) in the script",
-};
-
 /** Adds the variables of -e to the environment. The error omits the argument, which may be a secret. @throws UsageError */
 export function setVariables(invocation: Invocation<{ env: typeof ENV_OPTION }>, environment = process.env): void {
   for (const assignment of list(invocation, 'env')) {

@@ -2,6 +2,7 @@
 
 import { type Clock, every } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
+import type { PointFile } from '../load/statistics/point-files.ts';
 import { hasScriptStopped } from '../load/statistics/script-result.ts';
 import { hasExecutor } from '../workloads/executors/executor-kind.ts';
 import { rampingArrivalRate } from '../workloads/executors/ramping-arrival-rate.ts';
@@ -91,6 +92,7 @@ export interface MeasuredParts {
   readonly members: RunMembers;
   readonly spanSources: readonly SpanSource[];
   readonly warmUp: WarmUp | undefined;
+  readonly pointFiles?: readonly PointFile[];
 }
 
 const PROGRESS_EVERY_MS = 100;
@@ -175,7 +177,7 @@ class Measurement {
     this.#recorder = new Recorder(
       phaseAt,
       scenario.recoveryMs,
-      [...listeners, this.#requestTimeline].filter((listener) => listener !== undefined),
+      [...listeners, this.#requestTimeline, ...(parts.pointFiles ?? [])].filter((listener) => listener !== undefined),
       this.#times,
       judgedBy(scenario.thresholds),
       new TagFilters(scenario),

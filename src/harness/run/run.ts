@@ -10,6 +10,7 @@ import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/output/violation-files.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
+import { openPointFiles } from '../load/statistics/point-files.ts';
 import { scriptNotes } from '../load/statistics/script-result.ts';
 import type { Part } from '../systems/parts.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';
@@ -73,7 +74,7 @@ export interface RunScenarioOptions extends MeasurementOptions {
   readonly systemFolder?: string | undefined;
   /** Machines that generate the load instead of this one. */
   readonly agents?: AgentsOptions | undefined;
-  /** Prints the output of a k6 script's `handleSummary`. Without it, that function is not called. */
+  /** Prints the output of a k6 script's `handleSummary`. Without it, that function is not called, and --out writes nothing. */
   readonly print?: (text: string, stream: 'stdout' | 'stderr') => void;
   /** Limit for checking one history, milliseconds. Default 60,000. */
   readonly checkTimeLimitMs?: number;
@@ -96,6 +97,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using cleanup = new AsyncDisposableStack();
+  const pointFiles = scenario.script && options.print ? openPointFiles(scenario.script, options.print) : [];
   const facts = factsOf(scenario.system);
   if (facts.isLaunched) await checkClientSources(scenario);
   onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
@@ -124,6 +126,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
       started.terminate(),
     ),
   );
+  generators.watchPoints((points) => pointFiles.forEach((file) => file.add(points)));
   traces?.follow(generators.operationIds);
   cleanup.defer(async () => void (await generators.hooks.tearDown()));
   if (scenario.hooks?.setup === true) onStep('setup', 'setting-up');
@@ -142,7 +145,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   await options.beforeLoad?.();
   onStep('load', 'loading');
   const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
-  const parts = { system, metrics, folder, watch, generators, random, traces, members, spanSources, warmUp };
+  const parts = { system, metrics, folder, watch, generators, random, traces, members, spanSources, warmUp, pointFiles };
   const measured = await measure(scenario, options, parts);
 
   if (traces) onStep('collecting traces', 'collecting-traces');
@@ -176,6 +179,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     traces: [],
     problem: `the histories could not be completed: ${errorMessage(error)}`,
   }));
+  notes.push(...pointFiles.flatMap(({ problem }) => problem ?? []));
   await members.profiles();
   if (facts.isLaunched) onStep('stopping the system', 'stopping');
   await system.stop();

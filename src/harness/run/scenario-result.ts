@@ -204,14 +204,17 @@ function countedOf(
 > {
   const network = ofNetwork.results();
   const runningTime = times.during(phases);
-  const [ownMetrics, streams] = [recorder.samples.ownMetrics(runningTime), recorder.samples.streams(runningTime)];
+  const [ownMetrics, streams] = [
+    recorder.samples.ownMetrics(runningTime, scenario.script),
+    recorder.samples.streams(runningTime),
+  ];
   return {
     totals: recorder.totals(lengthOf({}, runningTime)),
     headline: headlineOf(recorder, times, phases),
     ...(scenario.script && scenario.faults.length > 0 && { requestHeadline: headlineOf(asRequests(recorder), times, phases) }),
     loads: loadResults(scenario, recorder, times, phases),
     ...(network.length > 0 && { network }),
-    ...requestFiguresOf(recorder, Object.keys(scenario.loads), runningTime),
+    ...requestFiguresOf(recorder, Object.keys(scenario.loads), runningTime, scenario.script?.columns),
     statistics: recorder.statistics(),
     ...recorder.operations.result(),
     ...(recorder.steps().length > 0 && { steps: recorder.stepStatistics() }),

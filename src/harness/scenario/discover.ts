@@ -218,6 +218,7 @@ async function importScenario(path: string, origin: string, variants: readonly s
     ...base.script,
     onlyThresholds: false,
     summaryStats: undefined,
+    outputs: [],
     ...('thresholds' in exported && { thresholds: [] }),
   };
   return {

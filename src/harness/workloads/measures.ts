@@ -18,7 +18,12 @@ export type UncaughtKind = 'uncaught-request' | 'uncaught-step';
 /** A sample of the kind 'script' belongs to a k6 script, and is named after its series. */
 export type SampleKind = OwnKind | StreamKind | UncaughtKind | 'script';
 
+/** A sample of a k6 script with all its tags, for its outputs. Its time is that of the wall clock, in milliseconds. */
+export type Point = readonly [metric: string, wallMs: number, value: number, tags: Readonly<Record<string, string>>];
+
 export interface Measures {
+  /** Takes points at any time, also in `setup`. */
+  readonly points?: Point[];
   /** Records one request. Times are readings of the driver's clock. */
   request(load: string, name: string, startMs: number, endMs: number, answer: Answer, tags?: Tags): void;
   /**

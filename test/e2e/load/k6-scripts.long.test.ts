@@ -16,7 +16,7 @@ async function run(file: string, ...flags: string[]) {
   const running = folder.start(['run', file, '--results', results, ...flags], { cwd: folder.path });
   const { code } = await running.ended;
   const output = running.out() + running.err();
-  return { code, output, scenario: async () => (await folder.resultOf(results)).scenarios[0] };
+  return { code, output, stdout: running.out(), scenario: async () => (await folder.resultOf(results)).scenarios[0] };
 }
 
 function writeScript(text: string) {
@@ -27,7 +27,7 @@ function writeScript(text: string) {
 const EVERY_FOURTH_FAILS = `export const options = { vus: 50, duration: '1h', thresholds: { http_req_failed: ['rate<0.3'], http_reqs: ['count==41'] } };
   export const setup = () => void http.get(__ENV.URL + '/setup');
   export default () => http.get(__ENV.URL + (exec.scenario.iterationInTest % 4 === 0 ? '/broken' : '/sound'));
-  export const handleSummary = ({ metrics }) => ({ 'summary.json': JSON.stringify(metrics.http_req_failed.values) });`;
+  export const handleSummary = ({ metrics }) => ({ stdout: JSON.stringify(metrics.http_req_failed.values) });`;
 
 test.for([{ flags: [], code: EXIT.passed }, ...nightly({ flags: ['--strict'], code: EXIT.thresholds })])(
   "a request that never succeeds gives $code with the flags $flags, although the script's thresholds hold",
@@ -41,13 +41,26 @@ test.for([{ flags: [], code: EXIT.passed }, ...nightly({ flags: ['--strict'], co
       '4',
       '-i',
       '40',
-      '--generators=2',
+      ...'--generators=2 -q --no-color --tag build=77 --summary-export=summary.json -o json=points.json'.split(' '),
+      '--summary-trend-stats=avg,p(99.9)',
       ...flags,
     );
     expect(ended.code, ended.output).toBe(code);
     expect(ended.output).toMatch(/GET \/broken. never succeeded/);
     expect(server.received).toHaveLength(41);
-    expect(JSON.parse(readFileSync(join(folder.path, 'summary.json'), 'utf8'))).toMatchObject({ passes: 10, fails: 31 });
+    expect(JSON.parse(ended.stdout)).toMatchObject({ passes: 10, fails: 31 });
+    expect(ended.output).toMatch(/failed +avg +p\(99\.9\)\n/);
+    const read = (name: string) => readFileSync(join(folder.path, name), 'utf8');
+    expect(JSON.parse(read('summary.json'))).toMatchObject({
+      metrics: { http_reqs: { count: 41 }, http_req_failed: { value: 10 / 41, thresholds: { 'rate<0.3': false } } },
+    });
+    const lines = read('points.json')
+      .match(/.*"metric":"http_reqs".*/g)
+      ?.map((line) => JSON.parse(line) as unknown);
+    expect(lines).toMatchObject([
+      { type: 'Metric', data: { type: 'counter', thresholds: ['count==41'] } },
+      ...server.received.map(() => ({ type: 'Point', data: { value: 1, tags: { build: '77', method: 'GET' } } })),
+    ]);
     expect((await ended.scenario())?.thresholds.filter(({ script }) => script)).toMatchObject([
       { passed: true },
       { passed: true },

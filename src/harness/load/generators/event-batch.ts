@@ -4,7 +4,7 @@
 import { assert, known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { cut, cutIfAny } from '../../result/storage/text-limits.ts';
-import type { Measures, SampleKind } from '../../workloads/measures.ts';
+import type { Measures, Point, SampleKind } from '../../workloads/measures.ts';
 import type {
   Answer,
   EndEvent,
@@ -87,6 +87,7 @@ interface Ending {
 }
 
 export class EventBatchWriter implements LoadRecorder, Measures {
+  readonly points: Point[] = [];
   #values = new Float64Array(FIRST_CAPACITY);
   #size = 0;
   readonly #loads = new Map<string, number>();

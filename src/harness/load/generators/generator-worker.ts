@@ -271,6 +271,7 @@ class GeneratorHost {
     await this.#alarms?.close();
     await this.#tracing?.close(TRACES_TIMEOUT_MS);
     this.#cancelBatch();
+    this.#sendPoints();
     const histories = this.#history.files.map(({ path }) => path);
     const notes = [...(this.#drivers.byLoad?.values() ?? [])].flatMap((driver) => driver.notes?.() ?? []);
     this.#post({ type: 'closed', histories, traces: this.#tracing?.counts, notes });
@@ -292,7 +293,13 @@ class GeneratorHost {
     this.#post({ type: 'metrics', text });
   }
 
+  #sendPoints(): void {
+    const { points } = this.#writer;
+    if (points.length > 0) this.#post({ type: 'points', points: points.splice(0) });
+  }
+
   #batch(withSample: boolean): void {
+    this.#sendPoints();
     const events = this.#writer.take();
     const probe = withSample ? this.#probe : undefined;
     const untilMs = this.#elapsedMs();

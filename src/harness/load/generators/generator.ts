@@ -6,6 +6,7 @@ import { type Cancel, type Clock, every } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { addFingerprints } from '../../../runtime/secrets.ts';
 import type { Span } from '../../../telemetry/span.ts';
+import type { Point } from '../../workloads/measures.ts';
 import type { OperationIds } from '../users/operation-ids.ts';
 import type { FromGenerator, GeneratorBatch, ToGenerator } from './protocol.ts';
 
@@ -61,6 +62,7 @@ export class Generator {
   readonly #wire: GeneratorWire;
   readonly #cancelChecks: Cancel;
   #onBatch: (batch: GeneratorBatch) => void = () => {};
+  onPoints: (points: readonly Point[]) => void = () => {};
   #metrics = '';
   #spans: { readonly all: Span[]; readonly resolve: (spans: readonly Span[]) => void } | undefined;
   #question: Question | undefined;
@@ -153,6 +155,7 @@ export class Generator {
     this.#wasSilent = false;
     if (message.type === 'failed') this.#fail(`failed: ${message.reason}`);
     else if (message.type === 'batch') this.#onBatch(message);
+    else if (message.type === 'points') this.onPoints(message.points);
     else if (message.type === 'metrics') this.#metrics = message.text;
     else if (message.type === 'secrets') addFingerprints(message.fingerprints);
     else if (message.type === 'spans') this.#hearSpans(message.spans);

@@ -166,6 +166,11 @@ export class Generators {
     }
   }
 
+  /** Sets the receiver of the samples for a k6 script's outputs. */
+  watchPoints(listener: Generator['onPoints']): void {
+    for (const thread of this.#threads) thread.onPoints = listener;
+  }
+
   /** Names for messages, such as 'generator 2 (10.0.0.5:7480)'. */
   get names(): readonly string[] {
     return this.#threads.map(({ name }) => name);

@@ -7,6 +7,7 @@ import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
 import type { KnownMember } from '../../workloads/driver.ts';
+import type { Point } from '../../workloads/measures.ts';
 import type { PlannedOperation } from '../../workloads/operation.ts';
 import type { Share } from '../../workloads/executors/share.ts';
 import type { Slices } from '../../workloads/executors/slices.ts';
@@ -114,6 +115,7 @@ export type FromGenerator =
       readonly loads?: readonly LoadSummary[];
     }
   | ({ readonly type: 'users-prepared' } & PreparedUsers)
+  | { readonly type: 'points'; readonly points: readonly Point[] }
   | { readonly type: 'was-reset' }
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }
   /** The histories are on disk, the spans are sent, and the connections are closed. */

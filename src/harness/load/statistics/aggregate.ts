@@ -2,6 +2,7 @@
 
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import { parseStatistic } from '../../scenario/k6/thresholds.ts';
 import { type Aggregation, holds, type ThresholdExpression } from '../../scenario/thresholds.ts';
 import type { Observation } from './operation-figures.ts';
 
@@ -37,4 +38,16 @@ export function aggregate(
     case 'value':
       return undefined;
   }
+}
+
+/** Returns the field `chosen` of a row: the statistics that a k6 script has named in `summaryTrendStats`. */
+export function chosenFigures(
+  values: Ranked,
+  columns: readonly string[] | undefined,
+  per: number,
+): { chosen?: Record<string, number> } {
+  if (columns === undefined || values.count === 0) return {};
+  const figureOf = (column: string): number =>
+    aggregate(values, parseStatistic(column, 'trend') ?? { kind: 'count' }, per)?.observed ?? values.count;
+  return { chosen: Object.fromEntries(columns.map((column) => [column, figureOf(column)])) };
 }

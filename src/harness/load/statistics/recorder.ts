@@ -6,7 +6,7 @@ import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { latencyOf } from '../../result/parts/latency.ts';
 import { PHASES } from '../../result/schema.ts';
 import type { Failure, Outcome, Phase, ScenarioResult, Second, Statistic } from '../../result/schema.ts';
-import { OUTSIDE_LOADS, type ValidScript } from '../../scenario/k6/valid-script.ts';
+import { OUTSIDE_LOADS, type Tags, type ValidScript } from '../../scenario/k6/valid-script.ts';
 import { ArrivalCounts } from './arrival-counts.ts';
 import { Availability } from './availability.ts';
 import { countedAs, type Dropped, type Ended, type Measured } from './ended.ts';
@@ -52,6 +52,8 @@ export interface Listener {
   /** Called when the error of a step or request has failed its operation. */
   uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void;
   sampled?(sample: Sample): void;
+  /** Called for a sample of a script's metric that the run makes itself, such as `vus`. */
+  sampledForScript?(metric: string, value: number, tags: Tags): void;
 }
 
 type Errors = ScenarioResult['errors'];
@@ -205,6 +207,7 @@ export class Recorder {
   #sampleForScript(metric: string, value: number, atMs: number, load: string): void {
     const tags = this.#script?.tags[load];
     if (tags === undefined) return;
+    for (const listener of this.#listeners) listener.sampledForScript?.(metric, value, tags);
     for (const series of this.#script?.series ?? [])
       if (series.metric === metric && series.tags.every(([name, wanted]) => String(tags[name]) === wanted))
         this.sampled({ load, kind: 'script', name: series.name, value, atMs });

@@ -6,6 +6,7 @@ import type { FlowFigures, RequestFigures, RequestTimes } from '../../result/par
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { ThresholdTags } from '../../scenario/thresholds.ts';
+import { chosenFigures } from './aggregate.ts';
 import type { Measured } from './ended.ts';
 import { asRequests } from './flow-figures.ts';
 import type { RunningTime } from './load-times.ts';
@@ -21,6 +22,7 @@ export function requestFiguresOf(
   measurements: Measurements,
   loads: readonly string[],
   runningTime: RunningTime,
+  columns?: readonly string[],
 ): Pick<ScenarioResult, 'requests' | 'flows'> {
   const requests = asRequests(measurements).measured();
   const isRequest = new Set(requests);
@@ -29,7 +31,7 @@ export function requestFiguresOf(
   const withRequests = loads.filter((load) => isIn(requests, load) || !isIn(measurements.measured(), load));
   const rowsOf = (cells: readonly Measured[], withTotals: boolean): RequestFigures[] =>
     rowNames(cells, withTotals ? withRequests : loads, withTotals).map((name) =>
-      rowOf({ measured: () => cells }, name, runningTime),
+      rowOf({ measured: () => cells }, name, runningTime, columns),
     );
   const flowRows = (kind: FlowFigures['kind'], cells: readonly Measured[]): FlowFigures[] =>
     rowsOf(
@@ -51,7 +53,12 @@ function rowNames(cells: readonly Measured[], loads: readonly string[], withTota
   return names.filter(({ operation }) => withTotals || operation !== undefined);
 }
 
-function rowOf(cells: MeasuredCells, name: RowName, runningTime: RunningTime): RequestFigures {
+function rowOf(
+  cells: MeasuredCells,
+  name: RowName,
+  runningTime: RunningTime,
+  columns: readonly string[] | undefined,
+): RequestFigures {
   const countOf = (tags: ThresholdTags): number => sum(cellsFor(cells, tags), ({ count }) => count);
   const [count, ok] = [countOf(name), countOf({ ...name, outcome: 'ok' })];
   const timed = timedTags(cells, name);
@@ -67,6 +74,7 @@ function rowOf(cells: MeasuredCells, name: RowName, runningTime: RunningTime): R
     timed: service.count,
     inWarmUp: ok - service.count,
     ...(service.count > 0 && { ...inMs(service), responseTime: inMs(timesOf(cells, timed, 'responseTime')) }),
+    ...(columns && chosenFigures(timesOf(cells, timed, 'responseTime'), columns, 1_000)),
     ...(fewSamples.length > 0 && { fewSamples }),
   };
 }

@@ -193,7 +193,7 @@ export class RequestLog {
 }
 
 function csvLine(entry: Entry): string {
-  return `${COLUMNS.map((column) => cell(entry[column])).join(',')}\n`;
+  return `${COLUMNS.map((column) => csvCell(entry[column])).join(',')}\n`;
 }
 
 /** Matches text that a spreadsheet would evaluate as a formula. A spreadsheet may skip leading spaces. */
@@ -203,7 +203,7 @@ const FORMULA = /^(\s*[=+\-@]|[\t\r\n])/;
  * Formats a CSV cell. It is quoted only if necessary (RFC 4180), or if a spreadsheet might split it at a semicolon or tab. A
  * leading apostrophe keeps a formula from being evaluated.
  */
-function cell(value: string | number | undefined): string {
+export function csvCell(value: string | number | undefined): string {
   if (value === undefined) return '';
   if (typeof value === 'number') return rounded(value).toString();
   const text = FORMULA.test(value) ? `'${value}` : value;

@@ -3,8 +3,9 @@
 import { sum } from '../../../runtime/sum.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/parts/own-metrics.ts';
 import type { Phase } from '../../result/schema.ts';
-import type { Series } from '../../scenario/k6/valid-script.ts';
+import type { Series, ValidScript } from '../../scenario/k6/valid-script.ts';
 import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../workloads/measures.ts';
+import { chosenFigures } from './aggregate.ts';
 import type { RunningTime } from './load-times.ts';
 import { type Judged, MAX_OPERATIONS, NameLimit, OTHER } from './name-limit.ts';
 import { type CreateTally, rateIn, type Tally } from './rates.ts';
@@ -101,10 +102,18 @@ export class SampleRecorder {
   }
 
   /** Returns the users' checks and metrics. */
-  ownMetrics(runningTime: RunningTime): OwnMetric[] {
+  ownMetrics(runningTime: RunningTime, script?: ValidScript): OwnMetric[] {
     return OWN_KINDS.flatMap((kind) =>
       this.#groups([kind]).map(({ load, name, cells }): OwnMetric => {
-        if (kind === 'trend') return { kind, load, name, ...(figuresOf(cells) as TrendFigures) };
+        if (kind === 'trend')
+          return {
+            kind,
+            load,
+            name,
+            ...(figuresOf(cells) as TrendFigures),
+            ...(script?.metrics[name]?.contains === 'time' && { unit: 'ms' }),
+            ...(script?.columns && chosenFigures(valuesOf(afterWarmup(cells)), script.columns, 1)),
+          };
         const sum = totalOf(cells, 'sum');
         if (kind === 'counter') return { kind, load, name, sum, perSecond: rateIn(cells, { loads: [load] }, runningTime) ?? 0 };
         return { kind, load, name, count: totalOf(cells, 'count'), passed: sum };

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { count } from '../fields.ts';
+import { chosenStatistics } from './script.ts';
 
 const percentile = z
   .number()
@@ -33,7 +34,13 @@ export const ownMetric = z.discriminatedUnion('kind', [
     perSecond: z.number().min(0).describe('Sum per second while its load ran'),
   }),
   z
-    .strictObject({ kind: z.literal('trend'), ...named, ...trendFigures.shape })
+    .strictObject({
+      kind: z.literal('trend'),
+      ...named,
+      ...trendFigures.shape,
+      unit: z.literal('ms').optional().describe('Present if a k6 script has declared the values as times'),
+      chosen: chosenStatistics,
+    })
     .describe("In the user's unit. It leaves out the warm-up, unless that had all values"),
 ]);
 export type OwnMetric = z.infer<typeof ownMetric>;

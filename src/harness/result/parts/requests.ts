@@ -3,6 +3,7 @@
 
 import { z } from 'zod';
 import { count, ms } from '../fields.ts';
+import { chosenStatistics } from './script.ts';
 
 const times = z.strictObject({ mean: ms, p50: ms, p95: ms, p99: ms, max: ms });
 export type RequestTimes = z.infer<typeof times>;
@@ -18,6 +19,7 @@ export const requestFigures = z.strictObject({
   inWarmUp: count.describe('Successes that the times leave out, because they were due in the warm-up'),
   ...times.partial().shape,
   responseTime: times.optional().describe('The times from the due instant, which include waits in the client'),
+  chosen: chosenStatistics,
   fewSamples: z
     .array(z.enum(['p50', 'p95', 'p99']))
     .optional()

@@ -9,6 +9,11 @@ export const metricKind = z.strictObject({
 });
 export type MetricKind = z.infer<typeof metricKind>;
 
+export const chosenStatistics = z
+  .record(z.string(), z.number())
+  .optional()
+  .describe("The statistics that a k6 script has named in `summaryTrendStats`, such as 'p(99.9)'");
+
 const scriptMetric = z.strictObject({
   ...metricKind.shape,
   values: z.record(z.string(), z.number()).describe("By k6's name of each statistic, such as 'avg' or 'p(95)'"),

@@ -7,6 +7,7 @@ import { screen } from '../../report/formats/screen.ts';
 import { text } from '../../report/formats/text.ts';
 import { createProgress } from '../../report/text/progress.ts';
 import type { Phase } from '../../result/schema.ts';
+import type { JobSettings } from '../../scenario/k6/job-settings.ts';
 import type { ProgressDisplay, RunDisplay } from './display.ts';
 import { makeReport } from './make-report.ts';
 
@@ -16,13 +17,19 @@ const PHASE_WORDS: Partial<Record<Phase, string>> = { warmup: 'warm-up', recover
 export interface TerminalOptions {
   /** Prints every step and the whole summary. Default: one screen. */
   readonly isVerbose?: boolean | undefined;
+  /** Prints no progress. Default false. */
+  readonly isQuiet?: boolean | undefined;
+  /** 'full' prints the whole summary, and 'disabled' only the reasons of a failure. */
+  readonly summaryMode?: JobSettings['summaryMode'] | undefined;
 }
 
-export function createTerminalDisplay({ isVerbose = false }: TerminalOptions = {}): RunDisplay {
+export function createTerminalDisplay({ isVerbose = false, isQuiet = false, summaryMode }: TerminalOptions = {}): RunDisplay {
   return {
-    openProgress: () => openProgress(isVerbose),
+    openProgress: () => ({ ...openProgress(isVerbose), ...(isQuiet && { step() {}, beginLoad() {}, updateLoad() {} }) }),
     async summarise(run, paths, asked, stream) {
-      await makeReport(asked ?? { reporter: isVerbose ? text : screen }, run, paths, process[stream]);
+      if (summaryMode === 'disabled' && asked === undefined)
+        return run.exit.reasons.forEach((reason) => warnOnStandardError(reason));
+      await makeReport(asked ?? { reporter: isVerbose || summaryMode === 'full' ? text : screen }, run, paths, process[stream]);
     },
     printLine: (line, stream) => void process[stream].write(`${line}\n`),
     warn: warnOnStandardError,

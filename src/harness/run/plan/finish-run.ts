@@ -25,6 +25,8 @@ export interface RunOutputs {
   readonly reports: readonly Report[];
   readonly tools: OutsideTools;
   readonly display: RunDisplay;
+  /** Whether a k6 script has written to standard output. A job may parse that text. */
+  readonly isStdoutTaken: boolean;
 }
 
 export interface FinishedRun {
@@ -43,7 +45,7 @@ export async function finishRun(run: Run, outputs: RunOutputs): Promise<Finished
   const paths = { resultPath: shortPath(record.path), page: shortPath(record.page) };
   const asked = outputs.reports.find((report) => [text, screen].includes(report.reporter) && isPrinted(report));
   const reports = outputs.reports.filter((report) => report !== asked);
-  const stream = reports.some(isPrinted) ? 'stderr' : 'stdout';
+  const stream = outputs.isStdoutTaken || reports.some(isPrinted) ? 'stderr' : 'stdout';
   const saving = saveAll(run, { ...outputs, reports }, paths);
   // The summary must have the final exit code, but it must not wait for a disk that is stalled.
   const early = await withTimeout(systemClock, SAVE_PATIENCE_MS, saving, () => undefined);

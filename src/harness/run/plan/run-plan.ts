@@ -41,6 +41,7 @@ export async function runPlan(given: Plan, display: RunDisplay): Promise<number>
   const record = await RunRecord.create(plan, systemClock);
   const progress = display.openProgress();
   let isOver = false;
+  let isStdoutTaken = false;
   using interruption = catchInterrupts(() => {
     if (!isOver && (record.underWay !== undefined || !record.isEmpty)) record.saveUnfinished();
     progress.note('interrupted: stopping, and keeping what has been measured (press Ctrl-C again to exit at once)');
@@ -61,7 +62,10 @@ export async function runPlan(given: Plan, display: RunDisplay): Promise<number>
       requests,
       progress,
       ui,
-      print: (line, stream) => display.printLine(line, stream),
+      print: (line, stream) => {
+        isStdoutTaken ||= stream === 'stdout';
+        display.printLine(line, stream);
+      },
     });
   } catch (error) {
     await record.abandon();
@@ -72,7 +76,7 @@ export async function runPlan(given: Plan, display: RunDisplay): Promise<number>
     isOver = true;
   }
   const run = record.soFar(signal.aborted ? 'interrupted' : 'complete');
-  const { exitCode, hasPage } = await finishRun(run, { record, requests, reports: plan.reports, tools, display });
+  const { exitCode, hasPage } = await finishRun(run, { record, requests, reports: plan.reports, tools, display, isStdoutTaken });
   await addJobSummary(run, display.warn);
   interruption[Symbol.dispose]();
   await ui?.finish(run, hasPage ? shortPath(record.page) : undefined);

@@ -1,5 +1,6 @@
 // Calls the `handleSummary` of a script after its test, and writes what it returns.
 
+import { hash } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isatty } from 'node:tty';
@@ -8,6 +9,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { Random } from '../../../runtime/random.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { wantsColour } from '../../../runtime/terminal.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 import type { ScriptResult } from '../../result/parts/script.ts';
 import { ClientUse } from '../../workloads/clients/client-use.ts';
@@ -18,6 +20,7 @@ import type { SummaryGroup } from './libraries/summary-values.ts';
 import { toBuffer } from './modules/bytes.ts';
 import type { LoadedScript } from './script.ts';
 import { copyOf, scriptDataOf } from './setup-data.ts';
+import { exportSummary } from './summary-export.ts';
 
 type Summary = NonNullable<ScriptResult['summary']>;
 
@@ -31,35 +34,41 @@ export interface SummaryInput {
 
 /** Returns notes on what went wrong. As in k6, an error does not fail the test. */
 export async function handleSummary(script: LoadedScript, input: SummaryInput): Promise<string[]> {
+  const { summaryExport } = script.settings;
+  const notes: string[] = [];
   let outputs: unknown;
   try {
     outputs = await callHandleSummary(script, input);
   } catch (error) {
     const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;
-    return [hideSecrets(`handleSummary failed: ${errorMessage(error)}${place === undefined ? '' : `, ${place}`}`)];
+    notes.push(hideSecrets(`handleSummary failed: ${errorMessage(error)}${place === undefined ? '' : `, ${place}`}`));
   }
-  const notes: string[] = [];
-  for (const [path, content] of Object.entries(outputs ?? {})) {
+  const exported =
+    summaryExport === undefined ? {} : { [summaryExport]: exportSummary(input.summary.metrics, groupsOf(input.summary.checks)) };
+  for (const [path, content] of Object.entries({ ...(outputs as object), ...exported })) {
+    const writer = path === summaryExport ? '--summary-export' : 'handleSummary';
     try {
       const bytes = toBuffer(content, 'its content');
       if (path === 'stdout' || path === 'stderr') input.print(bytes.toString().replace(/\n$/, ''), path);
       else {
         await mkdir(dirname(path), { recursive: true });
         await writeFile(path, bytes);
-        input.print(`handleSummary wrote ${path}`, 'stderr');
+        input.print(`${writer} wrote ${path}`, 'stderr');
       }
     } catch (error) {
-      notes.push(`handleSummary could not write ${path}: ${errorMessage(error)}`);
+      notes.push(`${writer} could not write ${path}: ${errorMessage(error)}`);
     }
   }
   return notes;
 }
 
 async function callHandleSummary(script: LoadedScript, { summary, setup, scenario }: SummaryInput): Promise<unknown> {
+  const user = script.createHookUser();
+  if (typeof user.exports['handleSummary'] !== 'function') return undefined;
   const { summaryTrendStats, summaryTimeUnit, handleSummaryTimeout: timeoutMs } = script.options;
   const data = copyOf({
     root_group: groupsOf(summary.checks),
-    options: { summaryTrendStats, summaryTimeUnit, noColor: !isatty(1) },
+    options: { summaryTrendStats, summaryTimeUnit, noColor: !wantsColour(process.stdout) },
     state: {
       isStdOutTTY: isatty(1),
       isStdErrTTY: isatty(2),
@@ -83,7 +92,7 @@ async function callHandleSummary(script: LoadedScript, { summary, setup, scenari
     timeoutMs: undefined,
   };
   try {
-    return await withTimeout(systemClock, timeoutMs, script.createHookUser().call('handleSummary', data, host), () => {
+    return await withTimeout(systemClock, timeoutMs, user.call('handleSummary', data, host), () => {
       throw new Error(`it took longer than ${formatDuration(timeoutMs)} (handleSummaryTimeout raises the limit)`);
     });
   } finally {
@@ -92,21 +101,26 @@ async function callHandleSummary(script: LoadedScript, { summary, setup, scenari
   }
 }
 
+function idOf(path: string): string {
+  return hash('md5', path);
+}
+
 function groupsOf(checks: Summary['checks']): SummaryGroup {
-  const root: SummaryGroup = { name: '', path: '', groups: [], checks: [] };
+  const root: SummaryGroup = { name: '', path: '', id: idOf(''), groups: [], checks: [] };
   for (const check of checks) {
     const names = check.path.split('::').slice(1);
     const group = names.slice(0, -1).reduce((outer, name) => {
       const inner = outer.groups.find((each) => each.name === name) ?? {
         name,
         path: `${outer.path}::${name}`,
+        id: idOf(`${outer.path}::${name}`),
         groups: [],
         checks: [],
       };
       if (!outer.groups.includes(inner)) outer.groups.push(inner);
       return inner;
     }, root);
-    group.checks.push({ name: names.at(-1) ?? '', ...check });
+    group.checks.push({ name: names.at(-1) ?? '', id: idOf(check.path), ...check });
   }
   return root;
 }

@@ -53,6 +53,13 @@ function withoutUnset(options: object): WrittenOptions {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined && value !== null));
 }
 
+/** Puts the script's options over those of --config. A duration, iterations, stages or scenarios replace all four. */
+export function withConfig(config: WrittenOptions, written: WrittenOptions): WrittenOptions {
+  const own = withoutUnset(written);
+  const hasLoad = SHORTCUTS.some((name) => name in own);
+  return { ...Object.fromEntries(Object.entries(config).filter(([name]) => !(hasLoad && SHORTCUTS.includes(name)))), ...own };
+}
+
 /** Returns the scenarios that the options stand for. A duration, iterations or stages in `overrides` replace all of the script's. */
 export function deriveScenarios(
   written: WrittenOptions,

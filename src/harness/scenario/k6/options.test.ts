@@ -35,9 +35,9 @@ test('K6_VUS keeps the duration of a script whose scenarios are not set', async 
 });
 
 test('what changes neither the requests nor their addresses gets a note', async () => {
-  setVariables({ K6_SUMMARY_EXPORT: 'a.json' });
+  setVariables({ K6_WEB_DASHBOARD: 'true' });
   expect((await load("{ dns: { ttl: '0' } }")).script?.notes).toEqual([
-    expect.stringContaining('K6_SUMMARY_EXPORT has no effect'),
+    expect.stringContaining('K6_WEB_DASHBOARD has no effect'),
     expect.stringContaining('options.dns has no effect'),
   ]);
 });

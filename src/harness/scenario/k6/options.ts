@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { parseK6Duration } from './duration.ts';
+import { parseSwitch } from './job-settings.ts';
 import { parseStatistic } from './thresholds.ts';
 import { tlsAuthOption } from './tls-auth.ts';
 
@@ -92,10 +93,8 @@ const WITHOUT_EFFECT = [
 
 /** Variables of k6 that have no option in a script, with what to use instead. */
 const VARIABLES_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
-  ['K6_OUT', 'use --reporter or --requests'],
-  ['K6_SUMMARY_EXPORT', 'use handleSummary or --reporter json=FILE'],
   ['K6_WEB_DASHBOARD', 'use --ui'],
-  ['K6_NO_THRESHOLDS', "the script's thresholds are judged"],
+  ['K6_NEW_MACHINE_READABLE_SUMMARY', 'the summary has the earlier format'],
 ]);
 
 const RESOLVING = "each new connection asks the system's resolver, and prefers its first address";
@@ -113,6 +112,9 @@ const MISSING: ReadonlyMap<string, string> = new Map([
 
 const KNOWN = [...Object.keys(schema.shape), ...READ_ELSEWHERE, ...WITHOUT_EFFECT, ...MISSING.keys()];
 
+/** Options that have no variable, or whose variable is a setting of the job. */
+const WITHOUT_VARIABLE = ['scenarios', 'thresholds', 'hosts', 'tlsAuth', 'noColor', 'noUsageReport', 'quiet', 'summaryMode'];
+
 /** Returns the options that the environment sets, such as `vus` for K6_VUS. */
 export function optionsOfEnvironment(environment: Readonly<Record<string, string | undefined>>): WrittenOptions {
   const pairs = (text: string): string[][] => text.split(',').map((pair) => pair.trim().split(/:(.*)/s, 2));
@@ -121,10 +123,11 @@ export function optionsOfEnvironment(environment: Readonly<Record<string, string
     if (name === 'tags') return Object.fromEntries(pairs(text));
     if (name === 'summaryTrendStats') return text.split(',').map((each) => each.trim());
     if (name === 'userAgent') return text;
+    if (Reflect.get(schema.shape, name) === flag) return parseSwitch(text) ?? text;
     return text === 'true' || text === 'false' ? text === 'true' : /^\d+$/.test(text) ? Number(text) : text;
   };
   return Object.fromEntries(
-    KNOWN.filter((name) => !['scenarios', 'thresholds', 'hosts', 'tlsAuth'].includes(name)).flatMap((name) => {
+    KNOWN.filter((name) => !WITHOUT_VARIABLE.includes(name)).flatMap((name) => {
       const variable = `K6_${name.replaceAll(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})/g, '_').toUpperCase()}`;
       const text = environment[variable];
       return text === undefined || text === '' ? [] : [[name, read(name, text)]];

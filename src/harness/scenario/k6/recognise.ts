@@ -6,6 +6,7 @@ import type * as Acorn from 'acorn';
 import { attempt } from '../../../runtime/attempt.ts';
 import { onDemand } from '../../../runtime/on-demand.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+import { scriptFlagsOf } from './given-variables.ts';
 
 const acorn = onDemand<typeof Acorn>('acorn');
 
@@ -34,6 +35,7 @@ const outlines = new Map<string, Outline>();
  * Otherwise a script exports both options and a function. One is enough if an imported file is missing, so that the error names it.
  */
 export function isK6Script(path: string): boolean {
+  if (path === scriptFlagsOf(process.env).stdinPath) return true;
   const paths = new Set([path]);
   let [scriptExports, isIncomplete] = [0, false];
   for (const each of paths) {

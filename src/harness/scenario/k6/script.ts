@@ -5,11 +5,12 @@ import { shortPath } from '../../../runtime/folders.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { stackOf } from '../../workloads/function-errors.ts';
 import { ScriptAddresses } from './addresses.ts';
-import { optionVariables } from './given-variables.ts';
+import { givenNames, optionVariables, scriptFlagsOf } from './given-variables.ts';
+import { readJobSettings } from './job-settings.ts';
 import type { K6ScriptOptions } from './k6-script.ts';
 import { ScriptFiles } from './loading/files.ts';
 import { ScriptError } from './loading/parse.ts';
-import { deriveScenarios, readLoads, type ScriptLoad } from './loads.ts';
+import { deriveScenarios, readLoads, type ScriptLoad, withConfig } from './loads.ts';
 import { loadCssSelect } from './modules/html/css-selector.ts';
 import { BUILT_INS, loadProtocols } from './modules/registry.ts';
 import { describeIgnoredVariables, optionsOfEnvironment, readOptions, type WrittenOptions } from './options.ts';
@@ -29,40 +30,49 @@ export class LoadedScript extends SharedState {
 
   /** Reads the script, and runs its modules once to get its options. @throws ScenarioError */
   static async load(path: string, options: K6ScriptOptions, isQuiet: boolean): Promise<LoadedScript> {
-    const files = loading(path, undefined, () => new ScriptFiles(path, BUILT_INS));
+    const files = loading(
+      path,
+      undefined,
+      () => new ScriptFiles(path, BUILT_INS, path === scriptFlagsOf(process.env).stdinPath ? process.cwd() : undefined),
+    );
     // A file that is loaded with `require` is not known yet, and may need any protocol.
     await loadProtocols((specifier) => files.includes(specifier) || files.mentions('require'));
     return new LoadedScript(path, files, options, isQuiet);
   }
 
   private constructor(path: string, files: ScriptFiles, { env, addresses = {} }: K6ScriptOptions, isQuiet: boolean) {
-    super(files, { ...process.env, ...env });
+    const variables = { ...optionVariables(process.env), ...env };
+    const settings = readJobSettings(variables);
+    const flags = scriptFlagsOf(process.env);
+    const given = Object.fromEntries(givenNames(process.env).map((name) => [name, process.env[name]]));
+    super(files, { ...(settings.includesSystemVariables ? process.env : given), ...env }, settings);
     this.isQuiet = isQuiet;
     const { exports } = loading(path, this.files, () => this.createHookUser());
     this.isQuiet = false;
     // Loading a package in an iteration would delay the requests of all users.
     if (['html', 'parseHTML', 'submitForm', 'clickLink'].some((name) => this.files.mentions(name))) loadCssSelect();
     const problems: string[] = [];
-    const variables = { ...optionVariables(process.env), ...env };
     const notes = [...this.loadingNotes, ...describeIgnoredVariables(variables)];
-    const written = (exports['options'] ?? {}) as WrittenOptions;
-    const overrides = optionsOfEnvironment(variables);
+    const written = withConfig(flags.config ?? {}, (exports['options'] ?? {}) as WrittenOptions);
+    const overrides = { ...optionsOfEnvironment(variables) };
+    if (flags.tags !== undefined) overrides['tags'] = { ...((overrides['tags'] ?? written['tags']) as object), ...flags.tags };
     const scenarios = deriveScenarios(written, overrides, problems, notes);
     const isExported = (name: string): boolean => typeof exports[name] === 'function';
     this.options = readOptions({ ...written, ...overrides }, problems, notes);
     this.consolidatedOptions = { ...written, ...overrides, scenarios };
     this.loads = readLoads(scenarios, problems);
     problems.push(...this.loads.filter(({ exec }) => !isExported(exec)).map(describeMissingFunction));
-    const { series, thresholds } = readThresholds(written['thresholds'], this.metrics, problems);
+    const { series, thresholds } = readThresholds(settings.noThresholds ? {} : written['thresholds'], this.metrics, problems);
     if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${shortPath(path)}: ${problem}`));
 
     this.hasSetup = isExported('setup') && !this.options.noSetup;
     this.hasTeardown = isExported('teardown') && !this.options.noTeardown;
-    this.hasSummary = isExported('handleSummary');
+    this.hasSummary =
+      settings.summaryMode !== 'disabled' && (isExported('handleSummary') || settings.summaryExport !== undefined);
     const summarised = this.hasSummary ? [...this.metrics.keys(), 'http_req_duration{expected_response:true}'] : [];
     const further = summarised.filter((name) => !series.some((each) => each.name === name));
     const all = [...series, ...further.map((name) => parseSeries(name, this.metrics))];
-    this.series = new SeriesIndex(all);
+    this.series = new SeriesIndex(all, settings.outputs.length > 0);
     this.addresses = new ScriptAddresses(addresses, this.options.hosts);
     this.maxUsers = Math.max(...this.loads.map(({ firstUser, users }) => firstUser + users));
     const summaryStats = this.hasSummary ? this.options.summaryTrendStats : undefined;
@@ -77,6 +87,9 @@ export class LoadedScript extends SharedState {
       series: all,
       thresholds,
       summaryStats,
+      columns: this.consolidatedOptions['summaryTrendStats'] === undefined ? undefined : this.options.summaryTrendStats,
+      metrics: Object.fromEntries(this.metrics),
+      outputs: settings.outputs,
       maxUsers: this.maxUsers,
       notes,
     };

@@ -53,10 +53,11 @@ export class SeriesIndex {
   readonly hasTags: boolean;
   readonly #byMetric: ReadonlyMap<string, readonly Series[]>;
 
-  constructor(series: readonly Series[]) {
+  /** @param hasOutputs whether every sample is written, with all its tags */
+  constructor(series: readonly Series[], hasOutputs = false) {
     this.#byMetric = Map.groupBy(series, ({ metric }) => metric);
-    this.watchesRequests = series.some(({ metric }) => /^(http_req|data_)/.test(metric));
-    this.hasTags = series.some(({ tags }) => tags.length > 0);
+    this.watchesRequests = hasOutputs || series.some(({ metric }) => /^(http_req|data_)/.test(metric));
+    this.hasTags = hasOutputs || series.some(({ tags }) => tags.length > 0);
   }
 
   of(metric: string): readonly Series[] {

@@ -3,6 +3,7 @@
 import { systemClock } from '../../../runtime/clock.ts';
 import type { MetricKind } from '../../result/parts/script.ts';
 import { ScriptAddresses } from './addresses.ts';
+import type { JobSettings } from './job-settings.ts';
 import { DataFiles } from './loading/data-files.ts';
 import type { ScriptFiles } from './loading/files.ts';
 import { defaultOptions, type ScriptOptions, type WrittenOptions } from './options.ts';
@@ -15,6 +16,7 @@ const ASYNCHRONOUS = ['async', 'then', 'Promise', 'asyncRequest', 'setTimeout', 
 export class SharedState {
   readonly files: ScriptFiles;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly settings: JobSettings;
   readonly isAsynchronous: boolean;
   /** Whether the script may change an object that its users share. */
   readonly changesPrototypes: boolean;
@@ -43,7 +45,8 @@ export class SharedState {
   #nextRequestMs = 0;
   readonly #notes = new Set<string>();
 
-  constructor(files: ScriptFiles, environment: SharedState['environment']) {
+  constructor(files: ScriptFiles, environment: SharedState['environment'], settings: JobSettings) {
+    this.settings = settings;
     this.files = files;
     this.environment = environment;
     this.changesPrototypes = files.mentions('prototype') || files.mentions('require') || files.includes('/k6chaijs/');

@@ -4,13 +4,16 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import { shortPath } from '../../../runtime/folders.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { partsOf } from '../../workloads/clients/client-parts.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
 import type { SetupContext, TeardownContext } from '../hook-inputs.ts';
 import type { Load } from '../loads.ts';
 import type { Scenario } from '../scenario.ts';
+import { writeLog } from './console.ts';
 import { isScriptReference, type K6ScriptOptions } from './k6-script.ts';
 import { withPlace } from './loading/parse.ts';
 import type { ScriptLoad } from './loads.ts';
@@ -145,7 +148,12 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
     try {
       await user.call(load.exec, data, host);
     } catch (error) {
-      throw withPlace(error);
+      withPlace(error);
+      // The summary counts the errors. A job that keeps a log may search it for them.
+      const isCutOff = host.use.isCancelled || flow.signal.aborted;
+      if (typeof script.settings.logOutput === 'object' && !isCutOff)
+        writeLog(script.settings, 'error', hideSecrets(errorMessage(error)));
+      throw error;
     } finally {
       progress.active--;
       const elapsedMs = host.clock.now() - startMs;

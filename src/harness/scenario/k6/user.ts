@@ -1,5 +1,6 @@
 // One virtual user of a script, with its own modules, cookies and tags. It runs the script's functions as flows.
 
+import { isDeepStrictEqual } from 'node:util';
 import { type Clock, sleep, systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { nameCheck } from '../../result/metric-names.ts';
@@ -7,7 +8,7 @@ import { CUT_OFF } from '../../result/parts/subjects.ts';
 import type { ClientParts } from '../../workloads/clients/client-parts.ts';
 import { stackOf } from '../../workloads/function-errors.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
-import type { Measures, OwnKind } from '../../workloads/measures.ts';
+import type { Measures, OwnKind, Point } from '../../workloads/measures.ts';
 import type { Answer } from '../../workloads/operation.ts';
 import { scriptConsole } from './console.ts';
 import type { BuiltIns } from './loading/files.ts';
@@ -19,7 +20,7 @@ import { Timers } from './modules/timers.ts';
 import { chain, type Pending, settle, waitFor } from './rewriting/waiting.ts';
 import type { Tags } from './series.ts';
 import type { SharedState } from './shared-state.ts';
-import { SAMPLE_PREFIX } from './valid-script.ts';
+import { SAMPLE_PREFIX, toTexts } from './valid-script.ts';
 
 /** What a user runs in: an iteration of a flow, or `setup`, `teardown` or `handleSummary`. */
 export interface UserHost extends ClientParts {
@@ -56,6 +57,7 @@ export class ScriptUser {
   readonly #environment: Record<string, string | undefined>;
   readonly #modules: ModuleInstances;
   readonly #refuse = (problem: string): Error => this.refuse(problem);
+  #lastTags: Point[3] = {};
   #jar: CookieJar | undefined;
   #random: Random | undefined;
   /** Requests and timers that the running function must wait for. Undefined if the script has no asynchronous code. */
@@ -264,8 +266,17 @@ export class ScriptUser {
     return tags[name] ?? load?.tags[name] ?? (name === 'scenario' ? load?.scenario : undefined) ?? script.options.tags[name];
   }
 
+  /** Samples in a row with equal tags share one object, which is then sent and formatted once. */
+  #allTags(own: Tags | undefined): Point[3] {
+    const { script, load, group } = this;
+    const all = toTexts(script.options.tags, { scenario: load?.scenario, group }, load?.tags, this.tags, own);
+    return isDeepStrictEqual(all, this.#lastTags) ? this.#lastTags : (this.#lastTags = all);
+  }
+
   /** Adds a sample to every series of the metric whose tags it has. */
   record(metric: string, value: number, tags?: Tags): void {
+    if (this.script.settings.outputs.length > 0)
+      this.host?.measures?.points?.push([metric, systemClock.wallTime(), value, this.#allTags(tags)]);
     for (const series of this.script.series.of(metric))
       if (series.tags.every(([name, wanted]) => String(tags?.[name] ?? this.tagOf(name)) === wanted))
         this.report(series.name, value);

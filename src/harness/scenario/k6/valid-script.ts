@@ -2,8 +2,16 @@
 
 import type { MetricKind } from '../../result/parts/script.ts';
 import type { ThresholdExpression } from '../thresholds.ts';
+import type { SampleOutput } from './job-settings.ts';
 
 export type Tags = Readonly<Record<string, string | number | boolean | undefined>>;
+
+/** Merges tags, of which the later win, and writes their values as text. */
+export function toTexts(...layers: readonly (Tags | undefined)[]): Record<string, string> {
+  const texts: Record<string, string> = {};
+  for (const tags of layers) for (const name in tags) if (tags[name] !== undefined) texts[name] = String(tags[name]);
+  return texts;
+}
 
 /** The default time limit of a request in k6. */
 export const SCRIPT_TIMEOUT_MS = 60_000;
@@ -41,6 +49,10 @@ export interface ValidScript {
   readonly thresholds: readonly ScriptThreshold[];
   /** The statistics of trends that `handleSummary` gets, such as 'p(95)'. Undefined if the run does not call it. */
   readonly summaryStats: readonly string[] | undefined;
+  /** The statistics that the screen shows, if the script has chosen them. */
+  readonly columns: readonly string[] | undefined;
+  readonly metrics: Readonly<Record<string, MetricKind>>;
+  readonly outputs: readonly SampleOutput[];
   /** Whether the script's thresholds alone decide the exit code, as in k6. */
   readonly onlyThresholds: boolean;
   /** The highest number of users that are active at once. */

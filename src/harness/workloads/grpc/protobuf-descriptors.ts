@@ -1,5 +1,5 @@
 import { create, createFileRegistry } from '@bufbuild/protobuf';
-import { type DescriptorProto, EmptySchema, type FileDescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { type DescriptorProto, type FileDescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
 
 /**
@@ -8,11 +8,7 @@ import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
  */
 export function servicesOfDescriptors(files: readonly FileDescriptorProto[]): Services {
   complete(files);
-  // Node servers leave out a file whose types only methods use. That is usual for Empty.
-  const hasEmpty = files.some(
-    (file) => file.package === 'google.protobuf' && file.messageType.some(({ name }) => name === 'Empty'),
-  );
-  const ordered = new Set<FileDescriptorProto>(hasEmpty ? [] : [EmptySchema.file.proto]);
+  const ordered = new Set<FileDescriptorProto>();
   const visited = new Set<string>();
   const add = (file: FileDescriptorProto): void => {
     if (visited.has(file.name)) return;
@@ -39,13 +35,14 @@ function complete(files: readonly FileDescriptorProto[]): void {
     }
   }
   const absolute = (type: string, scope: string, file: FileDescriptorProto): string => {
-    if (type === '' || type.startsWith('.')) return type;
-    const name =
-      scopesOf(scope)
-        .map((each) => within(each, type))
-        .find((each) => homes.has(each)) ?? type;
+    if (type === '') return type;
+    const name = type.startsWith('.')
+      ? type.slice(1)
+      : (scopesOf(scope)
+          .map((each) => within(each, type))
+          .find((each) => homes.has(each)) ?? type);
     const home = homes.get(name);
-    if (home !== undefined && home !== file) file.dependency.push(home.name);
+    if (home !== undefined && home !== file && !file.dependency.includes(home.name)) file.dependency.push(home.name);
     return `.${name}`;
   };
   for (const file of files) {

@@ -3,6 +3,7 @@
 import { formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { formatTrendValue } from '../../text/figures/own-metric-lines.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
 
@@ -28,7 +29,9 @@ export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: Sc
     ]),
     table('rate', ['true', 'of'], (each) => [share(each), formatCount(each.count)]),
     table('counter', ['sum', 'a second'], ({ sum, perSecond }) => [plain(sum), formatRate(perSecond)]),
-    table('trend', ['count', ...TREND], (each) => trendCells(each, plain)),
+    table('trend', ['count', ...TREND], (each) =>
+      trendCells(each, each.unit === undefined ? plain : (ms) => formatTrendValue(ms, 'ms')),
+    ),
     streams.length > 0 && streamTable(streams, named),
   ]}</div></section>`;
 }

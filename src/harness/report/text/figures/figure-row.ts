@@ -15,6 +15,8 @@ export interface FigureRow extends Omit<Headline, 'phase' | 'okPerSecond'> {
   readonly name?: string | undefined;
   /** How many ended per second. Results of older versions have only the rate of successes. */
   readonly perSecond: number;
+  /** The statistics that a k6 script has chosen as columns. */
+  readonly chosen?: Readonly<Record<string, number>> | undefined;
   readonly mean?: number | undefined;
 }
 

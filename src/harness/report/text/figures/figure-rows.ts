@@ -44,6 +44,6 @@ function nameIteration({ name }: FlowFigures, { subjects = [] }: ScenarioResult)
 }
 
 function toRow(figures: RequestFigures, kind: FigureRow['kind'], label: string, dropped = 0): FigureRow {
-  const { load, name, count, failed, perSecond, timed, responseTime } = figures;
-  return { kind, label, load, name, ended: count, failed, dropped, perSecond, timed, ...responseTime };
+  const { load, name, count, failed, perSecond, timed, responseTime, chosen } = figures;
+  return { kind, label, load, name, ended: count, failed, dropped, perSecond, timed, ...responseTime, ...(chosen && { chosen }) };
 }

@@ -38,16 +38,27 @@ export function shortFigures(scenario: ScenarioResult): Figures[] {
 
 function tableOf(title: string, rate: string, rows: readonly FigureRow[]): Omit<Figures, 'totals'> {
   const ifDrops = (text: string): string[] => (rows.some(({ dropped }) => dropped > 0) ? [text] : []);
+  const chosen = Object.keys(rows.find((row) => row.chosen)?.chosen ?? {}).filter((name) => name !== 'count');
+  const timesOf = (row: FigureRow): string[] =>
+    chosen.length > 0
+      ? chosen.map((name) => formatLatency(row.chosen?.[name]))
+      : [...(['p50', 'p95', 'p99'] as const).map((name) => percentileText(row, name)), formatLatency(row.max)];
   const valuesOf = (row: FigureRow): string[] => [
     formatCount(row.ended),
     formatRate(row.perSecond),
     row.ended === 0 ? '–' : formatShare(row.failed / row.ended),
     ...ifDrops(formatCount(row.dropped)),
-    ...(['p50', 'p95', 'p99'] as const).map((name) => percentileText(row, name)),
-    formatLatency(row.max),
+    ...timesOf(row),
   ];
   return {
-    heads: [title, 'count', rate, 'failed', ...ifDrops('dropped'), 'p50', 'p95', 'p99', 'max'],
+    heads: [
+      title,
+      'count',
+      rate,
+      'failed',
+      ...ifDrops('dropped'),
+      ...(chosen.length > 0 ? chosen : ['p50', 'p95', 'p99', 'max']),
+    ],
     rows: rows.map((row) => ({ name: row.label, values: valuesOf(row), hasFailures: row.failed > 0 })),
   };
 }

@@ -54,10 +54,14 @@ function factsOf(metric: OwnMetric): string[] {
   return [`${formatCount(passed)} of ${formatCount(count)} ${kind === 'check' ? 'passed' : 'true'}${share}`];
 }
 
-function trendFacts({ min, mean, p50, p95, p99, max }: TrendFigures): string[] {
-  return Object.entries({ min, avg: mean, p50, p95, p99, max }).flatMap(([name, value]) =>
-    value === undefined ? [] : [`${name} ${formatValue(value)}`],
+function trendFacts({ min, mean, p50, p95, p99, max, unit, chosen }: Extract<OwnMetric, { kind: 'trend' }>): string[] {
+  return Object.entries(chosen ?? { min, avg: mean, p50, p95, p99, max }).flatMap(([name, value]) =>
+    value === undefined || name === 'count' ? [] : [`${name} ${formatTrendValue(value, unit)}`],
   );
+}
+
+export function formatTrendValue(value: number, unit: 'ms' | undefined): string {
+  return unit === undefined ? formatValue(value) : `${value < 0 ? '-' : ''}${formatDuration(Math.abs(value))}`;
 }
 
 function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamResult): string[] {

@@ -7,13 +7,21 @@ import type { ScriptMetric } from '../../../result/parts/script.ts';
 export interface SummaryGroup {
   readonly name: string;
   readonly path: string;
+  readonly id: string;
   readonly groups: SummaryGroup[];
-  readonly checks: { readonly name: string; readonly path: string; readonly passes: number; readonly fails: number }[];
+  readonly checks: {
+    readonly name: string;
+    readonly path: string;
+    readonly id: string;
+    readonly passes: number;
+    readonly fails: number;
+  }[];
 }
 
 /** The parts of the argument that the libraries read. A script may have removed some. */
 export interface SummaryData {
   readonly metrics?: Readonly<Record<string, ScriptMetric>>;
+  readonly options?: { readonly summaryTimeUnit?: string };
   readonly root_group?: SummaryGroup;
 }
 
@@ -44,9 +52,11 @@ export function fullNameOf({ path }: { readonly path: string }): string {
 }
 
 /** Formats the values of a metric, such as 'avg=12.1ms max=40.0ms'. */
-export function formatValues({ type, contains, values }: ScriptMetric): string {
+export function formatValues({ type, contains, values }: ScriptMetric, timeUnit = ''): string {
+  const unitMs = { s: 1_000, ms: 1, us: 0.001 }[timeUnit];
+  const formatTime = (ms: number): string => (unitMs === undefined ? formatDuration(ms) : (ms / unitMs).toFixed(2) + timeUnit);
   const format = (value: number): string =>
-    contains === 'time' ? formatDuration(value) : contains === 'data' ? formatBytes(Math.round(value)) : formatValue(value);
+    contains === 'time' ? formatTime(value) : contains === 'data' ? formatBytes(Math.round(value)) : formatValue(value);
   const { count = 0, rate = 0, passes = 0, fails = 0 } = values;
   if (type === 'counter') return `${format(count)}  ${format(rate)}/s`;
   if (type === 'rate') return `${formatShare(rate)}  ${passes} of ${passes + fails}`;

@@ -14,7 +14,7 @@ function textSummary(data: SummaryData, { indent = ' ' }: { readonly indent?: st
   const rows = metrics.map(([name, metric]) => {
     const results = Object.values(metric.thresholds ?? {});
     const mark = results.length === 0 ? ' ' : results.every(({ ok }) => ok) ? '✓' : '✗';
-    return `${mark} ${name.padEnd(width, '.')}: ${formatValues(metric)}`;
+    return `${mark} ${name.padEnd(width, '.')}: ${formatValues(metric, data.options?.summaryTimeUnit)}`;
   });
   return [...checks, ...(checks.length > 0 ? [''] : []), ...rows]
     .map((line) => (line === '' ? '\n' : `${indent}${line}\n`))

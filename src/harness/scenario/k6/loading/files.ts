@@ -45,12 +45,23 @@ export class ScriptFiles {
   readonly #files = new Map<string, ScriptFile>();
   readonly #resolved = new Map<string, string | undefined>();
   readonly #compiled = new Map<ScriptFile, (globals: object) => ModuleFactory>();
+  readonly #folders = new Map<string, string>();
   readonly #mentions = new Map<string, boolean>();
 
-  /** Reads the script and all that it imports. @throws AggregateError of ScriptErrors */
-  constructor(path: string, builtIns: BuiltIns) {
+  /**
+   * Reads the script and all that it imports.
+   * @param folder where the script's relative paths begin. Default: the folder of its file
+   * @throws AggregateError of ScriptErrors
+   */
+  constructor(path: string, builtIns: BuiltIns, folder?: string) {
     this.#builtIns = builtIns;
+    if (folder !== undefined) this.#folders.set(realpathSync(path), folder);
     this.entry = this.read(realpathSync(path));
+  }
+
+  /** Returns where the relative paths of a file begin. */
+  folderOf(path: string = this.entry.path): string {
+    return this.#folders.get(path) ?? dirname(path);
   }
 
   get paths(): string[] {
@@ -91,7 +102,7 @@ export class ScriptFiles {
   /** Returns the path of the file that an import names, or undefined if it names no file that exists. */
   resolve(specifier: string, importer: string): string | undefined {
     const key = `${importer}\0${specifier}`;
-    if (!this.#resolved.has(key)) this.#resolved.set(key, findFile(specifier, importer));
+    if (!this.#resolved.has(key)) this.#resolved.set(key, findFile(specifier, this.folderOf(importer)));
     return this.#resolved.get(key);
   }
 
@@ -174,9 +185,9 @@ function findNames({ program }: ParsedFile): Set<string> {
   return names;
 }
 
-function findFile(specifier: string, importer: string): string | undefined {
+function findFile(specifier: string, folder: string): string | undefined {
   if (!/^(\.{0,2}\/|\.{1,2}$|file:)/.test(specifier)) return undefined;
-  const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : resolve(dirname(importer), specifier);
+  const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : resolve(folder, specifier);
   const candidates = [...ENDINGS.map((ending) => path + ending), path.replace(/\.js$/, '.ts')];
   const found = candidates.find((each) => attempt(() => statSync(each).isFile()));
   return found && realpathSync(found);

@@ -1,6 +1,6 @@
 // Runs the modules of a script for one user, so that each user has module variables of its own.
 
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { attempt } from '../../../../runtime/attempt.ts';
 import { didYouMean } from '../../../../runtime/did-you-mean.ts';
@@ -49,7 +49,7 @@ export class ModuleInstances {
   constructor(files: ScriptFiles, surroundings: Surroundings) {
     this.#files = files;
     this.#surroundings = surroundings;
-    this.#folder = dirname(files.entry.path);
+    this.#folder = files.folderOf();
     const { variables } = surroundings;
     this.#globalThis = new Proxy(this.#globals, {
       get: (own, name: string): unknown =>
@@ -88,7 +88,7 @@ export class ModuleInstances {
     if (known !== undefined) return known;
     const instance: Instance = { exports: {}, isModule: file.isModule, hasEnded: false };
     this.#instances.set(file, instance);
-    const folder = dirname(file.path);
+    const folder = this.#files.folderOf(file.path);
     const scope = {
       ...this.#surroundings.variables,
       globalThis: this.#globalThis,
@@ -138,7 +138,7 @@ export class ModuleInstances {
       },
       changed: (value: unknown) => (this.#assignImports(), value),
       onIteration: (set: (number: number) => void) => this.#onIteration.push(set),
-      meta: { resolve: (path: string) => pathToFileURL(resolve(dirname(file.path), path)).href },
+      meta: { resolve: (path: string) => pathToFileURL(resolve(this.#files.folderOf(file.path), path)).href },
     };
   }
 }

@@ -1,7 +1,7 @@
 // The descriptions of services that a script loads. A thread reads each once, for all its users.
 
 import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { fromBinary } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import type { Clock } from '../../../../../runtime/clock.ts';
@@ -19,7 +19,7 @@ const reflected = new Map<string, Promise<Services>>();
 
 /** Reads a .proto file. Its path begins in one of the import paths, and those in the folder of the script. */
 export function loadProto({ files, dataFiles }: SharedState, importPaths: readonly string[], name: string): Services {
-  const folders = [...importPaths, '.'].map((path) => resolve(dirname(files.entry.path), path));
+  const folders = [...importPaths, '.'].map((path) => resolve(files.folderOf(), path));
   return remember([...folders, name].join('\0'), () => {
     const path = folders.map((folder) => resolve(folder, name)).find(existsSync);
     if (path === undefined)
@@ -32,7 +32,7 @@ export function loadProto({ files, dataFiles }: SharedState, importPaths: readon
 }
 
 export function loadProtoset({ files, dataFiles }: SharedState, name: string): Services {
-  const folder = dirname(files.entry.path);
+  const folder = files.folderOf();
   return remember(resolve(folder, name), () => {
     const bytes = new Uint8Array(dataFiles.open(name, 'b', [folder]) as ArrayBuffer);
     return servicesOfDescriptors(fromBinary(FileDescriptorSetSchema, bytes).file);
