@@ -30,9 +30,9 @@ test('k6/ws delivers events in order, although listeners wait, and returns after
     log(ws.connect(url, params, (socket) => {
       socket.on('open', () => { socket.send('a'); socket.sendBinary(new ArrayBuffer(3)); socket.ping(); log('open'); socket.on('message', log) });
       socket.on('binaryMessage', (data) => log(data.byteLength));
-      socket.on('pong', () => socket.setInterval(() => socket.close(), 1));
+      socket.on('pong', () => socket['setInterval'](() => socket.close(), 1));
       socket.on('close', log);
-      socket.setTimeout(() => log('never'), 1e6);
+      socket['setTimeout'](() => log('never'), 1e6);
     }).status)`);
   expect(run).toMatchObject({
     errors: [],
