@@ -4,7 +4,9 @@ import { formatDuration } from './duration.ts';
 
 /** Formats a count, such as '12,405'. */
 export function formatCount(count: number): string {
-  return Math.round(count).toLocaleString('en-US');
+  const whole = Math.round(count);
+  // The first call of toLocaleString loads ICU's data, which would slow the start of every thread.
+  return Number.isSafeInteger(whole) ? String(whole).replaceAll(/\B(?=(\d{3})+$)/g, ',') : whole.toLocaleString('en-US');
 }
 
 /** Formats a count with its noun, such as '1 worker' or '1,200 workers'. */

@@ -1,6 +1,6 @@
 // The metrics of one process: the catalogue's metrics in its own prom-client registry.
 
-import { collectDefaultMetrics, Counter, Gauge, type Metric, Registry, type RegistryContentType } from 'prom-client';
+import type { Metric, RegistryContentType } from 'prom-client';
 import { AssertionError, known } from '../runtime/assert.ts';
 import {
   type CounterName,
@@ -17,6 +17,7 @@ import {
 import { Histogram } from './histogram.ts';
 import { LabelGuard } from './label-guard.ts';
 import { prefersOpenMetrics } from './negotiation.ts';
+import { Counter, Gauge, loadPromClient, Registry } from './prom-client-parts.ts';
 import type { GaugeDefinition, LabelBound, MetricDefinition, OneOf } from './signal.ts';
 
 export interface MetricsOptions {
@@ -78,7 +79,7 @@ export class DistributedMetrics {
       if (definition.type !== 'gauge' && Object.values(definition.labels).every(({ kind }) => kind === 'one-of'))
         this.show(name as CounterName | HistogramName, {});
     }
-    if (processMetrics) collectDefaultMetrics({ register: this.#openMetrics as unknown as Registry });
+    if (processMetrics) loadPromClient().collectDefaultMetrics({ register: this.#openMetrics as unknown as Registry });
     for (const metric of this.#openMetrics.getMetricsAsArray()) this.#text.registerMetric(viewOf(metric as unknown as Metric));
     for (const registry of [this.#openMetrics, this.#text]) registry.setDefaultLabels(labels);
   }

@@ -28,7 +28,8 @@ export class Rows {
     // Filling makes the system provide the memory now, and not page by page under load.
     this.#callers = new Int32Array(capacity * TRACEPARENT_WORDS).fill(-1);
     this.#numbers = new Float64Array(capacity * NUMBERS).fill(NaN);
-    this.#shared = Array.from({ length: capacity * SHARED });
+    this.#shared = [];
+    this.#shared.length = capacity * SHARED;
   }
 
   /** @param place 0 to `capacity` - 1 */

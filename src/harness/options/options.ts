@@ -7,6 +7,7 @@ import { known } from '../../runtime/assert.ts';
 import { DurationError, parseDuration } from '../../runtime/duration.ts';
 import type { Duration } from '../../runtime/duration.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
+import { formatCount } from '../../runtime/numbers.ts';
 
 /** A scenario that cannot run. The message lists all problems, one a line. */
 export class ScenarioError extends ConfigurationError {
@@ -95,7 +96,7 @@ export function trueOrFalse(): z.ZodBoolean {
  * ```
  */
 export function integer(low: number, high: number): z.ZodNumber {
-  const message = `must be a whole number from ${low.toLocaleString('en')} to ${high.toLocaleString('en')}`;
+  const message = `must be a whole number from ${formatCount(low)} to ${formatCount(high)}`;
   return z.number(message).int(message).min(low, message).max(high, message);
 }
 

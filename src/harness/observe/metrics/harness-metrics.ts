@@ -1,13 +1,13 @@
 // The harness's metrics of a running scenario, for Prometheus: offered and achieved load, phases,
 // faults, links and generators.
 
-import { Registry } from 'prom-client';
 import { known } from '../../../runtime/assert.ts';
 import { watchEventLoop } from '../../../telemetry/event-loop.ts';
 import { HARNESS_METRICS } from '../../../telemetry/harness-metrics.ts';
 import type { Series } from '../../../telemetry/histogram.ts';
 import type { Exposition } from '../../../telemetry/metrics.ts';
 import { prefersOpenMetrics } from '../../../telemetry/negotiation.ts';
+import { Registry } from '../../../telemetry/prom-client-parts.ts';
 import { directionKey, type DirectionCounters } from '../../systems/links/rule.ts';
 import type { Ended } from '../../load/statistics/ended.ts';
 import type { Listener } from '../../load/statistics/recorder.ts';

@@ -3,9 +3,10 @@
 
 import { writeFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
-import { Profile } from 'pprof-format';
+import type * as Pprof from 'pprof-format';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { onDemand } from '../../../runtime/on-demand.ts';
 import type { ProfiledFunction } from '../../result/parts/members.ts';
 import { CallTree } from './call-tree.ts';
 import type { Taken } from './taken.ts';
@@ -99,7 +100,7 @@ async function fetchPiece(origin: string, seconds: number, clock: Clock, signal:
  */
 export function addPprof(bytes: Buffer, tree: CallTree): void {
   if (bytes[0] !== 0x1f) throw new Error('the response is not a pprof profile');
-  const profile = Profile.decode(gunzipSync(bytes, { maxOutputLength: LARGEST_BYTES }));
+  const profile = onDemand<typeof Pprof>('pprof-format')().Profile.decode(gunzipSync(bytes, { maxOutputLength: LARGEST_BYTES }));
   const text = (place: number | bigint) => profile.stringTable.strings[Number(place)] ?? '';
   const column = profile.sampleType.findIndex(({ unit }) => text(unit) === 'nanoseconds');
   if (column === -1) throw new Error('the profile has no CPU times');
