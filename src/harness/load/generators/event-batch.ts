@@ -298,7 +298,8 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     message?: string,
     stack?: string,
   ): number {
-    const words = code === undefined ? outcome : `${outcome} ${code}`;
+    // The code of a success is the kind of a sample, or a refusal. It is used as it is, because a new string must be hashed.
+    const words = outcome === 'ok' ? (code ?? '') : `${outcome} ${code}`;
     const ending = this.#labels.get(load)?.get(operation)?.[isRead ? 1 : 0]?.get(words);
     const same = message === undefined ? ending?.at : ending?.messages.get(message);
     if (same !== undefined) return same;

@@ -18,9 +18,13 @@ export function endedStep(load: string, { name, startMs, durationMs, outcome, co
   return { load, operation: name, isRead: false, outcome, code, message, ...times };
 }
 
+type Cell = { -readonly [K in keyof Measured]: Measured[K] };
+
 export class FlowRecorder {
   readonly #phaseAt: (ms: number) => Phase;
-  readonly #cells = new Map<string, { -readonly [K in keyof Measured]: Measured[K] }>();
+  readonly #cells: Cell[] = [];
+  /** The same cells by name. A name has only a few, and searching them is faster than building a key. */
+  readonly #byName = new Map<string, Cell[]>();
   readonly #createTally: CreateTally;
   readonly #names: NameLimit;
   readonly #failures: FailureCounts;
@@ -44,25 +48,24 @@ export class FlowRecorder {
     const operation = this.nameOf(load, step.operation, isRequest);
     const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
     if (outcome !== 'ok') this.#failures.add({ ...step, operation }, phase);
-    // The key is unambiguous, because names of loads contain no spaces.
-    const key = `${load} ${outcome} ${phase} ${operation}`;
-    let cell = this.#cells.get(key);
+    let cell = this.#byName
+      .get(operation)
+      ?.find((each) => each.phase === phase && each.outcome === outcome && each.load === load);
     if (cell === undefined) {
       const times = { responseTime: new LatencyHistogram(), serviceTime: new LatencyHistogram() };
-      this.#cells.set(
-        key,
-        (cell = {
-          load,
-          operation,
-          outcome,
-          phase,
-          count: 0,
-          ends: this.#createTally(load),
-          isRequest,
-          firstByte: undefined,
-          ...times,
-        }),
-      );
+      cell = {
+        load,
+        operation,
+        outcome,
+        phase,
+        count: 0,
+        ends: this.#createTally(load),
+        isRequest,
+        firstByte: undefined,
+        ...times,
+      };
+      this.#cells.push(cell);
+      this.#byName.set(operation, [...(this.#byName.get(operation) ?? []), cell]);
     }
     cell.count++;
     cell.ends.add(atMs);
@@ -91,6 +94,6 @@ export class FlowRecorder {
 
   /** Step measurements in order of appearance. The objects are updated in place: do not change them. */
   measured(): Measured[] {
-    return [...this.#cells.values()];
+    return [...this.#cells];
   }
 }

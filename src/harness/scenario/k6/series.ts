@@ -50,6 +50,8 @@ const NONE: readonly Series[] = [];
 /** The series of a run, by their metric. */
 export class SeriesIndex {
   readonly watchesRequests: boolean;
+  /** Whether the bytes of requests, or the parts of their times, are recorded. */
+  readonly watchesRequestDetails: boolean;
   readonly hasTags: boolean;
   readonly #byMetric: ReadonlyMap<string, readonly Series[]>;
 
@@ -57,6 +59,7 @@ export class SeriesIndex {
   constructor(series: readonly Series[], hasOutputs = false) {
     this.#byMetric = Map.groupBy(series, ({ metric }) => metric);
     this.watchesRequests = hasOutputs || series.some(({ metric }) => /^(http_req|data_)/.test(metric));
+    this.watchesRequestDetails = hasOutputs || series.some(({ metric }) => /^(http_req_(?!duration|failed)|data_)/.test(metric));
     this.hasTags = hasOutputs || series.some(({ tags }) => tags.length > 0);
   }
 

@@ -278,7 +278,7 @@ export class ScriptUser {
     if (this.script.settings.outputs.length > 0)
       this.host?.measures?.points?.push([metric, systemClock.wallTime(), value, this.#allTags(tags)]);
     for (const series of this.script.series.of(metric))
-      if (series.tags.every(([name, wanted]) => String(tags?.[name] ?? this.tagOf(name)) === wanted))
+      if (series.tags.length === 0 || series.tags.every(([name, wanted]) => String(tags?.[name] ?? this.tagOf(name)) === wanted))
         this.report(series.name, value);
   }
 

@@ -72,8 +72,8 @@ class Requests {
 
   /** Removes a request that was added. */
   delete(request: Cancellable): void {
-    this.#all[this.#all.lastIndexOf(request)] = this.#all.at(-1) as Cancellable;
-    this.#all.pop();
+    const last = this.#all.pop() as Cancellable;
+    if (last !== request) this.#all[this.#all.lastIndexOf(request)] = last;
   }
 
   cancelAll(): void {

@@ -90,14 +90,15 @@ export class SharedHttp {
     return name;
   }
 
-  /** Returns a request without a body. The last request to this URL is reused if method and headers are equal. */
-  plainRequest(method: string, url: URL, headers: Readonly<Record<string, string>>): Outgoing {
+  /** Returns a request without a body. The last request to this URL is reused if it is equal. */
+  plainRequest(method: string, url: URL, headers: Readonly<Record<string, string>>, expectStatus?: readonly number[]): Outgoing {
     const last = this.#lastRequests.get(url);
-    if (last?.outgoing.method === method && areEqual(last.headers, headers)) return last.outgoing;
+    if (last?.outgoing.method === method && last.outgoing.expectStatus === expectStatus && areEqual(last.headers, headers))
+      return last.outgoing;
     const { origin, pathname, search } = url;
     const outgoing = new Outgoing({
       method,
-      expectStatus: undefined,
+      expectStatus,
       transport: this.transport.options,
       origin,
       path: pathname + search,

@@ -5,7 +5,6 @@ import { sleep } from '../../../../../runtime/clock.ts';
 import { shownUrl } from '../../../../../runtime/hidden-values.ts';
 import type { RequestTimeout } from '../../../../workloads/clients/client-use.ts';
 import { Hop } from '../../../../workloads/clients/hop.ts';
-import { defaultName } from '../../../../workloads/clients/request-parts.ts';
 import { ANSWER_TOO_LARGE, RAISE_THE_LIMIT } from '../../../../workloads/http/answer-limits.ts';
 import { Outgoing } from '../../../../workloads/http/outgoing.ts';
 import { isContentHeader, REDIRECTS, resolveLocation } from '../../../../workloads/http/redirect-rules.ts';
@@ -22,7 +21,7 @@ const MAX_BODY_BYTES = 128 * 2 ** 20;
 const TOO_LARGE_ADVICE = "; responseType: 'none' or the option discardResponseBodies reads a body of any size";
 const TIMEOUT_OPTION = 'the parameter timeout of the request';
 const ANY_STATUS = new ExpectedStatuses([{ min: 200, max: 999 }]);
-const TIMINGS = ['duration', 'blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
+const TIMINGS = ['blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
 const DOT_SEGMENT = /\/(\.|%2e){1,2}([/?#]|$)/i;
 const CREDENTIALS = /^(authorization|cookie|www-authenticate)$/;
 
@@ -36,7 +35,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     if (script.options.rps > 0) await user.pause(script.takeRequestSlot());
     if (user.hasEnded) return user.abandon();
     const url = /^https?:\/\//i.test(request.url) ? shared.parseUrl(request.url) : null;
-    const name = (request.name?.trim() || undefined) ?? defaultName(request.method, url?.pathname ?? '(invalid URL)');
+    const name = (request.name?.trim() || undefined) ?? shared.nameOf(request.method, url?.pathname ?? '(invalid URL)');
     const startMs = clock.now();
     let hop: Hop | undefined;
     let answer: Answer;
@@ -107,12 +106,15 @@ function toOutgoing(user: ScriptUser, host: UserHost, request: ScriptRequest, ur
   const headers = { ...request.headers };
   const origin = routeRequest(user, host, request, url, headers);
   const expectStatus = (expected ?? ANY_STATUS).statuses;
+  const path = writtenPath(request.url, url);
+  if (body === null && origin === url.origin && path === url.pathname)
+    return shared.plainRequest(method, url, headers, expectStatus);
   return new Outgoing({
     method,
     expectStatus,
     transport: shared.transport.options,
     origin,
-    path: writtenPath(request.url, url) + url.search,
+    path: path + url.search,
     headers,
     body,
   });
@@ -169,6 +171,8 @@ function recordRequest(user: ScriptUser, request: ScriptRequest, response: Scrip
     : undefined;
   user.record('http_reqs', 1, tags);
   if (isExpected !== undefined) user.record('http_req_failed', Number(!isExpected), tags);
+  user.record('http_req_duration', timings.duration, tags);
+  if (!user.script.series.watchesRequestDetails) return;
   for (const part of TIMINGS) user.record(TIMING_METRICS[part], timings[part], tags);
   user.record('data_sent', hop?.measured?.bytesSent ?? 0, tags);
   user.record('data_received', hop?.measured?.bytesReceived ?? 0, tags);
