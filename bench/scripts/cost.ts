@@ -11,7 +11,10 @@ const LONGEST_RUN_SECONDS = 300;
 const USERS = 32;
 const REQUESTS_PER_ITERATION = 2;
 
-/** Both send the same two requests, check them, and have thresholds on times and failures. */
+/**
+ * Both send the same two requests, check them, and have thresholds on times and failures. Each user of the script also gets a copy
+ * of all users' tokens.
+ */
 const SCRIPT = `import http from 'k6/http';
 import { check, sleep } from 'k6';
 const { URL, VUS, ITERATIONS, PAUSE } = __ENV;
@@ -22,6 +25,7 @@ export const options = {
 function order(item) {
   return http.post(URL + 'orders', JSON.stringify({ item }), { headers: { 'Content-Type': 'application/json' } });
 }
+export const setup = () => Array.from({ length: VUS }, (_, id) => ({ id, token: String(id).padEnd(800, 'x') }));
 export default function () {
   check(http.get(URL + 'items'), { 'is 200': (r) => r.status === 200, 'has text': (r) => r.body.includes('ok') });
   check(order(__ITER), { 'is ordered': (r) => r.status === 200 });

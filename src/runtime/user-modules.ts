@@ -34,11 +34,18 @@ type ImportKind = 'static' | 'dynamic' | 'require';
 let isHooked = false;
 const loaded = new Set<string>();
 const imported = new Map<string, Map<string, ImportKind>>();
+/** The specifiers other than paths that any module has imported, also a package. */
+const packages = new Set<string>();
 const aliases = new Map<string, Readonly<Record<string, string>>>();
 
 /** Paths of all users' modules that this process has loaded, without those in node_modules. */
 export function loadedUserModules(): readonly string[] {
   return [...loaded];
+}
+
+/** Whether users' modules or their packages have imported a package, or a user's module names it and may import it later. */
+export function mayUsePackage(name: string): boolean {
+  return packages.has(name) || [...loaded].some((path) => attempt(() => readSavedTextSync(path).includes(name)));
 }
 
 /** Returns the specifiers that a user's module has imported or required so far. */
@@ -85,6 +92,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
   }
   const { parentURL: parent, conditions } = context;
   const found = find(specifier, context, next);
+  if (!isPath(specifier)) packages.add(specifier);
   if (parent !== undefined && isOfUser(parent)) {
     const specifiers = imported.get(parent) ?? new Map<string, ImportKind>();
     imported.set(parent, specifiers.set(specifier, [...conditions].includes('require') ? 'require' : 'dynamic'));

@@ -7,7 +7,8 @@ import { DistributedContext } from './context.ts';
 import { currentContext, withContext } from './current-context.ts';
 import type { Span } from './span.ts';
 import { spanIdOf, traceIdOf } from './testing/spans.ts';
-import { asParentOfUserSpans, belowUserSpan, takeUserSpans } from './user-spans.ts';
+import { takeUserSpans } from './user-sdk.ts';
+import { asParentOfUserSpans, belowUserSpan } from './user-spans.ts';
 
 test('they are children of the operation, parents of what they call, and kept whether sampled or not', async () => {
   const spans: { readonly span: Span | undefined; readonly sampled: boolean }[] = [];

@@ -29,7 +29,7 @@ import { OperationIds } from '../users/operation-ids.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { WarmUp } from '../../result/schema.ts';
 import { loadOwnKinds, prepareScriptUsers } from '../../scenario/discover.ts';
-import { lasting, runsUserCode } from '../../scenario/valid-scenario.ts';
+import { lasting } from '../../scenario/valid-scenario.ts';
 import { frozen } from '../../workloads/users/frozen.ts';
 import type { SetupResult } from '../../workloads/users/load-users.ts';
 import { catchStrayErrors } from '../../workloads/stray-errors.ts';
@@ -131,7 +131,8 @@ class GeneratorHost {
       data.tracing && (await Tracing.start({ ...data.tracing, resource: generatorResource(data.tracing.resource, share.index) }));
     const tracer = tracing?.tracer;
     sendContext(data.tracing?.sentContext ?? 'as sampled');
-    if (tracer && runsUserCode(scenario)) await (await import('../../../telemetry/user-spans.ts')).takeUserSpans(tracer);
+    if (tracer && data.tracing?.hasUserSpans === true)
+      await (await import('../../../telemetry/user-sdk.ts')).takeUserSpans(tracer);
     const metrics = generatorMetrics(tracing);
     const links = { writer: new EventBatchWriter(new TagFilters(scenario)), setup: { value: undefined } };
     const connected = await connect({

@@ -7,6 +7,7 @@ import { type Clock, sharedTimeOffsetMs } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
+import { mayUsePackage } from '../../../runtime/user-modules.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import type { ResourceAttributes } from '../../../telemetry/readable-span.ts';
 import { generatorResource } from '../../../telemetry/resource.ts';
@@ -25,7 +26,7 @@ import { OperationIds } from '../users/operation-ids.ts';
 import type { Ended } from '../statistics/ended.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import type { GeneratorInstrument, Second, WarmUp } from '../../result/schema.ts';
-import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { runsUserCode, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
 import type { ActiveUsers } from '../statistics/user-counts.ts';
 import { EventBatchReader } from './event-batch.ts';
@@ -140,11 +141,13 @@ export class Generators {
     } = options;
     const { scenario, notes } = agents.length === 0 ? { ...options, notes: [] } : await supplyAgents(agents, options.scenario);
     const of = scenario.generators * Math.max(1, agents.length);
+    // This thread has imported the scenario too, so its modules show whether a generator needs the SDK.
+    const hasUserSpans = runsUserCode(scenario) && mayUsePackage('@opentelemetry/api');
     const threads = Array.from({ length: of }, (_, index) => {
       const agent = agents[index % agents.length];
       const number = of === 1 ? 'the generator' : `generator ${index + 1}`;
       const historyPart = of === 1 ? '' : `.g${index + 1}`;
-      const own = tracing && { ...tracing, seed: cryptoIds.traceId() };
+      const own = tracing && { ...tracing, hasUserSpans, seed: cryptoIds.traceId() };
       const data = { scenario, addresses, seed, share: { index, of }, folder, historyPart, drivers, tracing: own };
       return new Generator({
         name: agent === undefined ? number : `${number} (${agent.name})`,

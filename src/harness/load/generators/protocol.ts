@@ -53,6 +53,8 @@ export interface GeneratorTracing {
   readonly sample: number;
   /** How the trace context is sent with requests. Default 'as sampled'. */
   readonly sentContext?: SentContext;
+  /** Whether the scenario's code may make spans with OpenTelemetry. Default false. */
+  readonly hasUserSpans?: boolean;
   /** Seed of the trace ids. See OperationIds. */
   readonly seed: string;
 }

@@ -36,7 +36,7 @@ export class LoadedScript extends SharedState {
       () => new ScriptFiles(path, BUILT_INS, path === scriptFlagsOf(process.env).stdinPath ? process.cwd() : undefined),
     );
     // A file that is loaded with `require` is not known yet, and may need any protocol.
-    await loadProtocols((specifier) => files.includes(specifier) || files.mentions('require'));
+    await loadProtocols((specifier) => files.includes(specifier) || files.requiresFiles);
     return new LoadedScript(path, files, options, isQuiet);
   }
 

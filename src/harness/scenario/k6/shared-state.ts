@@ -49,7 +49,7 @@ export class SharedState {
     this.settings = settings;
     this.files = files;
     this.environment = environment;
-    this.changesPrototypes = files.mentions('prototype') || files.mentions('require') || files.includes('/k6chaijs/');
+    this.changesPrototypes = files.mentions('prototype') || files.requiresFiles || files.includes('/k6chaijs/');
     this.isAsynchronous = ASYNCHRONOUS.some((name) => files.mentions(name));
   }
 

@@ -123,7 +123,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     const { clock, users } = this.#context;
     const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
     const onStream = (response: Response) => this.#streams.add(operation, response);
-    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes, onStream }, this.#stepNames);
+    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes, onStream }, this.#stepNames, this.#context.tracer);
     const clients = users.clientsOf(operation.user, this.#makeClients);
     const context = this.#contextOf(users.contextOf(operation), clients, flow, signal);
     const { use } = clients;

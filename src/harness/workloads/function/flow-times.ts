@@ -3,6 +3,7 @@
 import { onAbort } from '../../../runtime/abort-listeners.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { type Duration, parseDuration } from '../../../runtime/duration.ts';
+import type { Tracer } from '../../../telemetry/tracer.ts';
 import { inUserSpan } from '../../../telemetry/user-spans.ts';
 import type { Answer, Step } from '../operation.ts';
 import { warnOfBarePause } from './bare-pause.ts';
@@ -19,6 +20,7 @@ interface OpenStep {
 
 export class FlowTimes {
   readonly #clock: Clock;
+  readonly #tracer: Tracer | undefined;
   readonly #signal: AbortSignal;
   readonly #limits: BodyLimits;
   readonly #names: Set<string>;
@@ -33,7 +35,8 @@ export class FlowTimes {
    * @param limits for the bodies that steps return; its signal also ends pauses when the operation is abandoned
    * @param names the step names seen in all operations of the load; new names are added to it
    */
-  constructor(clock: Clock, limits: BodyLimits, names: Set<string>) {
+  constructor(clock: Clock, limits: BodyLimits, names: Set<string>, tracer?: Tracer) {
+    this.#tracer = tracer;
     this.#limits = limits;
     this.#clock = clock;
     this.#signal = limits.signal;
@@ -60,7 +63,7 @@ export class FlowTimes {
     const delayMs = parseDuration(duration);
     if (this.#pauses++ === 0) this.#pausingSinceMs = this.#clock.now();
     try {
-      await inUserSpan('pause', () => this.#sleep(delayMs));
+      await inUserSpan(this.#tracer, 'pause', () => this.#sleep(delayMs));
     } finally {
       // Add the paused time when the last pause ends, so that overlapping pauses count once.
       if (--this.#pauses === 0) this.#pausedMs += this.#clock.now() - this.#pausingSinceMs;
@@ -107,7 +110,7 @@ export class FlowTimes {
       this.#steps.push({ name, startMs, durationMs: Math.max(0, lastedMs - (this.#pausedMs - pausedBeforeMs)), ...how });
     };
     try {
-      const result = await inUserSpan(name, async () => {
+      const result = await inUserSpan(this.#tracer, name, async () => {
         const found = await carryOut();
         await finishResponses(found, this.#limits);
         return found;

@@ -82,6 +82,11 @@ export class ScriptFiles {
     return isMentioned;
   }
 
+  /** Whether a file may load another with `require`. That one is read only when the script runs. */
+  get requiresFiles(): boolean {
+    return [...this.#files.values()].some(({ source }) => /\brequire\s*\((?!['"](k6|https:))/.test(source));
+  }
+
   /** Whether the text of any file contains this text. */
   includes(text: string): boolean {
     return [...this.#files.values()].some(({ source }) => source.includes(text));
