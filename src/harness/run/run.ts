@@ -11,6 +11,8 @@ import { checkHistories, checkInvariants, uncheckedHistories } from '../check/ch
 import { writeViolations } from '../check/output/violation-files.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
 import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
+import { openPointFiles } from '../load/statistics/point-files.ts';
+import { scriptNotes } from '../load/statistics/script-result.ts';
 import type { Part } from '../systems/parts.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';
 import { faultKind } from '../faults/kinds/registry.ts';
@@ -75,7 +77,7 @@ export interface RunScenarioOptions extends MeasurementOptions {
   readonly systemFolder?: string | undefined;
   /** Machines that generate the load instead of this one. */
   readonly agents?: AgentsOptions | undefined;
-  /** Prints the output of a k6 script's `handleSummary`. Without it, that function is not called. */
+  /** Prints the output of a k6 script's `handleSummary`. Without it, that function is not called, and --out writes nothing. */
   readonly print?: (text: string, stream: 'stdout' | 'stderr') => void;
   /** Limit for checking one history, milliseconds. Default 60,000. */
   readonly checkTimeLimitMs?: number;
@@ -98,6 +100,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using cleanup = new AsyncDisposableStack();
+  const pointFiles = scenario.script && options.print ? openPointFiles(scenario.script, options.print) : [];
   const facts = factsOf(scenario.system);
   if (facts.isLaunched) await checkClientSources(scenario);
   onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
@@ -126,10 +129,12 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
       started.terminate(),
     ),
   );
+  generators.watchPoints((points) => pointFiles.forEach((file) => file.add(points)));
   traces?.follow(generators.operationIds);
   cleanup.defer(async () => void (await generators.hooks.tearDown()));
   if (scenario.hooks?.setup === true) onStep('setup', 'setting-up');
   await generators.hooks.setUp();
+  await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
   if (!signal.aborted) await generators.readInitialData(signal);
   const memberSpans = (traces && askedFor(scenario).protocol ? await system.spans?.() : undefined) ?? [];
   cleanup.defer(() => memberSpans.forEach((member) => member.close()));
@@ -144,7 +149,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   onStep('load', 'loading');
   const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
   const calls = system.calls || scenario.countCalls ? cleanup.use(new RunCalls(scenario, system.calls, clock)) : undefined;
-  const parts = { system, metrics, folder, watch, generators, random, traces, members, calls, spanSources, warmUp };
+  const parts = { system, metrics, folder, watch, generators, random, traces, members, calls, spanSources, warmUp, pointFiles };
   const measured = await measure(scenario, options, parts);
 
   if (traces) onStep('collecting traces', 'collecting-traces');
@@ -187,6 +192,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     traces: [],
     problem: `the histories could not be completed: ${errorMessage(error)}`,
   }));
+  notes.push(...pointFiles.flatMap(({ problem }) => problem ?? []));
   await members.profiles();
   if (facts.isLaunched) onStep('stopping the system', 'stopping');
   await system.stop();
@@ -271,7 +277,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   const allTraces = kept && options.traces && withLosses(kept, traceCounts, options.traces);
   const historyFiles = histories.files.map((path) => relative(options.folder, path));
   const seen = await members.figures(measured.metricsPath, measured);
-  for (const sample of generators.hooks.samples) measured.script?.scriptSampled(sample);
+  measured.recorder.sampledInHook(generators.hooks.samples, measured.durationMs);
   const judged = resultOf(scenario, {
     ...measured,
     ...seen,
@@ -291,7 +297,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   const failedTeardown = failures.length === 1 && !options.signal.aborted ? run.teardownProblem : undefined;
   const result = await members.addedTo({ ...judged, ...(failedTeardown !== undefined && { failedTeardown }) }, seen.resources);
   const cutLogs = system.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
-  notes.push(...(system.notes ?? []), ...(measured.script?.notes ?? []));
+  notes.push(...(system.notes ?? []), ...scriptNotes(scenario.script, measured.recorder));
   const summary = result.script?.summary && withoutTokens(result).script?.summary;
   if (summary !== undefined && options.print !== undefined) {
     const input = { summary, scenario, setup: generators.hooks.setupResult, print: options.print };

@@ -4,7 +4,7 @@
 import { assert, known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { cut, cutIfAny } from '../../result/storage/text-limits.ts';
-import type { Measures, SampleKind } from '../../workloads/measures.ts';
+import type { Measures, Point, SampleKind } from '../../workloads/measures.ts';
 import type {
   Answer,
   EndEvent,
@@ -87,6 +87,7 @@ interface Ending {
 }
 
 export class EventBatchWriter implements LoadRecorder, Measures {
+  readonly points: Point[] = [];
   #values = new Float64Array(FIRST_CAPACITY);
   #size = 0;
   readonly #loads = new Map<string, number>();
@@ -297,7 +298,8 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     message?: string,
     stack?: string,
   ): number {
-    const words = code === undefined ? outcome : `${outcome} ${code}`;
+    // The code of a success is the kind of a sample, or a refusal. It is used as it is, because a new string must be hashed.
+    const words = outcome === 'ok' ? (code ?? '') : `${outcome} ${code}`;
     const ending = this.#labels.get(load)?.get(operation)?.[isRead ? 1 : 0]?.get(words);
     const same = message === undefined ? ending?.at : ending?.messages.get(message);
     if (same !== undefined) return same;

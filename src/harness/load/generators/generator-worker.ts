@@ -17,6 +17,7 @@ import { GENERATOR_METRICS } from '../../../telemetry/harness-metrics.ts';
 import { DistributedMetrics } from '../../../telemetry/metrics.ts';
 import { sendContext } from '../../../telemetry/sent-context.ts';
 import { watchTracing } from '../../../telemetry/trace-metrics.ts';
+import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import { type Slices, waitForSlice } from '../../workloads/executors/slices.ts';
 import { runLoads } from '../users/run-loads.ts';
@@ -27,8 +28,8 @@ import { readInitialData } from '../users/initial-reads.ts';
 import { OperationIds } from '../users/operation-ids.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { WarmUp } from '../../result/schema.ts';
-import { loadOwnKinds } from '../../scenario/discover.ts';
-import { lasting, runsUserCode } from '../../scenario/valid-scenario.ts';
+import { loadOwnKinds, prepareScriptUsers } from '../../scenario/discover.ts';
+import { lasting } from '../../scenario/valid-scenario.ts';
 import { frozen } from '../../workloads/users/frozen.ts';
 import type { SetupResult } from '../../workloads/users/load-users.ts';
 import { catchStrayErrors } from '../../workloads/stray-errors.ts';
@@ -78,6 +79,7 @@ class GeneratorHost {
   #nextSampleMs = SAMPLE_EVERY_MS;
   #cancelBatch: Cancel = () => {};
   #slices: Slices | undefined;
+  #preparing: Iterator<PreparedUsers, PreparedUsers> | undefined;
   /** Number of times that the load has run, and the operations that each load has started in them. */
   #runs = 0;
   readonly #started = new Map<string, number>();
@@ -129,7 +131,8 @@ class GeneratorHost {
       data.tracing && (await Tracing.start({ ...data.tracing, resource: generatorResource(data.tracing.resource, share.index) }));
     const tracer = tracing?.tracer;
     sendContext(data.tracing?.sentContext ?? 'as sampled');
-    if (tracer && runsUserCode(scenario)) await (await import('../../../telemetry/user-spans.ts')).takeUserSpans(tracer);
+    if (tracer && data.tracing?.hasUserSpans === true)
+      await (await import('../../../telemetry/user-sdk.ts')).takeUserSpans(tracer);
     const metrics = generatorMetrics(tracing);
     const links = { writer: new EventBatchWriter(new TagFilters(scenario)), setup: { value: undefined } };
     const connected = await connect({
@@ -166,6 +169,11 @@ class GeneratorHost {
         if (this.#data.isRemote === true) rememberSecretsOfSetup(message.value);
         this.#setup.value = frozen(message.value);
         return;
+      case 'prepare-users': {
+        const { scenario, share } = this.#data;
+        this.#preparing ??= await prepareScriptUsers(scenario, share, this.#setup.value);
+        return this.#post({ type: 'users-prepared', ...this.#preparing.next().value });
+      }
       case 'read-initial': {
         const context = {
           scenario: this.#data.scenario,
@@ -264,6 +272,7 @@ class GeneratorHost {
     await this.#alarms?.close();
     await this.#tracing?.close(TRACES_TIMEOUT_MS);
     this.#cancelBatch();
+    this.#sendPoints();
     const histories = this.#history.files.map(({ path }) => path);
     const notes = [...(this.#drivers.byLoad?.values() ?? [])].flatMap((driver) => driver.notes?.() ?? []);
     this.#post({ type: 'closed', histories, traces: this.#tracing?.counts, notes });
@@ -285,7 +294,13 @@ class GeneratorHost {
     this.#post({ type: 'metrics', text });
   }
 
+  #sendPoints(): void {
+    const { points } = this.#writer;
+    if (points.length > 0) this.#post({ type: 'points', points: points.splice(0) });
+  }
+
   #batch(withSample: boolean): void {
+    this.#sendPoints();
     const events = this.#writer.take();
     const probe = withSample ? this.#probe : undefined;
     const untilMs = this.#elapsedMs();

@@ -5,6 +5,9 @@ import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { type Clock, sharedTimeOffsetMs } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { mayUsePackage } from '../../../runtime/user-modules.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import type { ResourceAttributes } from '../../../telemetry/readable-span.ts';
 import { generatorResource } from '../../../telemetry/resource.ts';
@@ -12,6 +15,7 @@ import type { Span } from '../../../telemetry/span.ts';
 import { cryptoIds } from '../../../telemetry/trace-ids.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import { mergeHistories } from '../../history/merge.ts';
+import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
 import { withoutRepetitions } from '../users/run-loads.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { Slices } from '../../workloads/executors/slices.ts';
@@ -22,7 +26,7 @@ import { OperationIds } from '../users/operation-ids.ts';
 import type { Ended } from '../statistics/ended.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import type { GeneratorInstrument, Second, WarmUp } from '../../result/schema.ts';
-import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { runsUserCode, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
 import type { ActiveUsers } from '../statistics/user-counts.ts';
 import { EventBatchReader } from './event-batch.ts';
@@ -137,11 +141,13 @@ export class Generators {
     } = options;
     const { scenario, notes } = agents.length === 0 ? { ...options, notes: [] } : await supplyAgents(agents, options.scenario);
     const of = scenario.generators * Math.max(1, agents.length);
+    // This thread has imported the scenario too, so its modules show whether a generator needs the SDK.
+    const hasUserSpans = runsUserCode(scenario) && mayUsePackage('@opentelemetry/api');
     const threads = Array.from({ length: of }, (_, index) => {
       const agent = agents[index % agents.length];
       const number = of === 1 ? 'the generator' : `generator ${index + 1}`;
       const historyPart = of === 1 ? '' : `.g${index + 1}`;
-      const own = tracing && { ...tracing, seed: cryptoIds.traceId() };
+      const own = tracing && { ...tracing, hasUserSpans, seed: cryptoIds.traceId() };
       const data = { scenario, addresses, seed, share: { index, of }, folder, historyPart, drivers, tracing: own };
       return new Generator({
         name: agent === undefined ? number : `${number} (${agent.name})`,
@@ -163,6 +169,11 @@ export class Generators {
     }
   }
 
+  /** Sets the receiver of the samples for a k6 script's outputs. */
+  watchPoints(listener: Generator['onPoints']): void {
+    for (const thread of this.#threads) thread.onPoints = listener;
+  }
+
   /** Names for messages, such as 'generator 2 (10.0.0.5:7480)'. */
   get names(): readonly string[] {
     return this.#threads.map(({ name }) => name);
@@ -175,6 +186,25 @@ export class Generators {
   /** The latest metrics of each generator and its client, in Prometheus text format. */
   get metrics(): readonly string[] {
     return this.#threads.map((thread) => thread.metrics);
+  }
+
+  /**
+   * Runs the top-level code of a k6 script for each user, so that it delays no request. Ends early if `signal` is aborted.
+   * @throws GeneratorError if that code throws
+   */
+  async prepareUsers(signal: AbortSignal, onProgress: (text: string) => void): Promise<void> {
+    if (this.#options.scenario.script === undefined) return;
+    const counts = new Map<Generator, PreparedUsers>();
+    const count = (field: keyof PreparedUsers): string => formatCount(sum([...counts.values()], (each) => each[field]));
+    const prepare = async (thread: Generator): Promise<void> => {
+      while (!signal.aborted && this.failures.length === 0) {
+        const own = await thread.ask({ type: 'prepare-users' }, 'users-prepared');
+        counts.set(thread, own);
+        if (own.prepared === own.total) return;
+        onProgress(`preparing users: ${count('prepared')} of ${count('total')}`);
+      }
+    };
+    await Promise.all(this.#threads.map(prepare));
   }
 
   /**

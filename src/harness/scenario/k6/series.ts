@@ -2,9 +2,9 @@
 // many values cost no memory.
 
 import type { MetricKind } from '../../result/parts/script.ts';
-import type { Series } from './valid-script.ts';
+import type { Series, Tags } from './valid-script.ts';
 
-export type Tags = Readonly<Record<string, string | number | boolean | undefined>>;
+export type { Tags };
 
 const TIME: MetricKind = { type: 'trend', contains: 'time' };
 const COUNTER: MetricKind = { type: 'counter', contains: 'default' };
@@ -19,6 +19,10 @@ export const BUILT_IN_METRICS: ReadonlyMap<string, MetricKind> = new Map(
     data_sent: BYTES,
     dropped_iterations: COUNTER,
     group_duration: TIME,
+    grpc_req_duration: TIME,
+    grpc_streams: COUNTER,
+    grpc_streams_msgs_received: COUNTER,
+    grpc_streams_msgs_sent: COUNTER,
     http_req_blocked: TIME,
     http_req_connecting: TIME,
     http_req_duration: TIME,
@@ -32,6 +36,12 @@ export const BUILT_IN_METRICS: ReadonlyMap<string, MetricKind> = new Map(
     iterations: COUNTER,
     vus: GAUGE,
     vus_max: GAUGE,
+    ws_connecting: TIME,
+    ws_msgs_received: COUNTER,
+    ws_msgs_sent: COUNTER,
+    ws_ping: TIME,
+    ws_session_duration: TIME,
+    ws_sessions: COUNTER,
   }),
 );
 
@@ -40,13 +50,17 @@ const NONE: readonly Series[] = [];
 /** The series of a run, by their metric. */
 export class SeriesIndex {
   readonly watchesRequests: boolean;
+  /** Whether the bytes of requests, or the parts of their times, are recorded. */
+  readonly watchesRequestDetails: boolean;
   readonly hasTags: boolean;
   readonly #byMetric: ReadonlyMap<string, readonly Series[]>;
 
-  constructor(series: readonly Series[]) {
+  /** @param hasOutputs whether every sample is written, with all its tags */
+  constructor(series: readonly Series[], hasOutputs = false) {
     this.#byMetric = Map.groupBy(series, ({ metric }) => metric);
-    this.watchesRequests = series.some(({ metric }) => /^(http_req|data_)/.test(metric));
-    this.hasTags = series.some(({ tags }) => tags.length > 0);
+    this.watchesRequests = hasOutputs || series.some(({ metric }) => /^(http_req|data_)/.test(metric));
+    this.watchesRequestDetails = hasOutputs || series.some(({ metric }) => /^(http_req_(?!duration|failed)|data_)/.test(metric));
+    this.hasTags = hasOutputs || series.some(({ tags }) => tags.length > 0);
   }
 
   of(metric: string): readonly Series[] {

@@ -4,19 +4,23 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import { shortPath } from '../../../runtime/folders.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { partsOf } from '../../workloads/clients/client-parts.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
 import type { SetupContext, TeardownContext } from '../hook-inputs.ts';
 import type { Load } from '../loads.ts';
 import type { Scenario } from '../scenario.ts';
+import { writeLog } from './console.ts';
 import { isScriptReference, type K6ScriptOptions } from './k6-script.ts';
+import { withPlace } from './loading/parse.ts';
 import type { ScriptLoad } from './loads.ts';
 import { LoadedScript } from './script.ts';
-import type { ScriptUser, UserHost } from './user.ts';
-import type { ValidScript } from './valid-script.ts';
-import { stackOf } from '../../workloads/function-errors.ts';
+import { copyOf, SCRIPT_DATA, scriptDataOf } from './setup-data.ts';
+import type { UserHost } from './user.ts';
+import { SCRIPT_TIMEOUT_MS, type ValidScript } from './valid-script.ts';
 
 /** How long an iteration waits after the test was stopped, so that users do not spin until the run has heard of it. */
 const STOPPED_PAUSE = '1s';
@@ -28,18 +32,18 @@ export interface ScriptScenario {
 }
 
 /** A thread loads a script once, like a module. */
-const scripts = new Map<string, LoadedScript>();
+const scripts = new Map<string, Promise<LoadedScript>>();
 
-function loadScript(path: string, options: K6ScriptOptions): LoadedScript {
+function loadScript(path: string, options: K6ScriptOptions): Promise<LoadedScript> {
   const key = JSON.stringify([path, options]);
-  const script = scripts.get(key) ?? new LoadedScript(path, options, !isMainThread);
+  const script = scripts.get(key) ?? LoadedScript.load(path, options, !isMainThread);
   scripts.set(key, script);
   return script;
 }
 
 /** Returns the scenario for a script that runs by itself, against the addresses that it names. @throws ScenarioError */
-export function scenarioOfScript(path: string): ScriptScenario {
-  const loaded = loadScript(path, {});
+export async function scenarioOfScript(path: string): Promise<ScriptScenario> {
+  const loaded = await loadScript(path, {});
   const name = basename(path)
     .replace(/\.[cm]?[jt]s$/, '')
     .toLowerCase()
@@ -60,7 +64,7 @@ export function scenarioOfScript(path: string): ScriptScenario {
 }
 
 /** Replaces the result of `k6Script` among a scenario's loads. @param module the scenario's file @throws ScenarioError */
-export function expandScript(scenario: Scenario, module: string, origin: string): ScriptScenario {
+export async function expandScript(scenario: Scenario, module: string, origin: string): Promise<ScriptScenario> {
   const entries = Object.entries<unknown>(scenario.loads);
   const [reference, second] = entries.map(([, load]) => load).filter(isScriptReference);
   if (reference === undefined || second !== undefined)
@@ -71,7 +75,7 @@ export function expandScript(scenario: Scenario, module: string, origin: string)
     throw new ScenarioError([`${origin}: k6Script has no option '${unknown}'; it has env and addresses`]);
   const path = resolve(dirname(module), file);
   if (!existsSync(path)) throw new ScenarioError([`${origin}: k6Script names ${shortPath(path)}, which does not exist`]);
-  const loaded = loadScript(path, options);
+  const loaded = await loadScript(path, options);
   const loads = Object.fromEntries(entries.filter(([, load]) => !isScriptReference(load))) as Scenario['loads'];
   const twice = loaded.loads.find(({ name }) => name in loads);
   if (twice !== undefined) throw new ScenarioError([`${origin}: loads.${twice.name} is also a scenario of ${file}; rename one`]);
@@ -101,7 +105,7 @@ function withScript(scenario: Scenario, script: LoadedScript): Scenario {
   return {
     // These options describe all users together, which only one thread can know.
     ...((options.rps > 0 || script.files.mentions('instance')) && { generators: 1 }),
-    operationTimeout: '60s',
+    operationTimeout: `${SCRIPT_TIMEOUT_MS}ms`,
     setupTimeout: `${Math.max(options.setupTimeout, options.teardownTimeout).toFixed(3)}ms`,
     ...scenario,
     clients: { ...clients, http },
@@ -122,28 +126,11 @@ function withScript(scenario: Scenario, script: LoadedScript): Scenario {
   };
 }
 
-/** The property of the scenario's `setup` that has the result of the script's `setup`. */
-const SCRIPT_DATA = 'k6';
-
-export function scriptDataOf(setup: unknown): unknown {
-  return (setup as Readonly<Record<string, unknown>> | undefined)?.[SCRIPT_DATA];
-}
-
-/** Copies the result of `setup` through JSON, as k6 does. */
-export function copyOf(data: unknown): unknown {
-  const text = JSON.stringify(data) as string | undefined;
-  return text === undefined ? undefined : JSON.parse(text);
-}
-
 function hostOf(http: FlowContext['http'], flow: UserHost['flow']): UserHost {
   const { shared, use, pools } = partsOf(http);
   const { clock, measures, clients } = shared.context;
   const timeoutMs = clients?.http?.timeoutMs ?? (flow === undefined ? undefined : use.timeoutMs);
   return { shared, use, pools, clock, measures, load: use.load, flow, timeoutMs };
-}
-
-interface UserState {
-  own?: { readonly user: ScriptUser; readonly data: unknown };
 }
 
 function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => Promise<void> {
@@ -153,8 +140,7 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
       await flow.pause(STOPPED_PAUSE);
       throw script.stoppedBy;
     }
-    const state = flow.state as UserState;
-    const { user, data } = (state.own ??= { user: addUser(script, load, flow.user), data: copyOf(scriptDataOf(flow.setup)) });
+    const { user, data } = script.users.take(load, flow.user, flow.setup);
     const host = hostOf(flow.http, flow);
     const startMs = host.clock.now();
     user.beginIteration(flow.iteration);
@@ -162,7 +148,12 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
     try {
       await user.call(load.exec, data, host);
     } catch (error) {
-      throw withPlace(error);
+      withPlace(error);
+      // The summary counts the errors. A job that keeps a log may search it for them.
+      const isCutOff = host.use.isCancelled || flow.signal.aborted;
+      if (typeof script.settings.logOutput === 'object' && !isCutOff)
+        writeLog(script.settings, 'error', hideSecrets(errorMessage(error)));
+      throw error;
     } finally {
       progress.active--;
       const elapsedMs = host.clock.now() - startMs;
@@ -176,21 +167,4 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
       }
     }
   };
-}
-
-function addUser(script: LoadedScript, load: ScriptLoad, number: number): ScriptUser {
-  try {
-    return script.createUser(load, number);
-  } catch (error) {
-    script.files.mapStack(error);
-    throw withPlace(error);
-  }
-}
-
-/** Adds the line of the script to the message of an error, because the screen shows no stack traces. */
-function withPlace(error: unknown): unknown {
-  const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;
-  if (error instanceof Error && place !== undefined && !error.message.endsWith(place))
-    Reflect.set(error, 'message', `${error.message}, ${place}`);
-  return error;
 }

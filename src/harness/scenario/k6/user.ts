@@ -1,21 +1,26 @@
 // One virtual user of a script, with its own modules, cookies and tags. It runs the script's functions as flows.
 
+import { isDeepStrictEqual } from 'node:util';
 import { type Clock, sleep, systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
+import { nameCheck } from '../../result/metric-names.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
 import type { ClientParts } from '../../workloads/clients/client-parts.ts';
 import { stackOf } from '../../workloads/function-errors.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
-import type { Measures } from '../../workloads/measures.ts';
+import type { Measures, OwnKind, Point } from '../../workloads/measures.ts';
+import type { Answer } from '../../workloads/operation.ts';
 import { scriptConsole } from './console.ts';
 import type { BuiltIns } from './loading/files.ts';
 import { type Exports, ModuleInstances } from './loading/instances.ts';
+import { OwnPrototypes } from './loading/own-prototypes.ts';
 import type { ScriptLoad } from './loads.ts';
 import { CookieJar } from './modules/http/cookie-jar.ts';
 import { Timers } from './modules/timers.ts';
-import { type Pending, settle, waitFor } from './rewriting/waiting.ts';
+import { chain, type Pending, settle, waitFor } from './rewriting/waiting.ts';
 import type { Tags } from './series.ts';
 import type { SharedState } from './shared-state.ts';
-import { SAMPLE_PREFIX } from './valid-script.ts';
+import { SAMPLE_PREFIX, toTexts } from './valid-script.ts';
 
 /** What a user runs in: an iteration of a flow, or `setup`, `teardown` or `handleSummary`. */
 export interface UserHost extends ClientParts {
@@ -28,12 +33,16 @@ export interface UserHost extends ClientParts {
   readonly timeoutMs: number | undefined;
 }
 
+const UNFINISHED = { outcome: 'info', code: CUT_OFF, message: 'no response before the end of the graceful stop' } as const;
+
 export class ScriptUser {
   readonly script: SharedState;
   /** `__VU`. 0 outside the loads. */
   readonly id: number;
-  readonly load: ScriptLoad | undefined;
+  /** The load of the current or last iteration. */
+  load: ScriptLoad | undefined;
   readonly exports: Exports;
+  readonly prototypes: OwnPrototypes | undefined;
   readonly timers: Timers = new Timers(this);
   /** The tags that the script has set for this user. */
   readonly tags: Record<string, string | number | boolean | undefined> = {};
@@ -41,43 +50,47 @@ export class ScriptUser {
   group = '';
   /** `__ITER`. */
   iteration = -1;
+  iterationInScenario = -1;
   iterationInTest = 0;
   /** Undefined while the modules are loading. */
   host: UserHost | undefined;
+  readonly #environment: Record<string, string | undefined>;
   readonly #modules: ModuleInstances;
   readonly #refuse = (problem: string): Error => this.refuse(problem);
+  #lastTags: Point[3] = {};
   #jar: CookieJar | undefined;
   #random: Random | undefined;
   /** Requests and timers that the running function must wait for. Undefined if the script has no asynchronous code. */
-  readonly #work: Set<Promise<unknown>> | undefined;
+  #work: Set<Promise<unknown>> | undefined;
   #lastBlocking: Promise<unknown> | undefined;
   /** Ends the running function with an error. Undefined if none is running. */
   #reject: ((error: unknown) => void) | undefined;
 
   /** Runs the script's modules. Throws what they throw. */
-  constructor(script: SharedState, builtIns: BuiltIns<ScriptUser>, id: number, load?: ScriptLoad) {
+  constructor(script: SharedState, builtIns: BuiltIns<ScriptUser>, id: number) {
     this.script = script;
     this.id = id;
-    this.load = load;
+    this.#environment = { ...script.environment };
     this.#work = script.isAsynchronous ? new Set() : undefined;
     const math: unknown = script.files.mentions('randomSeed')
       ? Object.create(Math, { random: { value: () => this.random.float() } })
       : Math;
     this.#modules = new ModuleInstances(script.files, {
-      builtIn: (specifier) => builtIns.find(specifier)?.(this),
+      builtIn: (specifier) => builtIns.find(specifier)?.(this, specifier),
       missing: (specifier) => {
         throw new Error(builtIns.whyMissing(specifier));
       },
       open: (path, mode, folders) => (this.requireInit('open'), script.dataFiles.open(path, mode, folders)),
       variables: {
-        __ENV: { ...script.environment, ...load?.env },
+        __ENV: this.#environment,
         __VU: id,
         console: scriptConsole(script),
         Math: math,
         ...this.timers.functions,
       },
     });
-    this.exports = this.#modules.runEntry();
+    this.prototypes = script.changesPrototypes ? new OwnPrototypes() : undefined;
+    this.exports = this.prototypes?.load(() => this.#modules.runEntry()) ?? this.#modules.runEntry();
   }
 
   get jar(): CookieJar {
@@ -99,7 +112,22 @@ export class ScriptUser {
     return this.#reject === undefined || this.host?.use.isCancelled === true || isStopped;
   }
 
+  /** Like `hasEnded`, after a wait. The user may have begun another iteration since the wait began in `host`. */
+  isOver(host: UserHost): boolean {
+    return host !== this.host || this.hasEnded;
+  }
+
+  /** Gives the user to a load. Its module variables keep their values. */
+  enter(load: ScriptLoad): void {
+    for (const name of Object.keys(this.load?.env ?? {})) this.#environment[name] = this.script.environment[name];
+    Object.assign(this.#environment, load.env);
+    for (const name of Object.keys(this.tags)) delete this.tags[name];
+    this.load = load;
+    this.iterationInScenario = -1;
+  }
+
   beginIteration(iterationInTest: number): void {
+    this.iterationInScenario++;
     this.iterationInTest = iterationInTest;
     this.#modules.beginIteration(++this.iteration);
     if (!this.script.options.noCookiesReset) this.#jar = undefined;
@@ -107,15 +135,19 @@ export class ScriptUser {
 
   /** Calls an exported function, and resolves with its result when all that it has started has ended. */
   async call(name: string, argument: unknown, host: UserHost): Promise<unknown> {
+    // An iteration that a ramp-down has cut off may still be waiting.
+    if (this.#reject !== undefined) {
+      void this.abandon();
+      this.#endCall();
+    }
     this.host = host;
     this.group = host.flow === undefined ? `::${name}` : '';
     const called = this.exports[name] as (argument: unknown) => unknown;
     try {
       return await new Promise((resolve, reject) => {
         this.#reject = reject;
-        const result = settle(() => called(argument));
-        (this.#work === undefined ? result : result.then(async (value) => (await this.#finishWork(), value))).then(
-          resolve,
+        this.#settle(() => called(argument)).then(
+          (value) => (this.#work === undefined ? resolve(value) : this.#finishWork().then(() => resolve(value))),
           reject,
         );
       });
@@ -123,11 +155,38 @@ export class ScriptUser {
       this.script.files.mapStack(error);
       throw error;
     } finally {
-      this.#reject = undefined;
-      this.#lastBlocking = undefined;
-      this.#work?.clear();
-      this.timers.cancelAll();
+      if (this.host === host) this.#endCall();
     }
+  }
+
+  /** Calls a function of the script from outside it. */
+  #settle(call: () => unknown): Promise<unknown> {
+    return this.prototypes?.run(() => settle(call)) ?? settle(call);
+  }
+
+  /**
+   * Calls the script for an event or a timer, unless the iteration has ended. An error ends the iteration. Never rejects.
+   * @param host the iteration that has asked for the event
+   */
+  async dispatch(callback: () => unknown, host = this.host): Promise<void> {
+    // As in k6, no callback runs while a request or `sleep` blocks the user.
+    while (this.#lastBlocking !== undefined && this.#work?.has(this.#lastBlocking) === true) {
+      await Promise.allSettled([this.#lastBlocking]);
+      // The code that was blocked comes first, and may block again.
+      await new Promise<void>((resolve) => void systemClock.scheduleImmediate(resolve));
+    }
+    if (host === undefined) return;
+    if (this.isOver(host)) return void this.abandonIn(host);
+    // The next event does not wait for the promise of an async callback.
+    const fail = (error: unknown): void => void this.abandonIn(host, error);
+    await this.#settle(() => chain(callback, (result) => void (result instanceof Promise && result.catch(fail)))).catch(fail);
+  }
+
+  #endCall(): void {
+    this.#reject = undefined;
+    this.#lastBlocking = undefined;
+    this.#work?.clear();
+    this.timers.cancelAll();
   }
 
   async #finishWork(): Promise<void> {
@@ -140,7 +199,7 @@ export class ScriptUser {
 
   track(work: Promise<unknown>): void {
     const forget = (): unknown => this.#work?.delete(work);
-    this.#work?.add(work);
+    (this.#work ??= new Set()).add(work);
     work.then(forget, forget);
   }
 
@@ -148,6 +207,11 @@ export class ScriptUser {
   abandon(error: unknown = this.script.stoppedBy ?? new Error('the iteration was cut off')): Promise<never> {
     this.#reject?.(error);
     return new Promise(() => {});
+  }
+
+  /** Like `abandon`, for a wait that began in `host`. */
+  abandonIn(host: UserHost, error?: unknown): Promise<never> {
+    return host === this.host ? this.abandon(error) : new Promise(() => {});
   }
 
   /** Makes the script wait for something. Return the result to the script. */
@@ -173,14 +237,15 @@ export class ScriptUser {
 
   /** Waits, as think time. */
   async pause(ms: number): Promise<void> {
-    const { flow, clock } = this.requireRunning('sleep');
+    const host = this.requireRunning('sleep');
+    const { flow, clock } = host;
     if (ms === 0 && !this.hasEnded) return new Promise((resolve) => void systemClock.scheduleImmediate(resolve));
     try {
       if (!this.hasEnded) await (flow?.pause(`${ms.toFixed(3)}ms`) ?? sleep(clock, ms));
     } catch (error) {
-      return this.abandon(error);
+      return this.abandonIn(host, error);
     }
-    return this.hasEnded ? this.abandon() : undefined;
+    return this.isOver(host) ? this.abandonIn(host) : undefined;
   }
 
   /** @param what names the subject of the error */
@@ -201,22 +266,57 @@ export class ScriptUser {
     return tags[name] ?? load?.tags[name] ?? (name === 'scenario' ? load?.scenario : undefined) ?? script.options.tags[name];
   }
 
+  /** Samples in a row with equal tags share one object, which is then sent and formatted once. */
+  #allTags(own: Tags | undefined): Point[3] {
+    const { script, load, group } = this;
+    const all = toTexts(script.options.tags, { scenario: load?.scenario, group }, load?.tags, this.tags, own);
+    return isDeepStrictEqual(all, this.#lastTags) ? this.#lastTags : (this.#lastTags = all);
+  }
+
   /** Adds a sample to every series of the metric whose tags it has. */
   record(metric: string, value: number, tags?: Tags): void {
+    if (this.script.settings.outputs.length > 0)
+      this.host?.measures?.points?.push([metric, systemClock.wallTime(), value, this.#allTags(tags)]);
     for (const series of this.script.series.of(metric))
-      if (series.tags.every(([name, wanted]) => String(tags?.[name] ?? this.tagOf(name)) === wanted))
+      if (series.tags.length === 0 || series.tags.every(([name, wanted]) => String(tags?.[name] ?? this.tagOf(name)) === wanted))
         this.report(series.name, value);
+  }
+
+  /**
+   * Counts a request in the tables of the run. Every protocol calls this, and each redirect is a request of its own.
+   * @returns whether the script gets the response, and its metrics a sample. As in k6, an unfinished request has none
+   */
+  countRequest(host: UserHost, name: string, startMs: number, endMs: number, answer: Answer): boolean {
+    const { load, measures, use } = host;
+    if (load !== undefined) {
+      measures?.request(
+        load,
+        name,
+        startMs,
+        endMs,
+        use.isCancelled && answer.outcome !== 'ok' ? { ...answer, ...UNFINISHED } : answer,
+      );
+      // The default rules excuse a failed request that a flow has caught. A script has no way to catch one.
+      if (answer.outcome !== 'ok') measures?.sample(load, 'uncaught-request', name, 1);
+    }
+    return !this.isOver(host);
   }
 
   /** Records one condition of `check`, and returns whether it holds. */
   recordCheck(name: string, holds: boolean, tags: Tags | undefined): boolean {
     const { measures, load } = this.requireRunning('check');
     const value = Number(holds);
-    if (load !== undefined) measures?.sample(load, 'check', name.trim() || '(no name)', value);
+    if (load !== undefined) measures?.sample(load, 'check', nameCheck(this.group, name.trim() || '(no name)'), value);
     else if (!holds) this.note(`the check '${name}' failed in ${this.group.split('::')[1]}`);
     this.record('checks', value, this.script.series.hasTags ? { check: name, ...tags } : undefined);
     if (this.script.hasSummary) this.report(`${SAMPLE_PREFIX.check}${this.group}::${name.replaceAll('::', ': ')}`, value);
     return holds;
+  }
+
+  /** Adds a value to a metric that the screen and the page show, and that a scenario's thresholds can select. */
+  show(kind: OwnKind, name: string, value: number): void {
+    const { measures, load } = this.requireRunning('a sample');
+    if (load !== undefined) measures?.sample(load, kind, name, value);
   }
 
   /** Sends a sample to the run. */
@@ -228,7 +328,8 @@ export class ScriptUser {
 
   /** Adds a sentence to the notes of the run, once. */
   note(text: string): void {
-    if (this.script.isNewNote(text)) this.report(SAMPLE_PREFIX.note + text, 1);
+    if (this.host === undefined) this.script.loadingNotes.add(text);
+    else if (this.script.isNewNote(text)) this.report(SAMPLE_PREFIX.note + text, 1);
   }
 
   /** Ends the run, because the script uses something that Windtunnel lacks. Returns the error to throw. */

@@ -35,13 +35,14 @@ function complete(files: readonly FileDescriptorProto[]): void {
     }
   }
   const absolute = (type: string, scope: string, file: FileDescriptorProto): string => {
-    if (type === '' || type.startsWith('.')) return type;
-    const name =
-      scopesOf(scope)
-        .map((each) => within(each, type))
-        .find((each) => homes.has(each)) ?? type;
+    if (type === '') return type;
+    const name = type.startsWith('.')
+      ? type.slice(1)
+      : (scopesOf(scope)
+          .map((each) => within(each, type))
+          .find((each) => homes.has(each)) ?? type);
     const home = homes.get(name);
-    if (home !== undefined && home !== file) file.dependency.push(home.name);
+    if (home !== undefined && home !== file && !file.dependency.includes(home.name)) file.dependency.push(home.name);
     return `.${name}`;
   };
   for (const file of files) {

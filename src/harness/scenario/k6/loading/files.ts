@@ -34,7 +34,7 @@ export interface ScriptFile extends Omit<ParsedFile, 'program'> {
 /** The modules that a script can import without a file. */
 export interface BuiltIns<User = never> {
   /** Returns the function that makes a module's exports for one user, or undefined if there is no such module. */
-  find(specifier: string): ((user: User) => Record<string, unknown>) | undefined;
+  find(specifier: string): ((user: User, specifier: string) => Record<string, unknown>) | undefined;
   /** Explains why a module cannot be imported, and names the nearest alternative. */
   whyMissing(specifier: string): string;
 }
@@ -45,24 +45,51 @@ export class ScriptFiles {
   readonly #files = new Map<string, ScriptFile>();
   readonly #resolved = new Map<string, string | undefined>();
   readonly #compiled = new Map<ScriptFile, (globals: object) => ModuleFactory>();
+  readonly #folders = new Map<string, string>();
   readonly #mentions = new Map<string, boolean>();
 
-  /** Reads the script and all that it imports. @throws AggregateError of ScriptErrors */
-  constructor(path: string, builtIns: BuiltIns) {
+  /**
+   * Reads the script and all that it imports.
+   * @param folder where the script's relative paths begin. Default: the folder of its file
+   * @throws AggregateError of ScriptErrors
+   */
+  constructor(path: string, builtIns: BuiltIns, folder?: string) {
     this.#builtIns = builtIns;
+    if (folder !== undefined) this.#folders.set(realpathSync(path), folder);
     this.entry = this.read(realpathSync(path));
+  }
+
+  /** Returns where the relative paths of a file begin. */
+  folderOf(path: string = this.entry.path): string {
+    return this.#folders.get(path) ?? dirname(path);
   }
 
   get paths(): string[] {
     return [...this.#files.keys()];
   }
 
-  /** Whether any file has a variable or property with this name. */
+  /** Whether any file has a variable, a property or an import with this name. */
   mentions(name: string): boolean {
     let isMentioned = this.#mentions.get(name);
     if (isMentioned === undefined)
-      this.#mentions.set(name, (isMentioned = [...this.#files.values()].some(({ names }) => names.has(name))));
+      this.#mentions.set(
+        name,
+        (isMentioned = [...this.#files.values()].some(
+          ({ names, syntax }) =>
+            names.has(name) || syntax?.imports.some((each) => each.names.some(({ imported }) => imported === name)) === true,
+        )),
+      );
     return isMentioned;
+  }
+
+  /** Whether a file may load another with `require`. That one is read only when the script runs. */
+  get requiresFiles(): boolean {
+    return [...this.#files.values()].some(({ source }) => /\brequire\s*\((?!['"](k6|https:))/.test(source));
+  }
+
+  /** Whether the text of any file contains this text. */
+  includes(text: string): boolean {
+    return [...this.#files.values()].some(({ source }) => source.includes(text));
   }
 
   /** Returns a file, and reads it and its imports if they are new. @throws AggregateError of ScriptErrors */
@@ -80,7 +107,7 @@ export class ScriptFiles {
   /** Returns the path of the file that an import names, or undefined if it names no file that exists. */
   resolve(specifier: string, importer: string): string | undefined {
     const key = `${importer}\0${specifier}`;
-    if (!this.#resolved.has(key)) this.#resolved.set(key, findFile(specifier, importer));
+    if (!this.#resolved.has(key)) this.#resolved.set(key, findFile(specifier, this.folderOf(importer)));
     return this.#resolved.get(key);
   }
 
@@ -105,7 +132,7 @@ export class ScriptFiles {
       if (/^\([^()]*\)(,new\.target)?\)\}/.test(text.slice(offset, offset + 200)) && text.startsWith('})', offset - 2)) return [];
       return [line.replace(place, () => `${path}:${file.position(file.code.sourceOffset(offset))}`)];
     });
-    Reflect.set(error, 'stack', lines.join('\n'));
+    Reflect.set(error, 'stack', lines.join('\n').replaceAll(`${OWN}default`, 'default'));
   }
 
   #read(path: string, problems: string[]): ScriptFile | undefined {
@@ -163,9 +190,9 @@ function findNames({ program }: ParsedFile): Set<string> {
   return names;
 }
 
-function findFile(specifier: string, importer: string): string | undefined {
+function findFile(specifier: string, folder: string): string | undefined {
   if (!/^(\.{0,2}\/|\.{1,2}$|file:)/.test(specifier)) return undefined;
-  const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : resolve(dirname(importer), specifier);
+  const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : resolve(folder, specifier);
   const candidates = [...ENDINGS.map((ending) => path + ending), path.replace(/\.js$/, '.ts')];
   const found = candidates.find((each) => attempt(() => statSync(each).isFile()));
   return found && realpathSync(found);

@@ -5,36 +5,38 @@ import { sleep } from '../../../../../runtime/clock.ts';
 import { shownUrl } from '../../../../../runtime/hidden-values.ts';
 import type { RequestTimeout } from '../../../../workloads/clients/client-use.ts';
 import { Hop } from '../../../../workloads/clients/hop.ts';
-import { defaultName } from '../../../../workloads/clients/request-parts.ts';
-import { DEFAULT_MAX_ANSWER_BYTES } from '../../../../workloads/http/answer-limits.ts';
+import { ANSWER_TOO_LARGE, RAISE_THE_LIMIT } from '../../../../workloads/http/answer-limits.ts';
 import { Outgoing } from '../../../../workloads/http/outgoing.ts';
 import { isContentHeader, REDIRECTS, resolveLocation } from '../../../../workloads/http/redirect-rules.ts';
 import type { Answer } from '../../../../workloads/operation.ts';
+import { findCertificate } from '../../tls-auth.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
+import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
 import { STORE } from './cookie-jar.ts';
 import { ExpectedStatuses, type ScriptRequest } from './request.ts';
 import { INVALID_URL } from './invalid-url.ts';
-import { ScriptResponse } from './response.ts';
+import { ScriptResponse, withOwnProperties } from './response.ts';
 
-const DEFAULT_TIMEOUT_MS = 60_000;
+const MAX_BODY_BYTES = 128 * 2 ** 20;
+const TOO_LARGE_ADVICE = "; responseType: 'none' or the option discardResponseBodies reads a body of any size";
 const TIMEOUT_OPTION = 'the parameter timeout of the request';
 const ANY_STATUS = new ExpectedStatuses([{ min: 200, max: 999 }]);
-const TIMINGS = ['duration', 'blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
+const TIMINGS = ['blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
 const DOT_SEGMENT = /\/(\.|%2e){1,2}([/?#]|$)/i;
 const CREDENTIALS = /^(authorization|cookie|www-authenticate)$/;
 
 /** Resolves with the last response. Rejects only if the script has asked for that with the option `throw`. */
 export async function send(user: ScriptUser, first: ScriptRequest): Promise<ScriptResponse> {
   const host = user.requireRunning('a request');
-  const { shared, use, pools, clock, measures, load } = host;
+  const { shared, use, pools, clock } = host;
   const { script } = user;
-  const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? DEFAULT_TIMEOUT_MS, option: TIMEOUT_OPTION };
+  const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? SCRIPT_TIMEOUT_MS, option: TIMEOUT_OPTION };
   for (let request = first, redirects = 0; ; redirects++) {
     if (shared.context.awaitTurn !== undefined) await shared.context.awaitTurn();
     if (script.options.rps > 0) await user.pause(script.takeRequestSlot());
     if (user.hasEnded) return user.abandon();
     const url = /^https?:\/\//i.test(request.url) ? shared.parseUrl(request.url) : null;
-    const name = (request.name?.trim() || undefined) ?? defaultName(request.method, url?.pathname ?? '(invalid URL)');
+    const name = (request.name?.trim() || undefined) ?? shared.nameOf(request.method, url?.pathname ?? '(invalid URL)');
     const startMs = clock.now();
     let hop: Hop | undefined;
     let answer: Answer;
@@ -52,7 +54,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
       const options = {
         name,
         timeout,
-        maxAnswerBytes: DEFAULT_MAX_ANSWER_BYTES,
+        maxAnswerBytes: MAX_BODY_BYTES,
         follows: false,
         stream: undefined,
         keepsBody: body,
@@ -61,43 +63,59 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
       use.underWay.add(hop);
       answer = await hop.answer;
       use.underWay.delete(hop);
-      if (user.hasEnded) return user.abandon();
+      if (answer.outcome !== 'ok' && answer.code === ANSWER_TOO_LARGE)
+        answer = { ...answer, message: `${answer.message?.replace(RAISE_THE_LIMIT, '')}${TOO_LARGE_ADVICE}` };
     }
     const endMs = hop?.endMs ?? clock.now();
-    if (load !== undefined) {
-      measures?.request(load, name, startMs, endMs, answer);
-      // The default rules excuse a failed request that a flow has caught. A script has no way to catch one.
-      if (answer.outcome !== 'ok') measures?.sample(load, 'uncaught-request', name, 1);
-    }
+    if (!user.countRequest(host, name, startMs, endMs, answer)) return user.abandonIn(host);
     const response = new ScriptResponse(user, request, hop, answer, endMs - startMs);
     if (script.series.watchesRequests) recordRequest(user, request, response, hop);
     if (response.status === 0 && script.options.throw)
       throw new Error(`${request.method} ${shownUrl(request.url)}: ${response.error}`);
-    if (url === null || hop === undefined || response.status === 0) return response;
+    if (url === null || hop === undefined || response.status === 0) return withOwnProperties(response);
     const cookies = hop.headers['set-cookie'];
     if (cookies !== undefined) request.jar[STORE].receive(cookies, url.origin + url.pathname);
     const next = redirects < request.redirects && REDIRECTS.has(hop.status) ? redirected(request, url, hop) : undefined;
-    if (next === undefined) return response;
+    if (next === undefined) return withOwnProperties(response);
     request = next;
   }
 }
 
-function toOutgoing(user: ScriptUser, { shared }: UserHost, request: ScriptRequest, url: URL): Outgoing {
-  const { method, body = null, expected } = request;
-  const headers = { ...request.headers };
+/** Returns the origin to connect to, and adds the headers Host, Authorization and Cookie. A WebSocket begins in the same way. */
+export function routeRequest(
+  user: ScriptUser,
+  { shared }: UserHost,
+  request: ScriptRequest,
+  url: URL,
+  headers: Record<string, string>,
+): string {
   const origin = user.script.addresses.route(url, shared.context, user);
+  const { tlsAuth } = user.script.options;
+  if (tlsAuth.length > 0 && url.protocol === 'https:')
+    shared.transport.chooseCertificate(origin, () => findCertificate(tlsAuth, url.hostname, user));
   if (origin !== url.origin) headers['host'] ??= url.host;
   if (url.username !== '')
     headers['authorization'] ??= `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`;
   const cookies = cookieHeader(request, url);
   if (cookies !== '') headers['cookie'] = headers['cookie'] === undefined ? cookies : `${headers['cookie']}; ${cookies}`;
+  return origin;
+}
+
+function toOutgoing(user: ScriptUser, host: UserHost, request: ScriptRequest, url: URL): Outgoing {
+  const { method, body = null, expected } = request;
+  const { shared } = host;
+  const headers = { ...request.headers };
+  const origin = routeRequest(user, host, request, url, headers);
   const expectStatus = (expected ?? ANY_STATUS).statuses;
+  const path = writtenPath(request.url, url);
+  if (body === null && origin === url.origin && path === url.pathname)
+    return shared.plainRequest(method, url, headers, expectStatus);
   return new Outgoing({
     method,
     expectStatus,
     transport: shared.transport.options,
     origin,
-    path: writtenPath(request.url, url) + url.search,
+    path: path + url.search,
     headers,
     body,
   });
@@ -147,12 +165,15 @@ function recordRequest(user: ScriptUser, request: ScriptRequest, response: Scrip
         status,
         proto: response.proto,
         expected_response: isExpected,
+        error: response.error || undefined,
         error_code: errorCode || undefined,
         ...request.tags,
       }
     : undefined;
   user.record('http_reqs', 1, tags);
   if (isExpected !== undefined) user.record('http_req_failed', Number(!isExpected), tags);
+  user.record('http_req_duration', timings.duration, tags);
+  if (!user.script.series.watchesRequestDetails) return;
   for (const part of TIMINGS) user.record(TIMING_METRICS[part], timings[part], tags);
   user.record('data_sent', hop?.measured?.bytesSent ?? 0, tags);
   user.record('data_received', hop?.measured?.bytesReceived ?? 0, tags);
