@@ -23,7 +23,7 @@ const CASES: Readonly<Record<'express' | 'flask', readonly Case[]>> = {
     ['pool-timeouts', 'exhausted-pool', /^`shop` has no free connection in its pool, and gives up/],
     ['slow-statement', 'slow-statement', /^`shop` runs `SELECT count\(\*\) FROM orders.* LIKE \?`/],
     ['n-plus-one', 'n-plus-one', N_PLUS_ONE],
-    ['row-lock', 'lock', /^`shop` waits for a lock in the database, in `SELECT stock .* FOR UPDATE`/],
+    ['row-lock', 'lock', /^`shop` waits in `SELECT stock .* FOR UPDATE` behind another connection's open transaction/],
     ['mutex', 'lock', /^`shop` runs a part of `GET \/orders\/:id` for one request at a time/],
     ['cpu', 'saturated-cpu', /^`shop` .* in `rankRecommendations`/],
     ['gc', 'gc-pauses', /^`shop` pauses for garbage collection/],

@@ -42,6 +42,7 @@ const OPTIONS = groupsFirst(GROUPS, {
     description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
   },
   once: { description: 'run one iteration of each load, and print each request and response' },
+  'count-calls': { description: 'after the load, send each request alone a few times, and count its queries and calls' },
   ...INPUT_OPTIONS,
   ...SCRIPT_OPTIONS,
   ...K6_FLAGS,
@@ -110,6 +111,7 @@ export const run: CommandDefinition<typeof OPTIONS> = {
   everyday: [
     ...EVERYDAY_INPUTS,
     'once',
+    'count-calls',
     'env-file',
     'env',
     'load',
@@ -163,9 +165,12 @@ More examples:
       nodes: wholeNumber(invocation, 'nodes', 1, 9),
       links: readOnOrOff(invocation, 'links'),
       readCalls: readOnOrOff(invocation, 'read-calls'),
+      countCalls: flag(invocation, 'count-calls'),
       generators: generatorsOf(invocation),
       system: systemOf(invocation),
     };
+    if (overrides.countCalls && overrides.readCalls === false)
+      throw new UsageError('--count-calls needs links that read calls: leave out --read-calls off');
     const recording = recordingOf(invocation);
     passLoadToScripts({ ...invocation, positionals: listPossibleScripts(inputs) }, inputs.size);
     await passFlagsToScripts(invocation);

@@ -21,13 +21,12 @@ const IDLE_MS = 300;
 /** Links that use this share of a core delay the traffic. */
 const MAX_BUSY_SHARE = 0.8;
 const MIN_BUSY_REPORTS = 2;
-const NO_CALLS: CallReport = { totals: [], edges: [], calls: [], connections: [], busyShare: 0 };
 
 /** A request that has ended. Its times are relative to the start of the scenario. */
 export type EndedRequest = Pick<Ended, 'load' | 'operation' | 'outcome' | 'sentMs' | 'atMs' | 'exchange' | 'pausedMs'>;
 
 export class RunCalls implements Listener {
-  readonly #source: CallSource | undefined;
+  readonly #source: CallSource;
   readonly #clock: Clock;
   readonly #serviceOf: (member: string) => string;
   readonly #sums: CallSums;
@@ -44,8 +43,7 @@ export class RunCalls implements Listener {
   #lastRead: Promise<void> = Promise.resolve();
   #cancel: Cancel = () => {};
 
-  /** @param source undefined if no link reads calls. A pass of single requests then gives only the sizes of responses */
-  constructor({ system }: ValidScenario, source: CallSource | undefined, clock: Clock) {
+  constructor({ system }: ValidScenario, source: CallSource, clock: Clock) {
     const services = new Map(factsOf(system).members.map(({ id, service }) => [id, service || id]));
     this.#source = source;
     this.#clock = clock;
@@ -57,8 +55,8 @@ export class RunCalls implements Listener {
   /** Takes the links' report. Calls outside the load and the pass are discarded. Never rejects. */
   read(): Promise<void> {
     return (this.#lastRead = this.#lastRead.then(async () => {
-      const report = await this.#source?.take().catch((error: unknown) => void (this.#problem ??= errorMessage(error)));
-      if (this.#problem === undefined) this.#add(report ?? NO_CALLS);
+      const report = await this.#source.take().catch((error: unknown) => void (this.#problem ??= errorMessage(error)));
+      if (report !== undefined && this.#problem === undefined) this.#add(report);
     }));
   }
 
@@ -139,7 +137,7 @@ export class RunCalls implements Listener {
       ...(this.#busyReports < MIN_BUSY_REPORTS
         ? []
         : [
-            `the links between the services were the limit: they used over ${formatPercent(MAX_BUSY_SHARE)} of a core for ${this.#busyReports} s; --no-read-calls measures without them`,
+            `the links between the services were the limit: they used over ${formatPercent(MAX_BUSY_SHARE)} of a core for ${this.#busyReports} s; --read-calls off measures without them`,
           ]),
       ...(this.#problem === undefined ? [] : [`the counts of calls are incomplete: ${this.#problem}`]),
       ...this.#sums.notes(),

@@ -13,6 +13,7 @@ import { findMemberFailures } from '../faults/members/member-failures.ts';
 import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
 import { openPointFiles } from '../load/statistics/point-files.ts';
 import { scriptNotes } from '../load/statistics/script-result.ts';
+import { NO_LINKS } from '../observe/calls/call-threshold.ts';
 import type { Part } from '../systems/parts.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';
 import { faultKind } from '../faults/kinds/registry.ts';
@@ -148,7 +149,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   await options.beforeLoad?.();
   onStep('load', 'loading');
   const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
-  const calls = system.calls || scenario.countCalls ? cleanup.use(new RunCalls(scenario, system.calls, clock)) : undefined;
+  const calls = system.calls && cleanup.use(new RunCalls(scenario, system.calls, clock));
   const parts = { system, metrics, folder, watch, generators, random, traces, members, calls, spanSources, warmUp, pointFiles };
   const measured = await measure(scenario, options, parts);
 
@@ -172,6 +173,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
       (lost.some(({ member }) => watch.fallen.includes(member)) ? notes : measured.invalid).push(problem);
   }
   const ruleChecks = await verify(scenario, options, generators, measured);
+  if (!calls && scenario.countCalls) notes.push(`the calls were not counted, because ${NO_LINKS}`);
   if (calls && scenario.countCalls && !signal.aborted && generators.failures.length === 0) {
     onStep('counting the calls of single requests', 'verifying');
     const firstIteration = measured.recorder.snapshot().scheduled * generators.names.length;

@@ -192,6 +192,8 @@ export interface ScenarioOverrides extends LoadOverrides {
   readonly links?: boolean | undefined;
   /** Replaces the scenario's `readCalls`. Default false if `links` is false. */
   readonly readCalls?: boolean | undefined;
+  /** Turns on the scenario's `countCalls`. */
+  readonly countCalls?: boolean | undefined;
   /** Number of threads that issue the load, 1 to 16. */
   readonly generators?: number | undefined;
   /** Replacement system. If both systems are clusters, the node count carries over. */
@@ -225,6 +227,7 @@ export function withOverrides(whole: ValidScenario, overrides: ScenarioOverrides
     {
       ...(overrides.warmupMs === undefined ? scenario : withGivenWarmup),
       ...(readCalls !== undefined && { readCalls }),
+      ...(overrides.countCalls === true && { countCalls: true }),
       system,
       generators: overrides.generators ?? generatorsFor(whole, loads, overrides),
       warmupMs: overrides.warmupMs ?? ownWarmupMs,

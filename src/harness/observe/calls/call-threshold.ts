@@ -8,6 +8,8 @@ import { quantileOf } from '../findings/intervals.ts';
 import type { SingleRequest } from './attribution.ts';
 import { isCounted, routeKey, type SentRequest } from './call.ts';
 
+export const NO_LINKS = 'no link reads calls in this run: it must start the service and its dependencies';
+
 export interface CountedCalls {
   readonly single: readonly SingleRequest[];
   /** All routes that have had a success. */
@@ -19,7 +21,7 @@ export interface CountedCalls {
 
 /** Returns no value, but a note, if any of the selected calls or requests could not be counted. */
 export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdTags, { kind }: Aggregation): Observation {
-  if (counted === undefined) return { note: 'no link reads calls in this run: it must start the service and its dependencies' };
+  if (counted === undefined) return { note: NO_LINKS };
   const isChosen = ({ load, name }: Pick<SentRequest, 'load' | 'name'>): boolean =>
     (tags.load ?? load) === load && (tags.operation ?? name) === name;
   const isCalled = ({ to }: { readonly to: string }): boolean => (tags.member ?? to) === to;

@@ -125,7 +125,9 @@ function attributesOf({ kind, protocol, name, to, rows, error, responseBytes, is
     ...common,
     ...(kind === 'statement'
       ? { 'db.system.name': protocol, 'db.query.text': name }
-      : { 'http.request.method': method, 'url.template': path }),
+      : protocol === 'grpc'
+        ? { 'rpc.system.name': protocol, 'rpc.method': name }
+        : { 'http.request.method': method, 'url.template': path }),
     ...(rows !== undefined && { 'db.response.returned_rows': rows }),
     ...(error !== undefined && { 'error.type': error }),
     ...(isPipelined === true && { 'windtunnel.pipelined': true }),

@@ -37,11 +37,15 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
   });
 }
 
-/** Spans say the most about a cause. The calls of one route follow, then those of all requests, then those of the slow ones. */
+/**
+ * Spans say the most about a cause, unless it lies in a transaction.
+ * The calls of one route follow, then those of all requests, then those of the slow ones.
+ */
 function isBetter(one: Found, other: Found): boolean {
   const rankOf = ({ sample: { links } }: Found): number =>
     links === undefined ? -2 : links.route === undefined ? links.minMs : -1;
-  return (rankOf(other) - rankOf(one) || one.weight - other.weight) > 0;
+  const knowsMore = Number(one.detection.needsLinks === true) - Number(other.detection.needsLinks === true);
+  return (knowsMore || rankOf(other) - rankOf(one) || one.weight - other.weight) > 0;
 }
 
 /** Whether `cause` accounts for what `other` says. Within one sample, the order of the detectors ensures that. */

@@ -43,7 +43,7 @@ function labelOf(span: ReceivedSpan): PartLabel {
   const database = databaseOf(span);
   // A link has removed the values already.
   if (span.scope === LINK_SCOPE)
-    return label(database ? 'statement' : methodOf(span) ? 'call' : 'connect', span.name, hostOf(span));
+    return label(database ? 'statement' : (methodOf(span) ?? procedureOf(span)) ? 'call' : 'connect', span.name, hostOf(span));
   const wait = queryOf(span) === undefined && methodOf(span) === undefined ? waitOf(span) : undefined;
   if (wait !== undefined) return label(wait, nameWithoutLiterals(span.name), database);
   const statement = statementOf(span);

@@ -19,9 +19,14 @@ import { kneeWords } from '../figures/saturation-table.ts';
 export function reasonsOf(scenario: ScenarioResult): string[] {
   const { saturation } = scenario;
   const speed = saturation === undefined ? slownessWords(scenario) : `knee: ${kneeWords(saturation)}`;
-  return [faultWords(scenario), neverSyncedWords(scenario), outageWords(scenario), failureWords(scenario), speed].filter(
-    (sentence) => sentence !== undefined,
-  );
+  const isExplained = speed?.endsWith(NO_CAUSE) === true && scenario.diagnosis?.findings.some(({ link }) => link.to === 'calls');
+  return [
+    faultWords(scenario),
+    neverSyncedWords(scenario),
+    outageWords(scenario),
+    failureWords(scenario),
+    isExplained ? undefined : speed,
+  ].filter((sentence) => sentence !== undefined);
 }
 
 /** Like `reasonsOf`, for the screen. Leaves out failures, which the screen lists itself, and slowness without a known cause. */
