@@ -143,7 +143,8 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
   }
 
   test('every query of every panel returns data', async () => {
-    const queries = dashboards.flatMap(panelQueries);
+    // The reference cluster has no dependencies. stack.long.test.ts has a service with some.
+    const queries = dashboards.flatMap(panelQueries).filter(({ expr }) => !expr.includes('distributed_dependency_'));
     expect(queries.length).toBeGreaterThan(60);
     expect(await emptyOnes(queries)).toEqual([]);
   });

@@ -110,7 +110,8 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
 
     await using prometheus = await pushed.loaded(folder);
     const panels = await shownPanels(home, prometheus, { ...head.range, chosen: { run: head.id } });
-    expect([panels.size, emptyPanels(panels)]).toEqual([20, ['Errors by code']]);
+    expect([panels.size, emptyPanels(panels)]).toEqual([24, ['Errors by code']]);
+    expect(panels.get('Calls')?.[0]?.map(({ metric }) => metric['to'])).toContain('postgres');
     const memory = panels.get('Memory')?.[0] ?? [];
     expect(memory.map(({ metric }) => metric['member'])).toEqual(head.result.nodes.toSorted());
     // Prometheus by itself would show a run for five minutes after its end.
@@ -133,7 +134,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     await using prometheus = await pushed.loaded(folder);
     const panels = await shownPanels(home, prometheus, { ...range, chosen: { run: id } });
     // The run knows no members of such a service.
-    expect(emptyPanels(panels)).toEqual(['Errors by code', 'CPU', 'Memory', 'Threads', 'Open files', 'Disk']);
+    expect(emptyPanels(panels)).toEqual(['Errors by code', 'Calls', 'Failed calls', 'Mean time of a call', 'Statements and routes with the most time', 'CPU', 'Memory', 'Threads', 'Open files', 'Disk']);
     expect(await windtunnel([...args, `${address}/nowhere`])).toEqual({
       code: 1,
       said: expect.stringContaining(`no metrics can be pushed to ${address}/nowhere`),

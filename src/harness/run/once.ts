@@ -15,6 +15,7 @@ import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { secretOptions, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { givenNames } from '../scenario/k6/given-variables.ts';
 import { variablesOf } from '../scenario/variables.ts';
+import { factsOf } from '../systems/registry.ts';
 import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';
 import type { Measures } from '../workloads/measures.ts';
 import { type Answer, isRefusal, type PlannedOperation } from '../workloads/operation.ts';
@@ -51,7 +52,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   const members = new RunMembers(scenario, ofRun);
   cleanup.defer(() => members.close());
   const { addresses, system } = await startSystem(scenario, folder, ofRun, { traces: undefined, members }, cleanup);
-  const calls = system.calls && cleanup.use(new RunCalls(scenario, system.calls, clock));
+  const calls = system.calls && cleanup.use(new RunCalls(factsOf(scenario.system).members, system.calls, clock));
   const single = calls && new SingleRequests(calls, clock);
   let isGood = true;
   let failedChecks = 0;

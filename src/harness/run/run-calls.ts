@@ -11,9 +11,8 @@ import { CallSums } from '../observe/calls/call-totals.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { TrafficLog } from '../observe/calls/traffic-log.ts';
 import type { CallFigures } from '../result/parts/calls.ts';
-import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { CallReport, CallSource } from '../systems/links/call-report.ts';
-import { factsOf } from '../systems/registry.ts';
+import type { SystemFacts } from '../systems/system-kind.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Time without requests in which the calls of timers and workers show. */
@@ -43,8 +42,8 @@ export class RunCalls implements Listener {
   #lastRead: Promise<void> = Promise.resolve();
   #cancel: Cancel = () => {};
 
-  constructor({ system }: ValidScenario, source: CallSource, clock: Clock) {
-    const services = new Map(factsOf(system).members.map(({ id, service }) => [id, service || id]));
+  constructor(members: SystemFacts['members'], source: CallSource, clock: Clock) {
+    const services = new Map(members.map(({ id, service }) => [id, service || id]));
     this.#source = source;
     this.#clock = clock;
     this.#serviceOf = (member) => services.get(member) ?? member;

@@ -30,7 +30,7 @@ export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdT
     const called = [...new Set(counted.dependencies.map(({ to }) => to))].join(', ');
     return { note: called === '' ? 'no link has seen a call' : `no call went to ${tags.member}, only to ${called}` };
   }
-  const unread = dependencies.find((each) => each.unread !== undefined && each.from !== each.to);
+  const unread = dependencies.find((each) => each.unread !== undefined);
   if (unread !== undefined) return { note: `the calls from ${unread.from} to ${unread.to} were not seen` };
   const requests = counted.single.filter(isChosen);
   const seen = new Set(requests.map(routeKey));

@@ -67,14 +67,13 @@ export class CallSums {
     });
   }
 
-  /** Says which calls were not seen, and how to show them. The traffic within one service is its own affair. */
+  /** Says which calls were not seen, and how to show them. */
   notes(): string[] {
     return [...this.#edges.values()]
-      .filter(({ from, to }) => from !== to)
       .flatMap(({ from, to, unread }) =>
         [...unread].map(
-          ([reason, remedy = `spans of ${from} would show them`]) =>
-            `calls from ${from} to ${to} were not seen, because ${UNREAD[reason]}; ${remedy}`,
+          ([reason, remedy = `Spans of ${from} would show them.`]) =>
+            `calls from ${from} to ${to} were not seen, because ${UNREAD[reason]}. ${remedy}`,
         ),
       );
   }

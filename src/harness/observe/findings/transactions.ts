@@ -52,7 +52,7 @@ export function findHolds(waits: readonly Call[], all: readonly Call[]): Hold[] 
   const blocking = new Set(
     [...new Set(ofDatabase.map((call) => call.name))].filter(
       (other) =>
-        (LOCKS_TABLE.test(other) || (LOCKS_ROWS.test(other) && LOCKS_ROWS.test(name))) && !tablesOf(other).isDisjointFrom(tables),
+        (LOCKS_TABLE.test(other) || (LOCKS_ROWS.test(other) && LOCKS_ROWS.test(name))) && [...tablesOf(other)].some((table) => tables.has(table)),
     ),
   );
   const holds = transactionsOf(ofDatabase)

@@ -4,6 +4,7 @@ import { OWN_SCOPE } from '../../../../telemetry/readable-span.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { KeptTrace, Phase, ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
+import type { CallAnalysis } from '../../calls/call-analysis.ts';
 import type { ReceivedSpan } from '../../traces/received-span.ts';
 import { diagnose } from '../diagnose.ts';
 import { SpanLog } from '../span-log.ts';
@@ -140,6 +141,7 @@ export interface MadeOptions {
   readonly figures?: Partial<Record<MemberFigure, number | ((second: number) => number)>>;
   readonly more?: Partial<ScenarioResult>;
   readonly log?: SpanLog;
+  readonly calls?: CallAnalysis;
 }
 
 export function diagnosed(describe: (request: MadeRequest) => unknown, options: MadeOptions = {}): ScenarioResult {
@@ -211,5 +213,5 @@ export function diagnosed(describe: (request: MadeRequest) => unknown, options: 
     traces: { kept: list.length, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, list, criticalPaths: [] },
     ...options.more,
   };
-  return diagnose(result, new Map(requests.map(({ traceId, spans }) => [traceId, spans])), log);
+  return diagnose(result, new Map(requests.map(({ traceId, spans }) => [traceId, spans])), log, options.calls);
 }
