@@ -134,7 +134,18 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     await using prometheus = await pushed.loaded(folder);
     const panels = await shownPanels(home, prometheus, { ...range, chosen: { run: id } });
     // The run knows no members of such a service.
-    expect(emptyPanels(panels)).toEqual(['Errors by code', 'Calls', 'Failed calls', 'Mean time of a call', 'Statements and routes with the most time', 'CPU', 'Memory', 'Threads', 'Open files', 'Disk']);
+    expect(emptyPanels(panels)).toEqual([
+      'Errors by code',
+      'Calls',
+      'Failed calls',
+      'Mean time of a call',
+      'Statements and routes with the most time',
+      'CPU',
+      'Memory',
+      'Threads',
+      'Open files',
+      'Disk',
+    ]);
     expect(await windtunnel([...args, `${address}/nowhere`])).toEqual({
       code: 1,
       said: expect.stringContaining(`no metrics can be pushed to ${address}/nowhere`),

@@ -40,7 +40,8 @@ describe.skipIf(!canRun)('without spans', { timeout: 240_000 }, () => {
     expect(result.calls.byName.find(({ name }) => name === 'GET item:?').calls).toBe(60 * count);
     const callsBelowRequest = ({ spans }) => {
       const request = spans.find(({ name }) => name === 'GET /work');
-      return spans.filter(({ parentSpanId, tags }) => parentSpanId === request?.spanId && tags['windtunnel.seen_on'] === 'link').length;
+      return spans.filter(({ parentSpanId, tags }) => parentSpanId === request?.spanId && tags['windtunnel.seen_on'] === 'link')
+        .length;
     };
     await vi.waitFor(async () => expect((await jaeger.traces('api')).map(callsBelowRequest)).toContain(60), 30_000);
   });
@@ -53,13 +54,20 @@ describe.skipIf(!canRun)('without spans', { timeout: 240_000 }, () => {
   test.for(Object.keys(CAUSES))('%s is named only in its broken form', { tags: 'nightly' }, async (CAUSE) => {
     const { expected, isMissed = false } = CAUSES[CAUSE];
     const { findings } = await run(SLOW, { CAUSE }, 0);
-    expect(findings.some((each) => expected.test(each)), findings.join('\n')).toBe(!isMissed);
+    expect(
+      findings.some((each) => expected.test(each)),
+      findings.join('\n'),
+    ).toBe(!isMissed);
     expect((await run(SLOW, { CAUSE, FORM: 'fixed' }, 0)).findings).toEqual([]);
   });
 });
 
-test.skipIf(!canRun).for(['modules', 'java'])("the guide's recipe for %s gives spans", { tags: 'nightly', timeout: 240_000 }, async (RECIPE) => {
-  const { result } = await run('recipes/recipe.scenario.ts', { RECIPE }, 0);
-  const parts = result.traces.criticalPaths.flatMap(({ shares }) => shares.map(({ part }) => part));
-  expect(parts).toContain('api: own time in GET /orders');
-});
+test.skipIf(!canRun).for(['modules', 'java'])(
+  "the guide's recipe for %s gives spans",
+  { tags: 'nightly', timeout: 240_000 },
+  async (RECIPE) => {
+    const { result } = await run('recipes/recipe.scenario.ts', { RECIPE }, 0);
+    const parts = result.traces.criticalPaths.flatMap(({ shares }) => shares.map(({ part }) => part));
+    expect(parts).toContain('api: own time in GET /orders');
+  },
+);

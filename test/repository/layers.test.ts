@@ -85,7 +85,7 @@ describe('layers', () => {
   test.each([
     ['report', 'formats page text'],
     ['benchmarks', 'micro compare formats'],
-    ['observe', 'findings profiles resources stack traces otlp logs metrics'],
+    ['observe', 'findings calls profiles resources stack traces otlp logs metrics'],
     ['load', 'generators users statistics'],
   ])('the folders of %s import each other in the order %s', (layer, order) => {
     const inside = (file: string) => file.startsWith(`src/harness/${layer}/`);

@@ -6,11 +6,25 @@ import { RunCalls } from './run-calls.ts';
 const MEMBERS = ['api-1', 'api-2'].map((id) => ({ id, service: 'api' }));
 const EMPTY = { totals: [], edges: [], calls: [], connections: [], busyShare: 0.1 };
 
-const totals = (from, name, calls) => ({ from, to: 'db', protocol: 'mysql', kind: 'statement', name, calls, errors: 0, totalMs: calls, minMs: 1, maxMs: 1, requestBytes: 0, responseBytes: 0 });
+const totals = (from, name, calls) => ({
+  from,
+  to: 'db',
+  protocol: 'mysql',
+  kind: 'statement',
+  name,
+  calls,
+  errors: 0,
+  totalMs: calls,
+  minMs: 1,
+  maxMs: 1,
+  requestBytes: 0,
+  responseBytes: 0,
+});
 
 /** The first report comes before the load. */
 async function collect(...reports) {
-  const take = () => (reports[0] instanceof Error ? Promise.reject(reports.shift()) : Promise.resolve({ ...EMPTY, ...reports.shift() }));
+  const take = () =>
+    reports[0] instanceof Error ? Promise.reject(reports.shift()) : Promise.resolve({ ...EMPTY, ...reports.shift() });
   const calls = new RunCalls(MEMBERS, { take }, new VirtualClock());
   await calls.read();
   calls.beginLoad(0);
@@ -20,7 +34,10 @@ async function collect(...reports) {
 }
 
 test('adds up the members of a service, without the calls of its start', async () => {
-  const calls = await collect({ totals: [totals('api-1', 'CREATE', 1)] }, { totals: [totals('api-1', 'SELECT', 2), totals('api-2', 'SELECT', 3)] });
+  const calls = await collect(
+    { totals: [totals('api-1', 'CREATE', 1)] },
+    { totals: [totals('api-1', 'SELECT', 2), totals('api-2', 'SELECT', 3)] },
+  );
   expect([calls.totals(), calls.notes]).toMatchObject([[{ from: 'api', name: 'SELECT', calls: 5 }], []]);
 });
 

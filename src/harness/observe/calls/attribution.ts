@@ -1,9 +1,9 @@
 // Gives calls to the requests that caused them. Time shows that only for a request that was alone in the system.
 
+import { firstAfter, quantileOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
 import { highMedianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { callKey } from '../../result/parts/calls.ts';
-import { firstAfter, type Interval, quantileOf, totalMs } from '../findings/intervals.ts';
 import { Background, TRAILING_MS, workEndMs } from './background.ts';
 import { type Call, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
 

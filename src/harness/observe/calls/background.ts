@@ -1,7 +1,7 @@
 // Recognises the calls of timers and workers, from what the system does while no request is in flight.
 
+import { firstAfter, holesOf, totalMs, type Interval, unionOf } from '../../../runtime/intervals.ts';
 import { callKey } from '../../result/parts/calls.ts';
-import { firstAfter, holesOf, type Interval, totalMs, unionOf } from '../findings/intervals.ts';
 import { CLOCK_SLACK_MS, type SentRequest, type Traffic } from './call.ts';
 
 /** A service may still make calls for a request during this time after its response, such as a COMMIT. */

@@ -1,10 +1,10 @@
 // Computes the value of a threshold on the calls of one request.
 
+import { quantileOf } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
 import type { Dependency } from '../../result/parts/calls.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
-import { quantileOf } from '../findings/intervals.ts';
 import type { SingleRequest } from './attribution.ts';
 import { isCounted, routeKey, type SentRequest } from './call.ts';
 

@@ -69,13 +69,12 @@ export class CallSums {
 
   /** Says which calls were not seen, and how to show them. */
   notes(): string[] {
-    return [...this.#edges.values()]
-      .flatMap(({ from, to, unread }) =>
-        [...unread].map(
-          ([reason, remedy = `Spans of ${from} would show them.`]) =>
-            `calls from ${from} to ${to} were not seen, because ${UNREAD[reason]}. ${remedy}`,
-        ),
-      );
+    return [...this.#edges.values()].flatMap(({ from, to, unread }) =>
+      [...unread].map(
+        ([reason, remedy = `Spans of ${from} would show them.`]) =>
+          `calls from ${from} to ${to} were not seen, because ${UNREAD[reason]}. ${remedy}`,
+      ),
+    );
   }
 
   #edgeOf(members: Edge): EdgeSums {

@@ -1,7 +1,7 @@
 // Single calls and requests, on the time axis of their scenario.
 
+import type { Interval } from '../../../runtime/intervals.ts';
 import type { ObservedCall } from '../../systems/links/call-report.ts';
-import type { Interval } from '../findings/intervals.ts';
 
 /** A call between two services, which `from` and `to` name. Opening a connection counts as a call of the kind 'connect'. */
 export interface Call extends Interval, Omit<ObservedCall, 'startMs' | 'endMs' | 'kind' | 'connection'> {
@@ -45,4 +45,9 @@ export function isCounted({ kind, role }: Pick<Call, 'kind' | 'role'>): boolean 
 
 export function routeKey({ load, name }: Pick<SentRequest, 'load' | 'name'>): string {
   return `${load}\n${name}`;
+}
+
+/** Returns the time in which the caller has waited for a call, also behind others on a shared connection. */
+export function waitOf({ fromMs, toMs, queuedMs = 0 }: Call): Interval {
+  return { fromMs: fromMs - queuedMs, toMs };
 }

@@ -1,10 +1,10 @@
 // Turns the calls that links have read into spans, with OpenTelemetry's attributes.
 
+import type { Interval } from '../../../runtime/intervals.ts';
 import { OWN_SCOPE, type ResourceAttributes } from '../../../telemetry/readable-span.ts';
 import { HARNESS_SERVICE } from '../../../telemetry/resource.ts';
 import type { Span, SpanContext } from '../../../telemetry/span.ts';
 import { cryptoIds } from '../../../telemetry/trace-ids.ts';
-import type { Interval } from '../findings/intervals.ts';
 import { LINK_SCOPE, type ReceivedSpan } from '../traces/received-span.ts';
 import { isRequest } from '../traces/self-time.ts';
 import { describeSpan, isForeign } from '../traces/span-names.ts';

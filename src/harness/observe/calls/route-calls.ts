@@ -1,10 +1,10 @@
 // Sums up the calls of a route's single requests for run.json.
 
 import { known } from '../../../runtime/assert.ts';
+import { lengthOf, quantileOf } from '../../../runtime/intervals.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { callKey, type PerRequest, type RouteCalls } from '../../result/parts/calls.ts';
-import { lengthOf, quantileOf } from '../findings/intervals.ts';
 import type { SingleRequest } from './attribution.ts';
 import { type Call, isCounted } from './call.ts';
 

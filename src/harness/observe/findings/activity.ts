@@ -1,8 +1,17 @@
 // Queries on all spans of a run, or on all calls that its links have read, which show what each service did at any time.
 
+import {
+  extentOf,
+  firstAfter,
+  gapsOf,
+  holesOf,
+  largestOf,
+  lengthOf,
+  overlapMs,
+  type Interval,
+} from '../../../runtime/intervals.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { Call } from '../calls/call.ts';
-import { extentOf, firstAfter, holesOf, type Interval, largestOf, lengthOf, gapsOf, overlapMs } from './intervals.ts';
 import type { Execution, ExecutionLog } from './span-log.ts';
 
 /** Selects spans (executions) from the span log. An omitted field matches every span. */

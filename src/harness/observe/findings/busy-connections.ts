@@ -1,8 +1,8 @@
 // Recognises a pool from outside: a fixed number of connections that are all in use while more requests are in flight.
 
+import { lengthOf, mostAtOnce, overlapWith, quantileOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Call } from '../calls/call.ts';
-import { type Interval, lengthOf, mostAtOnce, overlapWith, quantileOf, totalMs } from './intervals.ts';
 import { limitOf } from './queues.ts';
 import { transactionsOf } from './transactions.ts';
 
@@ -39,7 +39,11 @@ export function findBusyConnections(calls: readonly Call[], requests: readonly I
     toMs,
   }));
   if (limitOf(uses, crowded) === undefined) return undefined;
-  const waitedMs = sum(requests, overlapWith(crowded)) - size * totalMs(crowded);
+  // Requests that need the pool use it, whereas a worker's connection is busy whatever they do.
+  const crowdedMs = overlapWith(crowded);
+  const countIn = (all: readonly Interval[]): number => all.filter((each) => crowdedMs(each) > 0).length;
+  if (countIn(uses) < countIn(requests) / 2) return undefined;
+  const waitedMs = sum(requests, crowdedMs) - size * totalMs(crowded);
   return { size, crowded, waitedMs, idleShare: 1 - totalMs(calls) / totalMs(uses) };
 }
 

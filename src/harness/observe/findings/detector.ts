@@ -1,11 +1,11 @@
 // Defines a detector's input and output, and the tests of significance that all detectors share.
 
+import { largestOf, lengthOf, quantileOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
 import type { FindingLink } from '../../result/parts/findings.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { Call } from '../calls/call.ts';
 import type { Activity } from './activity.ts';
-import { type Interval, largestOf, lengthOf, quantileOf, totalMs } from './intervals.ts';
 import type { Sample, Step } from './samples.ts';
 import { busyShareOf, isStrained, membersOf, readingsOf } from './usage.ts';
 

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { totalMs } from '../../../runtime/intervals.ts';
 import type { Finding, FindingLink } from '../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
@@ -10,7 +11,6 @@ import { readTraces } from '../traces/trace-file.ts';
 import { Activity } from './activity.ts';
 import { type Detection, type Detector, type Evidence, shareOf, sizeOf } from './detector.ts';
 import { DETECTORS } from './detectors/registry.ts';
-import { totalMs } from './intervals.ts';
 import { LinkLog } from './link-log.ts';
 import { linkSamplesOf } from './link-samples.ts';
 import { type Found, mergeFindings } from './merge-findings.ts';

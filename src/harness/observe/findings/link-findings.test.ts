@@ -16,7 +16,8 @@ const HTTP = { to: 'pricing', protocol: 'http', kind: 'call' };
 
 const repeat = (count, act) => Array.from({ length: count }, (_, at) => act(at));
 const every = (intervalMs, handle) => new MadeTraffic().requests('GET /orders', intervalMs, handle);
-const sentences = (traffic, more) => traffic.diagnose(more).diagnosis.findings.map(({ kind, sentence }) => `${kind}: ${sentence}`);
+const sentences = (traffic, more) =>
+  traffic.diagnose(more).diagnosis.findings.map(({ kind, sentence }) => `${kind}: ${sentence}`);
 const counts = (traffic) => traffic.analyse().result.routes.map(({ name, calls }) => [name, calls.min, calls.max]);
 
 function lockedUpdate(holders) {
@@ -27,11 +28,25 @@ function lockedUpdate(holders) {
 describe('a cause is named', () => {
   const pool = places(2);
   test.each([
-    [/^n-plus-one: .*items.* 30 times for each request: .* of `GET \/orders`/, () => every(400, (r) => repeat(30, () => r.call(ITEM, 1)))],
+    [
+      /^n-plus-one: .*items.* 30 times for each request: .* of `GET \/orders`/,
+      () => every(400, (r) => repeat(30, () => r.call(ITEM, 1))),
+    ],
     [/^n-plus-one: .* 30 times for each request, on average/, () => every(200, (r) => repeat(30, () => r.call(ITEM, 8)))],
     [/^slow-statement: .*orders.*takes 300ms/, () => every(100, (r) => r.call(ITEM, 1).call(SEARCH, 300))],
-    [/^slow-statement: .*of requests over 30/, () => every(1_000, (r) => r.call(SEARCH, 150)).requests('GET /', 25, (r) => r.call(ITEM, 9))],
+    [
+      /^slow-statement: .*of requests over 30/,
+      () => every(1_000, (r) => r.call(SEARCH, 150)).requests('GET /', 25, (r) => r.call(ITEM, 9)),
+    ],
     [/^slow-downstream: .*`GET \/tariffs` to `pricing`/, () => every(100, (r) => r.call('GET /tariffs', 300, HTTP))],
+    [
+      /^n-plus-one: .*GET item/,
+      () => every(200, (r) => repeat(30, () => r.own(8).call('GET item:?', 1, { ...REDIS, isPipelined: true, queuedMs: 1 }))),
+    ],
+    [
+      /^blocking-command: .*EVAL/,
+      () => every(100, (r) => r.own(400).call('EVAL ?', 99, { ...REDIS, isPipelined: true, queuedMs: 400 })),
+    ],
     [/^large-result: .*40,000 rows/, () => every(100, (r) => r.call(SEARCH, 150, { rows: 40_000 }))],
     [/^lock: .*UPDATE stock.* behind another connection's open transaction/, () => lockedUpdate(1)],
     [/^idle-transaction: .*idle for 100ms after `UPDATE stock/, () => lockedUpdate(9)],
@@ -41,12 +56,20 @@ describe('a cause is named', () => {
     [
       /^blocking-command: `worker` blocks `cache` with `KEYS \?`/,
       () =>
-        every(50, (r) => r.call('GET page:?', 1 + Math.max(0, 300 - (r.nowMs % 1_000)), REDIS)).timer(1_000, (r) => r.call('KEYS ?', 300, { ...REDIS, from: 'worker' })),
+        every(50, (r) => r.call('GET page:?', 1 + Math.max(0, 300 - (r.nowMs % 1_000)), REDIS)).timer(1_000, (r) =>
+          r.call('KEYS ?', 300, { ...REDIS, from: 'worker' }),
+        ),
     ],
   ])('%s', (expected, make) => expect(sentences(make())).toEqual([expect.stringMatching(expected)]));
 
   test('a proxy that waits for the slow service is no second cause', () => {
-    const traffic = every(100, (r) => r.call('GET /orders', 302, { ...HTTP, from: 'proxy', to: 'api' }).own(-301).call(SEARCH, 300).own(1));
+    const traffic = every(100, (r) =>
+      r
+        .call('GET /orders', 302, { ...HTTP, from: 'proxy', to: 'api' })
+        .own(-301)
+        .call(SEARCH, 300)
+        .own(1),
+    );
     expect(sentences(traffic)).toEqual([expect.stringMatching(/^slow-statement: `api`/)]);
   });
 
@@ -59,16 +82,26 @@ describe('a cause is named', () => {
   test('the time that a finding accounts for is no open question', () => {
     const calls = every(50, (r) => r.call(SEARCH, 300)).analyse();
     expect(diagnosed((r) => r.own(300)).diagnosis.notKnown).toHaveLength(1);
-    expect(diagnosed((r) => r.own(300), { calls })).toMatchObject({ diagnosis: { notKnown: [] }, verdicts: { explained: 'complete' } });
+    expect(diagnosed((r) => r.own(300), { calls })).toMatchObject({
+      diagnosis: { notKnown: [] },
+      verdicts: { explained: 'complete' },
+    });
   });
 });
 
 test.each([
   ['a quick service', () => every(50, (r) => r.transaction(() => r.call(ITEM, 1).call(UPDATE, 2)))],
-  ['a pipeline', () => every(400, (r) => repeat(50, (at) => r.call('GET item:?', 0.2, { ...REDIS, isPipelined: at > 0 })))],
+  [
+    'a pipeline',
+    () =>
+      every(400, (r) => repeat(50, (at) => r.call('GET item:?', 0.2, { ...REDIS, isPipelined: at > 0, queuedMs: at * 0.25 }))),
+  ],
   ["a timer's slow statement", () => every(50, (r) => r.call(ITEM, 1)).timer(1_000, (r) => r.call(SEARCH, 800))],
   ['a poll during slow requests', () => every(1_000, (r) => r.own(600).call(SEARCH, 1)).timer(20, (r) => r.call(ITEM, 10))],
-  ["other users' statements during slow requests", () => every(1_000, (r) => r.own(900)).requests('GET /', 20, (r) => r.call(ITEM, 2))],
+  [
+    "other users' statements during slow requests",
+    () => every(1_000, (r) => r.own(900)).requests('GET /', 20, (r) => r.call(ITEM, 2)),
+  ],
   ['a command that waits by design', () => every(100, (r) => r.call('BLPOP jobs:?', 500, { ...REDIS, role: 'wait' }))],
   ['calls at the same time', () => every(400, (r) => repeat(3, (at) => r.own(at && -20).call(`GET /${'abc'[at]}`, 20, HTTP)))],
   ['a new connection for each HTTP call', () => every(100, (r) => r.connect(0.2, HTTP).call('GET /prices', 2, HTTP))],
@@ -79,7 +112,9 @@ test('memory that grows with large results is no leak', () => {
   const figures = { memoryBytes: (second) => 1e8 + second * 3e7 };
   const kinds = (responseBytes) => {
     const { result: calls } = every(50, (r) => r.call(SEARCH, 1, { responseBytes })).analyse();
-    return diagnosed((r) => r.own(2), { figures, more: { calls, requests: [{ count: 200 }] } }).diagnosis.findings.map(({ kind }) => kind);
+    return diagnosed((r) => r.own(2), { figures, more: { calls, requests: [{ count: 200 }] } }).diagnosis.findings.map(
+      ({ kind }) => kind,
+    );
   };
   expect([kinds(100), kinds(3e6)]).toEqual([['growing-memory'], []]);
 });
@@ -99,7 +134,9 @@ describe('the calls of a route', () => {
   });
 
   test('keep the statements of a cache miss', () => {
-    expect(counts(every(500, (r) => r.call('GET item:?', 1, REDIS).number % 4 === 0 && three(r)))).toEqual([['GET /orders', 1, 4]]);
+    expect(counts(every(500, (r) => r.call('GET item:?', 1, REDIS).number % 4 === 0 && three(r)))).toEqual([
+      ['GET /orders', 1, 4],
+    ]);
   });
 
   test('leave out the times for which single calls were dropped', () => {

@@ -1,7 +1,7 @@
 // Offers the calls that links have read in the form of the span log.
 
+import { lengthOf } from '../../../runtime/intervals.ts';
 import type { Call } from '../calls/call.ts';
-import { lengthOf } from './intervals.ts';
 import type { Execution, ExecutionLog, Work } from './span-log.ts';
 
 export class LinkLog implements ExecutionLog {

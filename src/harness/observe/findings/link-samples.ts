@@ -1,17 +1,17 @@
 // Makes samples of the calls that links have read, so that the detectors can examine them as they examine traces.
 
 import { known } from '../../../runtime/assert.ts';
+import { extentOf, firstAfter, lengthOf, totalMs, type Interval, unionOf } from '../../../runtime/intervals.ts';
 import { callKey } from '../../result/parts/calls.ts';
 import type { Phase, ScenarioResult } from '../../result/schema.ts';
 import type { SingleRequest } from '../calls/attribution.ts';
 import { Background, workEndMs } from '../calls/background.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
 import { OTHER_CALLS } from '../calls/call-totals.ts';
-import { type Call, CLOCK_SLACK_MS, liesWithin, type SentRequest, type Traffic } from '../calls/call.ts';
+import { type Call, CLOCK_SLACK_MS, liesWithin, type SentRequest, type Traffic, waitOf } from '../calls/call.ts';
 import { LinkSpans } from '../calls/link-spans.ts';
 import { describeSpan } from '../traces/span-names.ts';
 import { named, time } from './format.ts';
-import { extentOf, firstAfter, type Interval, lengthOf, totalMs, unionOf } from './intervals.ts';
 import { COLD_MS, type Request, requestOf, type Sample, type Step } from './samples.ts';
 
 /**
@@ -89,7 +89,7 @@ function sampleAll(traffic: Traffic, phase: Phase, windows: readonly Interval[],
     if (sent.length === before || sent.length < Math.max(MIN_REQUESTS, MIN_SHARE_OF_REQUESTS * requests.length)) return [];
     before = sent.length;
     const words = minMs === 0 ? "the requests' time" : `the time of requests over ${time(minMs)}`;
-    const links = { minMs, sent, calls: awaited.filter(isLong) };
+    const links = { minMs, sent, calls: awaited.filter((call) => isLong(waitOf(call))) };
     const sample = { ...describe(sent, words), phase, during: extentOf(windows), load: '', requests: [], links };
     return [{ sample, steps: steps.filter(isLong) }];
   });

@@ -1,10 +1,10 @@
 // Describes what the detectors left unexplained, and how the user can find it out.
 
+import { lengthOf, totalMs } from '../../../runtime/intervals.ts';
 import type { OpenQuestion } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import { costOf, type Evidence, isBeyondNoise, languageOf, MIN_MS, shareOf, silentSteps } from './detector.ts';
 import { SERVER_ERROR } from './detectors/exception.ts';
-import { lengthOf, totalMs } from './intervals.ts';
 import { isDisturbed, type Step } from './samples.ts';
 import { isStarved, meanOf, membersOf, othersShareOf } from './usage.ts';
 import { canProfile, failureWords, named, percent, time, whereWords } from './format.ts';

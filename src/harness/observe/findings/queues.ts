@@ -1,8 +1,17 @@
 // Recognises queues that have no span, from what the other requests did at the same time.
 
+import {
+  gapsOf,
+  lengthOf,
+  meanAtOnce,
+  mostAtOnce,
+  overlapWith,
+  quantileOf,
+  type Interval,
+  unionOf,
+} from '../../../runtime/intervals.ts';
 import type { Activity, Visit, Which } from './activity.ts';
 import { type Evidence, type Group, isTrusted } from './detector.ts';
-import { gapsOf, type Interval, lengthOf, meanAtOnce, mostAtOnce, overlapWith, quantileOf, unionOf } from './intervals.ts';
 import type { Execution } from './span-log.ts';
 import { named, percent, time } from './format.ts';
 

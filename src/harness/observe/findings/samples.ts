@@ -1,12 +1,12 @@
 // Sorts the traces that the run kept into groups, called samples: the slow, the typical and the failed requests of a load.
 
+import { extentOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { KeptTrace, Phase, ScenarioResult, Statistic } from '../../result/schema.ts';
 import type { Call, SentRequest } from '../calls/call.ts';
 import { assemble, type AssembledTrace } from '../traces/assembly.ts';
 import { type PathStep, responseSteps } from '../traces/critical-path.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
-import { extentOf, type Interval, totalMs } from './intervals.ts';
 import { processOf } from './span-log.ts';
 
 /** A stretch of a request's critical path. */

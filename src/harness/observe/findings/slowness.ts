@@ -1,5 +1,6 @@
 // Decides whether a statement, call or span is slow by itself.
 
+import { lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs, type Interval, unionOf } from '../../../runtime/intervals.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { MemberResources } from '../../result/parts/members.ts';
@@ -15,7 +16,6 @@ import {
   silentSteps,
   windowsOf,
 } from './detector.ts';
-import { type Interval, lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs, unionOf } from './intervals.ts';
 import type { Step } from './samples.ts';
 import { isStarved, isStrained, meanOf, membersOf, othersShareOf } from './usage.ts';
 import { named, time } from './format.ts';

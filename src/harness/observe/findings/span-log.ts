@@ -1,11 +1,11 @@
 // Remembers when every span of the system began and ended. A few kept traces show that a request waited. Only the spans of the
 // other requests at that moment show what the request waited for.
 
+import type { Interval } from '../../../runtime/intervals.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { Call } from '../calls/call.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
 import { hasFailed, isForeign, layerOf } from '../traces/span-names.ts';
-import type { Interval } from './intervals.ts';
 import { labelOf } from './label.ts';
 
 /** Describes the spans of one name in one process. The kind of a server span is 'own'. */

@@ -1,9 +1,9 @@
 // Groups calls into transactions, and finds the transaction behind which a statement has waited.
 
 import { known } from '../../../runtime/assert.ts';
+import { extentOf, firstAfter, lengthOf, mostAtOnce, overlapWith, totalMs, type Interval } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Call } from '../calls/call.ts';
-import { extentOf, firstAfter, type Interval, lengthOf, mostAtOnce, overlapWith, totalMs } from './intervals.ts';
 
 export interface Transaction extends Interval {
   readonly calls: readonly Call[];
@@ -52,7 +52,8 @@ export function findHolds(waits: readonly Call[], all: readonly Call[]): Hold[] 
   const blocking = new Set(
     [...new Set(ofDatabase.map((call) => call.name))].filter(
       (other) =>
-        (LOCKS_TABLE.test(other) || (LOCKS_ROWS.test(other) && LOCKS_ROWS.test(name))) && [...tablesOf(other)].some((table) => tables.has(table)),
+        (LOCKS_TABLE.test(other) || (LOCKS_ROWS.test(other) && LOCKS_ROWS.test(name))) &&
+        [...tablesOf(other)].some((table) => tables.has(table)),
     ),
   );
   const holds = transactionsOf(ofDatabase)

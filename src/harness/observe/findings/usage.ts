@@ -1,9 +1,9 @@
 // Reads the members' resource figures for a part of a run.
 
+import { lengthOf, overlapMs, totalMs, type Interval } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { MemberFigure, MemberResources } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { type Interval, lengthOf, overlapMs, totalMs } from './intervals.ts';
 
 export interface UsageReading extends Interval {
   readonly value: number;

@@ -1,13 +1,13 @@
 // Decides the verdict `explained`. It is 'complete' only if findings or named spans account for most of the slow requests' time
 // in every load and phase.
 
+import { overlapMs } from '../../../runtime/intervals.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { gapOf } from '../traces/trace-gap.ts';
 import type { Diagnosis } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { costOf, type Evidence, MIN_MS, shareOf } from './detector.ts';
-import { overlapMs } from './intervals.ts';
 import { isDisturbed, type Sample, type Step } from './samples.ts';
 import { percent, time, whereWords } from './format.ts';
 

@@ -28,6 +28,8 @@ export interface ObservedCall extends CallName {
   readonly endMs: number;
   /** Whether the call was sent before the previous one of its connection had ended, so that it cost no round trip. */
   readonly isPipelined?: boolean | undefined;
+  /** The time for which a pipelined call has waited for those before it. */
+  readonly queuedMs?: number | undefined;
   /** The code of a failure, without its message: '40001', 'WRONGTYPE', '503', or 'closed' if the connection ended first. */
   readonly error?: string | undefined;
   /** Rows or elements that the response returned. Absent if the protocol has none. */

@@ -7,7 +7,8 @@ import { defineScenario, processes } from '@windtunnel/harness/scenario';
 const root = join(import.meta.dirname, '../../../..');
 const guide = readFileSync(join(root, 'docs/guides/finding-the-cause.md'), 'utf8');
 const [, flags = ''] = /^node (--experimental-loader.*) server\.mjs$/m.exec(guide) ?? [];
-const server = "import { createServer } from 'node:http'; createServer((_, response) => response.end()).listen(process.env.PORT, '127.0.0.1');";
+const server =
+  "import { createServer } from 'node:http'; createServer((_, response) => response.end()).listen(process.env.PORT, '127.0.0.1');";
 const [agent] = globSync(join(root, 'test/drivers/.build/agent/*.jar'));
 
 export default defineScenario({
@@ -17,7 +18,10 @@ export default defineScenario({
     api: {
       ...(process.env['RECIPE'] === 'java'
         ? { command: ['java', `-javaagent:${agent}`, '-cp', '../../.build/classes', 'Api'] }
-        : { command: [process.execPath, ...flags.split(' '), '--input-type=module', '--eval', server], cwd: join(root, 'examples') }),
+        : {
+            command: [process.execPath, ...flags.split(' '), '--input-type=module', '--eval', server],
+            cwd: join(root, 'examples'),
+          }),
       // The other detectors ask the metadata addresses of clouds.
       env: { OTEL_NODE_RESOURCE_DETECTORS: 'env,host,os,process' },
       ready: { http: '/orders' },
@@ -25,7 +29,15 @@ export default defineScenario({
       stop: { grace: '2s' },
     },
   }),
-  loads: { users: { executor: 'constant-arrival-rate', rate: 5, duration: '3s', preAllocatedVUs: 20, workload: { kind: 'http', url: '/orders' } } },
+  loads: {
+    users: {
+      executor: 'constant-arrival-rate',
+      rate: 5,
+      duration: '3s',
+      preAllocatedVUs: 20,
+      workload: { kind: 'http', url: '/orders' },
+    },
+  },
   warmup: '0s',
   operationTimeout: '30s',
 });

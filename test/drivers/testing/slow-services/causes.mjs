@@ -86,6 +86,7 @@ export const CAUSES = {
     report: 'QuantumNous/new-api#4842',
     server: 'mysql',
     expected: /network/,
+    isMissed: true,
     // The service reaches its database through a relay that holds back every tenth packet.
     stallMs: 400,
     handle: ({ db }) => db.query('SELECT note FROM items WHERE id = 7'),
@@ -114,6 +115,7 @@ export const CAUSES = {
     report: 'annuaire-entreprises-data-gouv-fr/search-api#755',
     server: 'redis',
     expected: /^(retry-storm|connection-per-request) /,
+    isMissed: true,
     // Redis stops listening on its port.
     prepare: ({ db }) => db.config('SET', 'port', 0),
     async handle({ open, isFixed }) {

@@ -23,10 +23,13 @@ export default defineScenario({
       vus: users,
       duration: '4s',
       gracefulStop: '30s',
-      workload: { kind: 'function', async run({ http, pause }) {
-        await http.get('/work');
-        await pause('50ms');
-      }},
+      workload: {
+        kind: 'function',
+        async run({ http, pause }) {
+          await http.get('/work');
+          await pause('50ms');
+        },
+      },
     },
     monitor: {
       executor: 'constant-arrival-rate',

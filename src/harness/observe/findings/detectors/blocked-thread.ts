@@ -1,9 +1,9 @@
 // Detects a service with one thread that computes for so long without a break that all its requests wait.
 
+import { largestOf, lengthOf, quantileOf } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
 import { type Detection, type Detector, type Evidence, isBeyondNoise, languageOf, matters, silentSteps } from '../detector.ts';
-import { largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { readingsOf } from '../usage.ts';
 import { hotFunction, named, profileOf, time } from '../format.ts';
 

@@ -1,12 +1,12 @@
 // Detects a command that occupies the only thread of Redis, so that all other commands wait.
 
+import { lengthOf, overlapMs, overlapWith, quantileOf, totalMs, unionOf } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
-import type { Call } from '../../calls/call.ts';
-import { costOf, type Detection, type Detector, type Evidence, MIN_SHARE, shareOf } from '../detector.ts';
+import { type Call, waitOf } from '../../calls/call.ts';
+import { type Detection, type Detector, type Evidence, MIN_SHARE, sizeOf, stepsOfCalls } from '../detector.ts';
 import { named, percent, time } from '../format.ts';
-import { lengthOf, overlapMs, overlapWith, quantileOf, totalMs, unionOf } from '../intervals.ts';
 import { meanOf, membersOf } from '../usage.ts';
 
 /** Commands whose time grows with their data. Any other command is slow only while it waits behind one of these. */
@@ -24,7 +24,6 @@ export const blockingCommand: Detector = {
     const candidates = evidence.activity.calls.filter(
       (call) => call.protocol === 'redis' && UNBOUNDED.test(call.name) && overlapMs(call, evidence.sample.during) > 0,
     );
-    const usualMs = (own: readonly Call[]): number => quantileOf(own.map(lengthOf), 0.1);
     const slow = [...Map.groupBy(candidates, callKey).values()]
       .filter((own) => own.length >= MIN_CALLS && usualMs(own) >= MIN_BLOCKING_MS)
       .sort((a, b) => usualMs(b) - usualMs(a));
@@ -32,32 +31,43 @@ export const blockingCommand: Detector = {
   },
 };
 
-function detectionOf(own: readonly Call[], { result, sample, steps: all }: Evidence): Detection[] {
+/** Redis sends the replies of a pipeline together, so only the mean time of pipelined commands is known. */
+function usualMs(own: readonly Call[]): number {
+  const single = own.filter(({ isPipelined }) => isPipelined !== true).map(lengthOf);
+  return Math.min(totalMs(own) / own.length, single.length === 0 ? Infinity : quantileOf(single, 0.1));
+}
+
+function detectionOf(own: readonly Call[], evidence: Evidence): Detection[] {
+  const { result, sample } = evidence;
   const { from: service, to, name } = own[0] as Call;
   const blockedMs = overlapWith(own);
-  const steps = all.filter((step) => step.call?.to === to && blockedMs(step) >= lengthOf(step) / 2);
-  if (costOf(steps, sample) < MIN_BLOCKING_MS || shareOf(steps, sample) < MIN_SHARE) return [];
+  const blocked = (sample.links?.calls ?? []).filter(
+    (call) => call.to === to && blockedMs(waitOf(call)) > lengthOf(waitOf(call)) / 2,
+  );
+  const waitedMs = totalMs(blocked.map(waitOf));
+  if (waitedMs / sizeOf(sample) < Math.max(MIN_BLOCKING_MS, MIN_SHARE * sample.meanMs)) return [];
   // A command that is slow while Redis uses no CPU time waits for the network or the machine.
   const servers = membersOf(result, to);
   const cpuMs = sum(servers, (member) => meanOf(member, 'cpu', [sample.during])) * lengthOf(sample.during);
   if (servers.length > 0 && cpuMs < (own.length * MIN_BLOCKING_MS) / 4) return [];
-  const waiting = steps.filter((step) => step.name !== name);
-  const [longest] = waiting.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+  const waiting = blocked.filter((call) => call.name !== name);
+  const [longest] = waiting.toSorted((a, b) => lengthOf(waitOf(b)) - lengthOf(waitOf(a)));
   return [
     {
       service,
       subject: name,
       peer: to,
-      covers: [...new Set(waiting.flatMap((step) => step.name ?? []))],
-      sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(quantileOf(own.map(lengthOf), 0.5))}`,
+      covers: [...new Set(waiting.map((call) => call.name))],
+      sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(totalMs(own) / own.length)}`,
       evidence: [
         `Redis runs one command at a time. This one ran ${plural(own.length, 'time')}, for ${percent(Math.min(1, totalMs(unionOf(own)) / lengthOf(sample.during)))} of all time.`,
-        ...(longest === undefined ? [] : [`${named(longest.name ?? '')} waited up to ${time(lengthOf(longest))} behind it.`]),
+        ...(longest === undefined ? [] : [`${named(longest.name)} waited up to ${time(lengthOf(waitOf(longest)))} behind it.`]),
         /^KEYS/i.test(name)
           ? 'Keep the wanted keys in a set, or use SCAN outside the requests.'
           : 'Let each command work on a small part of the data.',
       ],
-      steps,
+      steps: stepsOfCalls(blocked, evidence),
+      totalMs: waitedMs,
     },
   ];
 }

@@ -1,11 +1,11 @@
 // Detects a service that opens a connection to a dependency for its requests, instead of keeping some.
 
+import { extentOf, lengthOf, mostAtOnce, quantileOf, totalMs } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { Call } from '../../calls/call.ts';
 import { type Detection, type Detector, type Evidence, matters, stepsOfCalls } from '../detector.ts';
 import { named, time } from '../format.ts';
-import { extentOf, lengthOf, mostAtOnce, quantileOf, totalMs } from '../intervals.ts';
 
 const MIN_CONNECTIONS = 8;
 const MIN_PER_REQUEST = 0.3;

@@ -1,11 +1,11 @@
 // Finds the exception that caused failed requests, in their spans or else in the logs.
 
+import { overlapMs } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { RecordedException } from '../../../result/parts/path-details.ts';
 import { failuresOf } from '../../traces/exceptions.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
-import { overlapMs } from '../intervals.ts';
 import { failureCount, failureWords, named } from '../format.ts';
 
 /** Error codes that say that the server failed, but not why. */

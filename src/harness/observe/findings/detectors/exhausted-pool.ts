@@ -1,5 +1,6 @@
 // Detects requests that wait for a connection from a pool, or time out while waiting.
 
+import { largestOf, lengthOf, meanAtOnce, mostAtOnce, type Interval } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
@@ -21,7 +22,6 @@ import {
   sizeOf,
   windowsOf,
 } from '../detector.ts';
-import { type Interval, largestOf, lengthOf, meanAtOnce, mostAtOnce } from '../intervals.ts';
 import { hiddenQueueOf, hiddenQueueWords, holderOf, holderWords, limitOf } from '../queues.ts';
 import { isStrained, meanOf, membersOf, readingsOf } from '../usage.ts';
 import { failureWords, named, time } from '../format.ts';

@@ -1,5 +1,6 @@
 // Detects garbage collections that stop a service for a long time, or take much of its time.
 
+import { largestOf, lengthOf } from '../../../../runtime/intervals.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
 import {
   costOf,
@@ -12,7 +13,6 @@ import {
   silentSteps,
   windowsOf,
 } from '../detector.ts';
-import { largestOf, lengthOf } from '../intervals.ts';
 import type { Step } from '../samples.ts';
 import { isStrained, meanOf, readingsOf } from '../usage.ts';
 import { formatBytes } from '../../../../runtime/numbers.ts';

@@ -1,11 +1,11 @@
 // Detects a service whose memory grows throughout a steady load.
 
+import { largestOf, lengthOf, quantileOf, type Interval } from '../../../../runtime/intervals.ts';
 import { formatBytes } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type Detection, type Detector, type Evidence, languageOf } from '../detector.ts';
-import { type Interval, largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { isStore } from '../service-names.ts';
 import { type UsageReading, readingsOf } from '../usage.ts';
 import { named, time } from '../format.ts';

@@ -1,11 +1,11 @@
 // Detects a service that keeps a transaction open while it does something else.
 
+import { lengthOf, overlapWith, quantileOf, totalMs } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import { type Detection, type Detector, type Evidence, MIN_MS, noiseMs } from '../detector.ts';
 import { named, time } from '../format.ts';
-import { lengthOf, overlapWith, quantileOf, totalMs } from '../intervals.ts';
 import { type IdleTime, idleTimesOf, transactionsOf } from '../transactions.ts';
 
 const MIN_TRANSACTIONS = 3;

@@ -1,11 +1,11 @@
 // Detects a statement that returns far more than a request can use.
 
+import { lengthOf, quantileOf } from '../../../../runtime/intervals.ts';
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { Call } from '../../calls/call.ts';
-import { type Detection, type Detector, type Evidence, stepsOfCalls } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, matters, stepsOfCalls } from '../detector.ts';
 import { named, time } from '../format.ts';
-import { lengthOf, quantileOf } from '../intervals.ts';
 
 const MIN_ROWS = 5_000;
 const MIN_BYTES = 2 ** 20;
@@ -29,6 +29,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection {
   const { from: service, to, name } = own[0] as Call;
   const median = (value: (call: Call) => number): number => quantileOf(own.map(value), 0.5);
   const [rows, bytes] = [median((call) => call.rows ?? 0), formatBytes(median((call) => call.responseBytes))];
+  const steps = stepsOfCalls(own, evidence);
   return {
     service,
     subject: name,
@@ -38,6 +39,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection {
       `That is the median of ${plural(own.length, 'result')}. One takes ${time(median(lengthOf))} to arrive, and the service then has to decode it.`,
       `Let ${named(to)} filter or aggregate the data, or fetch one page of it.`,
     ],
-    steps: stepsOfCalls(own, evidence),
+    // Links do not see the decoding, so a small share would understate the cost.
+    steps: matters(steps, evidence.sample) ? steps : [],
   };
 }

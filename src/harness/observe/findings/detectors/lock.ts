@@ -1,5 +1,6 @@
 // Detects requests that wait for a lock in the database, or pass through a part of a service one at a time.
 
+import { lengthOf, meanAtOnce, quantileOf, totalMs } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import {
   costOf,
@@ -13,7 +14,6 @@ import {
   MIN_MS,
   matters,
 } from '../detector.ts';
-import { lengthOf, meanAtOnce, quantileOf, totalMs } from '../intervals.ts';
 import { hiddenQueueOf, hiddenQueueWords, holderOf, turnMs } from '../queues.ts';
 import type { Step } from '../samples.ts';
 import type { Execution } from '../span-log.ts';

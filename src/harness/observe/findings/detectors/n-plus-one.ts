@@ -1,10 +1,11 @@
 // Detects a request that repeats one statement or call for each item, instead of fetching all items at once.
 
+import { extentOf, lengthOf, overlapMs, quantileOf, totalMs, type Interval } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { PartKind } from '../../../result/parts/path-details.ts';
-import { isCounted, type Call } from '../../calls/call.ts';
+import { type Call, isCounted, waitOf } from '../../calls/call.ts';
 import { LINK_SCOPE } from '../../traces/received-span.ts';
 import { hasFailed, isBookkeeping } from '../../traces/span-names.ts';
 import {
@@ -18,7 +19,6 @@ import {
   sizeOf,
   stepsOfCalls,
 } from '../detector.ts';
-import { extentOf, type Interval, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
 import { named, percent, time } from '../format.ts';
@@ -154,13 +154,13 @@ function advise(kind: PartKind): string {
 /** Finds a repetition that counts prove without its request: in the average request, in a transaction, or in a trace context. */
 function withoutRoute(calls: readonly Call[], evidence: Evidence): Detection[] {
   const { sample } = evidence;
-  const roundTrips = calls.filter((call) => isCounted(call) && call.isPipelined !== true && call.error === undefined);
-  const repeated = [...Map.groupBy(roundTrips, callKey).values()].filter((own) => own.length >= MIN_CALLS);
+  const succeeded = calls.filter((call) => isCounted(call) && call.error === undefined);
+  const repeated = [...Map.groupBy(succeeded, callKey).values()].filter((own) => own.length >= MIN_CALLS);
   return repeated.flatMap((own): Detection[] => {
     const { from: service, to, name, kind } = own[0] as Call;
-    const served = Math.max(sizeOf(sample), roundTrips.filter((call) => call.to === service).length);
+    const served = Math.max(sizeOf(sample), succeeded.filter((call) => call.to === service).length);
     const average = Math.round(own.length / served);
-    const series = [...Map.groupBy(own, seriesOf)].filter(([key, each]) => key !== undefined && each.length >= MANY_CALLS);
+    const series = [...Map.groupBy(own, seriesOf)].filter(([key, each]) => key !== undefined && countSends(each) >= MANY_CALLS);
     const inSeries =
       series.length >= Math.max(3, served / 100)
         ? quantileOf(
@@ -169,7 +169,7 @@ function withoutRoute(calls: readonly Call[], evidence: Evidence): Detection[] {
           )
         : 0;
     const isCostly = totalMs(own) / sizeOf(sample) >= Math.max(MIN_MS, MIN_SHARE * sample.meanMs);
-    if (inSeries === 0 && average < (isCostly ? MIN_CALLS : MANY_CALLS)) return [];
+    if (inSeries === 0 && (average < (isCostly ? MIN_CALLS : MANY_CALLS) || countSends(own) < MIN_CALLS * served)) return [];
     const unit = own.some(({ traceId }) => traceId !== undefined) ? 'request' : 'transaction';
     const often = inSeries > 0 ? `${inSeries} times in one ${unit}` : `${average} times for each request, on average`;
     return [
@@ -186,6 +186,11 @@ function withoutRoute(calls: readonly Call[], evidence: Evidence): Detection[] {
       },
     ];
   });
+}
+
+/** Counts calls that were sent together as one. Requests that share a connection also pipeline their calls, but send them apart. */
+function countSends(calls: readonly Call[]): number {
+  return new Set(calls.map((call) => `${call.connection} ${Math.round(100 * waitOf(call).fromMs)}`)).size;
 }
 
 function seriesOf({ traceId, parentSpanId, connection, transaction }: Call): string | undefined {

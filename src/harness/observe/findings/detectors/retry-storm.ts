@@ -1,11 +1,11 @@
 // Detects a service that retries failed calls so often that it multiplies the load on the failing dependency.
 
+import { extentOf, largestOf, overlapMs, quantileOf } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { ReceivedSpan } from '../../traces/received-span.ts';
 import { hasFailed, isForeign } from '../../traces/span-names.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
-import { extentOf, largestOf, overlapMs, quantileOf } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
 import type { Execution } from '../span-log.ts';

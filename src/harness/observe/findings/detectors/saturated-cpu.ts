@@ -1,10 +1,10 @@
 // Detects a service that has no CPU left, or computes for most of a request's time.
 
+import { holesOf, lengthOf, overlapMs, quantileOf, totalMs } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
 import { type Detection, type Detector, type Evidence, languageOf, MIN_MS, matters, windowsOf } from '../detector.ts';
-import { holesOf, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { holderOf } from '../queues.ts';
 import type { Step } from '../samples.ts';
 import { isStore } from '../service-names.ts';

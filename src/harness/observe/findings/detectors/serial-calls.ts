@@ -1,5 +1,6 @@
 // Detects a request that waits for several slow calls, one after the other.
 
+import { lengthOf, mostAtOnce, quantileOf } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import {
   type Detection,
@@ -13,7 +14,6 @@ import {
   sizeOf,
 } from '../detector.ts';
 import { named, time } from '../format.ts';
-import { lengthOf, mostAtOnce, quantileOf } from '../intervals.ts';
 
 const MIN_CALLS = 3;
 const MAX_NAMED = 4;

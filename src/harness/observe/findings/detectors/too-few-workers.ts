@@ -1,5 +1,6 @@
 // Detects requests that queue in front of a service, because it handles only a limited number at once.
 
+import { lengthOf, quantileOf } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import {
@@ -12,7 +13,6 @@ import {
   isBeyondNoise,
   matters,
 } from '../detector.ts';
-import { lengthOf, quantileOf } from '../intervals.ts';
 import { holderOf, holderWords, limitOf } from '../queues.ts';
 import { isStrained, membersOf } from '../usage.ts';
 import { named, time } from '../format.ts';

@@ -36,7 +36,15 @@ class MadeWork {
 
   call(name: string, ms: number, extra: Partial<ObservedCall> = {}): this {
     const startMs = ORIGIN_MS + this.nowMs;
-    this.calls.push({ ...QUERY, name, startMs, endMs: startMs + ms, connection: this.number, transaction: this.#transaction, ...extra });
+    this.calls.push({
+      ...QUERY,
+      name,
+      startMs,
+      endMs: startMs + ms,
+      connection: this.number,
+      transaction: this.#transaction,
+      ...extra,
+    });
     return this.own(ms + 0.05);
   }
 
@@ -74,7 +82,15 @@ export class MadeTraffic {
   /** Returns the span that the load would have for a request. */
   requestSpan(number: number, traceId: string): object {
     const { fromMs, toMs } = this.#requests[number] as SentRequest;
-    return { traceId, spanId: '1', kind: 'client', scope: OWN_SCOPE, attributes: {}, startMs: ORIGIN_MS + fromMs, endMs: ORIGIN_MS + toMs };
+    return {
+      traceId,
+      spanId: '1',
+      kind: 'client',
+      scope: OWN_SCOPE,
+      attributes: {},
+      startMs: ORIGIN_MS + fromMs,
+      endMs: ORIGIN_MS + toMs,
+    };
   }
 
   analyse({ truncatedFromMs = Infinity, maxEntries = Infinity } = {}): CallAnalysis {

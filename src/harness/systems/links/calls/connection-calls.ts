@@ -77,7 +77,7 @@ export class ConnectionCalls implements CallSink {
       label,
       startMs: this.#nowMs,
       endMs: undefined,
-      isPipelined: false,
+      queuedMs: 0,
       error: undefined,
       rows: undefined,
       requestBytes,
@@ -88,8 +88,8 @@ export class ConnectionCalls implements CallSink {
 
   endTurn(call: PendingCall, isBatched = false): void {
     if (call.endMs === undefined && call.startMs < this.#lastEndMs) {
+      call.queuedMs = this.#lastEndMs - call.startMs;
       call.startMs = this.#lastEndMs;
-      call.isPipelined = true;
     }
     // JDBC sends BEGIN together with the first statement. The time until both responses come is that of the statement.
     call.endMs = this.#lastEndMs = isBatched && call.label.role === 'control' ? call.startMs : this.#nowMs;

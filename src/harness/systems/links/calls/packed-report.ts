@@ -11,7 +11,7 @@ const COLUMN = {
   totals: 0,
   startMs: 1,
   endMs: 2,
-  isPipelined: 3,
+  queuedMs: 3,
   rows: 4,
   requestBytes: 5,
   responseBytes: 6,
@@ -43,7 +43,7 @@ export class CallPacker {
     rows[at + COLUMN.totals] = totals;
     rows[at + COLUMN.startMs] = call.startMs;
     rows[at + COLUMN.endMs] = endMs;
-    rows[at + COLUMN.isPipelined] = Number(call.isPipelined);
+    rows[at + COLUMN.queuedMs] = call.queuedMs;
     rows[at + COLUMN.rows] = call.rows ?? ABSENT;
     rows[at + COLUMN.requestBytes] = call.requestBytes;
     rows[at + COLUMN.responseBytes] = call.responseBytes;
@@ -84,7 +84,8 @@ export function unpackReport(packed: PackedReport, offsetMs: number): CallReport
       role,
       startMs: read(COLUMN.startMs) + offsetMs,
       endMs: read(COLUMN.endMs) + offsetMs,
-      isPipelined: read(COLUMN.isPipelined) === 1 || undefined,
+      isPipelined: read(COLUMN.queuedMs) > 0 || undefined,
+      queuedMs: read(COLUMN.queuedMs) || undefined,
       error: text(COLUMN.error),
       rows: optional(COLUMN.rows),
       requestBytes: read(COLUMN.requestBytes),

@@ -14,7 +14,7 @@ export interface PendingCall {
   label: CallLabel;
   startMs: number;
   endMs: number | undefined;
-  isPipelined: boolean;
+  queuedMs: number;
   error: string | undefined;
   rows: number | undefined;
   requestBytes: number;

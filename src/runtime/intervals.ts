@@ -1,8 +1,8 @@
 // Arithmetic on time intervals.
 
-import { sum } from '../../../runtime/sum.ts';
+import { sum } from './sum.ts';
 
-/** A time interval, in milliseconds from the start of the scenario. */
+/** A time interval, in milliseconds. */
 export interface Interval {
   readonly fromMs: number;
   readonly toMs: number;
