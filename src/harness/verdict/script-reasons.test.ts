@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Reason } from '../result/parts/reasons.ts';
 import type { ScriptResult } from '../result/parts/script.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
+import { judgeGeneratorsOfScript } from './lateness.ts';
 import { withScriptReasons } from './script-reasons.ts';
 
 const OWN = { metric: 'checks', threshold: 'rate>0.5', script: { type: 'rate', contains: 'default' }, aborted: false } as const;
@@ -59,4 +60,9 @@ test.each<[string, Reason[], object, number[]]>([
   const scenario = { status: 'complete', thresholds: [], errors: [], script: { onlyThresholds: true, stops: [] }, ...fields };
   const reasons = withScriptReasons(given, scenario as unknown as ScenarioResult);
   expect(reasons.map(({ exitCode }) => exitCode).filter(Boolean)).toEqual(codes);
+});
+
+test.each([true, false])('a late generator makes the run of a script invalid only if a time has failed: %s', (hasFailed) => {
+  const { invalid, lateness } = judgeGeneratorsOfScript(['it was blocked'], [{ ...SLOW, passed: !hasFailed } as ThresholdResult]);
+  expect([invalid.length, lateness.length]).toEqual([Number(hasFailed), 1]);
 });

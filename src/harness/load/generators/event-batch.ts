@@ -348,7 +348,7 @@ export class EventBatchReader {
     for (const tags of batch.seenTags ?? []) this.#receiver.tagged?.seen.add(tags);
     for (const label of labels) {
       const [load, operation, outcome] = [interned(label.load), interned(label.operation), interned(label.outcome)];
-      this.#labels.push({ ...label, load, operation, outcome });
+      this.#labels.push({ ...label, load, operation, outcome, code: label.code && interned(label.code) });
     }
     for (let at = 0; at < values.length;) {
       const next = at + known(LENGTHS[values[at] as number], 'the kind of an event is known');

@@ -1,10 +1,10 @@
 // Computes a statistic of a distribution, such as its mean or a percentile.
 
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
+import type { ThresholdResult } from '../../result/schema.ts';
 import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { parseStatistic } from '../../scenario/k6/thresholds.ts';
 import { type Aggregation, holds, type ThresholdExpression } from '../../scenario/thresholds.ts';
-import type { Observation } from './operation-figures.ts';
 
 type Ranked = Pick<LatencyHistogram, 'count' | 'min' | 'mean' | 'max' | 'nearestRank' | 'enclosing95'>;
 
@@ -17,7 +17,7 @@ export function aggregate(
   aggregation: Aggregation,
   per: number,
   live?: ThresholdExpression,
-): Observation | undefined {
+): Pick<ThresholdResult, 'observed' | 'fewSamples' | 'undecided'> | undefined {
   if (values.count === 0) return undefined;
   switch (aggregation.kind) {
     case 'avg':

@@ -40,6 +40,12 @@ describe('modules', () => {
     expect(Reflect.get([], 'owner')).toBeUndefined();
   });
 
+  test('conditions of a check may wait or throw', async () => {
+    const { checks, errors } = await runScript(`import { check, fail, sleep } from 'k6';
+      export default () => check(check(0, { a: () => sleep(0), b: true }), { c: (held) => !held, d: () => (sleep(0), fail('x')), e: true })`);
+    expect([checks, errors.length]).toEqual([{ a: [0], b: [1], c: [1], d: [0] }, 1]);
+  });
+
   test('modules may import each other', async () => {
     const { checks } = await runScript({
       'test.js':

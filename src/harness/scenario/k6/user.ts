@@ -15,7 +15,7 @@ import type { BuiltIns } from './loading/files.ts';
 import { type Exports, ModuleInstances } from './loading/instances.ts';
 import { OwnPrototypes } from './loading/own-prototypes.ts';
 import type { ScriptLoad } from './loads.ts';
-import { CookieJar } from './modules/http/cookie-jar.ts';
+import { CookieJar, STORE } from './modules/http/cookie-jar.ts';
 import { Timers } from './modules/timers.ts';
 import { chain, type Pending, settle, waitFor } from './rewriting/waiting.ts';
 import type { Tags } from './series.ts';
@@ -130,33 +130,32 @@ export class ScriptUser {
     this.iterationInScenario++;
     this.iterationInTest = iterationInTest;
     this.#modules.beginIteration(++this.iteration);
-    if (!this.script.options.noCookiesReset) this.#jar = undefined;
+    if (!this.script.options.noCookiesReset && this.#jar?.[STORE].isUsed === true) this.#jar = undefined;
   }
 
   /** Calls an exported function, and resolves with its result when all that it has started has ended. */
-  async call(name: string, argument: unknown, host: UserHost): Promise<unknown> {
+  call(name: string, argument: unknown, host: UserHost): Promise<unknown> {
     // An iteration that a ramp-down has cut off may still be waiting.
-    if (this.#reject !== undefined) {
-      void this.abandon();
-      this.#endCall();
-    }
+    if (this.#reject !== undefined) void this.abandon();
     this.host = host;
     this.group = host.flow === undefined ? `::${name}` : '';
     const called = this.exports[name] as (argument: unknown) => unknown;
-    try {
-      return await new Promise((resolve, reject) => {
-        this.#reject = reject;
-        this.#settle(() => called(argument)).then(
-          (value) => (this.#work === undefined ? resolve(value) : this.#finishWork().then(() => resolve(value))),
-          reject,
-        );
-      });
-    } catch (error) {
-      this.script.files.mapStack(error);
-      throw error;
-    } finally {
-      if (this.host === host) this.#endCall();
-    }
+    return new Promise((resolve, reject) => {
+      const succeed = (value: unknown): void => {
+        if (this.host === host) this.#endCall();
+        resolve(value);
+      };
+      const fail = (error: unknown): void => {
+        this.script.files.mapStack(error);
+        if (this.host === host) this.#endCall();
+        reject(error);
+      };
+      this.#reject = fail;
+      this.#settle(() => called(argument)).then(
+        (value) => (this.#work === undefined ? succeed(value) : this.#finishWork().then(() => succeed(value))),
+        fail,
+      );
+    });
   }
 
   /** Calls a function of the script from outside it. */

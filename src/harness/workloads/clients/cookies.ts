@@ -76,6 +76,11 @@ export class UserCookies {
     this.#changed();
   }
 
+  /** Whether a cookie was ever stored. */
+  get isUsed(): boolean {
+    return this.#jar !== undefined;
+  }
+
   #add(given: Cookie, url: string): void {
     rememberCookie(given.key, given.value);
     const jar = (this.#jar ??= new CookieJar());

@@ -1,7 +1,7 @@
 // The module `k6`.
 
 import type { Exports } from '../loading/instances.ts';
-import { chain, inTurn, settle } from '../rewriting/waiting.ts';
+import { after, chain, mustWait, type Pending, settle } from '../rewriting/waiting.ts';
 import type { Tags } from '../series.ts';
 import type { ScriptUser } from '../user.ts';
 
@@ -35,18 +35,45 @@ export function runChecks(
   user.requireRunning('check');
   if (typeof conditions !== 'object' || conditions === null)
     throw new TypeError("the second argument of check must be an object such as { 'is 200': (r) => r.status === 200 }");
-  let holds = true;
-  const evaluate = ([name, condition]: [string, unknown]): unknown =>
-    chain(
-      () => (typeof condition === 'function' ? (condition as (value: unknown) => unknown)(value) : condition),
-      (result) => result,
-      (error) => {
-        record(name, false);
-        throw error;
-      },
-    );
-  const count = (result: unknown, [name]: [string, unknown]): void => void (holds = record(name, result) && holds);
-  return inTurn(Object.entries(conditions).values(), evaluate, count, () => holds);
+  return checkFrom(0, true, { value, record, conditions: conditions as Checking['conditions'], names: Object.keys(conditions) });
+}
+
+interface Checking {
+  readonly value: unknown;
+  readonly conditions: Readonly<Record<string, unknown>>;
+  readonly names: readonly string[];
+  readonly record: (name: string, result: unknown) => boolean;
+}
+
+/** A plain loop, because almost no condition waits, and `inTurn` would take longer than the conditions. */
+function checkFrom(first: number, heldSoFar: boolean, checking: Checking): unknown {
+  const { value, conditions, names, record } = checking;
+  let holds = heldSoFar;
+  for (let at = first; at < names.length; at++) {
+    const name = names[at] as string;
+    let result = conditions[name];
+    try {
+      if (typeof result === 'function') result = (result as (value: unknown) => unknown)(value);
+      if (mustWait(result)) return checkAfter(result, at, holds, checking);
+    } catch (error) {
+      record(name, false);
+      throw error;
+    }
+    holds = record(name, result) && holds;
+  }
+  return holds;
+}
+
+function checkAfter(pending: Pending, at: number, holds: boolean, checking: Checking): Pending {
+  const record = (result: unknown): boolean => checking.record(checking.names[at] as string, result);
+  return after(
+    pending,
+    (result) => checkFrom(at + 1, record(result) && holds, checking),
+    (error) => {
+      record(false);
+      throw error;
+    },
+  );
 }
 
 export function runGroup(user: ScriptUser, name: string, body: unknown): unknown {
