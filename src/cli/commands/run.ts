@@ -199,7 +199,7 @@ More examples:
       ...recording,
       ...terminal,
     });
-    printCoverage(loaded);
+    printCoverage(loaded, code);
     return code;
   },
 };

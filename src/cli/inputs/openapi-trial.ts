@@ -10,12 +10,14 @@ import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT, ExpectedError } from '../../runtime/exit-code.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { sum } from '../../runtime/sum.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { poll } from '../../runtime/wait.ts';
 import { UsageError } from '../command.ts';
 import { type OpenApiFlow, readOpenApiFlow } from '../init/openapi/openapi-flow.ts';
 import type { LeftOutOperation } from '../init/openapi/operations.ts';
 import { findFailingOperations, LOGIN_FAILED } from './failing-operations.ts';
+import { findTooSlow } from './flow-rate.ts';
 import { loadGeneratedScenario, nameFlags } from './generated-scenario.ts';
 import type { ResolvedTraffic } from './input-source.ts';
 import type { DescribedInputs, OpenApiInput } from './inputs.ts';
@@ -24,6 +26,8 @@ export interface OpenApiTrialOptions {
   readonly isTypeScript: boolean;
   /** 'refused' keeps operations with server errors in the load. 'none' tries nothing. */
   readonly leavesOut: 'failing' | 'refused' | 'none';
+  /** Iterations per second that the command needs. Without --rate, operations that are too slow for that are left out. */
+  readonly minRate?: number | undefined;
   readonly say: (line: string) => void;
 }
 
@@ -31,6 +35,8 @@ interface TrialContext extends OpenApiTrialOptions {
   readonly folder: string;
   readonly signal: AbortSignal;
   readonly onNote: (note: string) => void;
+  /** Gets the shortest time in which each operation succeeded. */
+  readonly fastestMs: Map<string, number>;
 }
 
 /** The system did not start, or has nothing that the load could test. */
@@ -63,22 +69,29 @@ export async function findWorkingFlow(
   inputs: DescribedInputs,
   api: OpenApiInput,
   options: OpenApiTrialOptions,
-): Promise<OpenApiFlow> {
+): Promise<{ readonly flow: OpenApiFlow; readonly iterationMs: number }> {
   using interruption = catchInterrupts(() => options.say('interrupted: stopping (press Ctrl-C again to exit at once)'));
   const { signal } = interruption;
   const folder = makeTemporaryFolder('trial');
   // The runs that follow print the same notes, so they are shown here only to explain a failure.
   const notes: string[] = [];
+  const fastestMs = new Map<string, number>();
   let keepsLogs = false;
   try {
-    const { flow, failing } = await tryOperations(inputs, api, { ...options, folder, signal, onNote: (note) => notes.push(note) });
+    const { flow, failing } = await tryOperations(inputs, api, {
+      ...options,
+      folder,
+      signal,
+      fastestMs,
+      onNote: (note) => notes.push(note),
+    });
     signal.throwIfAborted();
     const others = flow.leftOut.filter(({ operation }) => !failing.some((each) => each.operation === operation));
     for (const { operation, reason } of others.slice(0, MAX_PRINTED)) options.say(`${operation} is left out: ${reason}.`);
     if (others.length > MAX_PRINTED)
       options.say(`${others.length - MAX_PRINTED} more are left out. The scenario that windtunnel init writes lists them.`);
     for (const warning of flow.warnings) options.say(`OpenAPI: ${warning}.`);
-    return flow;
+    return { flow, iterationMs: sum(flow.operations.map((name) => fastestMs.get(name) ?? 0)) };
   } catch (error) {
     if (signal.aborted) throw new TrialInterruptedError('interrupted before the load began');
     for (const note of notes) options.say(note);
@@ -94,14 +107,25 @@ export async function findWorkingFlow(
 async function tryOperations(
   inputs: DescribedInputs,
   { place, isServed, choices, headers }: OpenApiInput,
-  { isTypeScript, leavesOut, say, folder, signal, onNote }: TrialContext,
+  { isTypeScript, leavesOut, say, folder, signal, onNote, fastestMs, minRate = 0 }: TrialContext,
 ): Promise<{ readonly flow: OpenApiFlow; readonly failing: readonly LeftOutOperation[] }> {
   const { system } = inputs;
   const isExternal = system.kind === 'running';
   const failing: LeftOutOperation[] = [];
+  // The user's headers may have credentials, which only the system may get.
+  const isFromSystem = isServed || (isExternal && URL.parse(place)?.origin === new URL(system.baseUrl).origin);
   let source = isServed && isExternal ? system.baseUrl + place : place;
-  const plan = () =>
-    readOpenApiFlow(source, { ...choices, isTypeScript, isExternal, headerNames: Object.keys(headers), leaveOut: failing });
+  const plan = (more: readonly LeftOutOperation[] = []) =>
+    readOpenApiFlow(source, {
+      ...choices,
+      isTypeScript,
+      isExternal,
+      isDisposable: !isExternal,
+      documentHeaders: isFromSystem ? headers : {},
+      headerNames: Object.keys(headers),
+      leaveOut: [...failing, ...more],
+    });
+  const listRemaining = async (slow: readonly LeftOutOperation[]) => (await plan(slow).catch(() => undefined))?.operations ?? [];
   let modules = 0;
   const load = (flow: OpenApiFlow | undefined) =>
     loadGeneratedScenario(
@@ -123,15 +147,24 @@ async function tryOperations(
     source = `http://${running.endpoint}${place}`;
     flow = await waitForDocument(plan, place, signal);
   }
-  for (let count = 0; count < MAX_PLANS && leavesOut !== 'none'; count++) {
+  if (leavesOut === 'none') return { flow, failing };
+  for (let count = 0; count < MAX_PLANS; count++) {
     await using user = await running.connect(await load(flow));
-    const { failing: all, failure } = await findFailingOperations(flow.operations, user.iterate, {
+    const iterate = async () => {
+      const iteration = await user.iterate();
+      for (const { name, durationMs, failure } of iteration.requests)
+        if (failure === undefined) fastestMs.set(name, Math.min(durationMs, fastestMs.get(name) ?? Infinity));
+      return iteration;
+    };
+    const { failing: all, failure } = await findFailingOperations(flow.operations, iterate, {
       clock: systemClock,
       signal,
       mayBeStarting: !isExternal,
     });
     if (failure?.code === LOGIN_FAILED) throw new TrialError(`nothing was tested: ${failure.message}`);
-    const found = all.filter(({ isServerError }) => leavesOut === 'failing' || !isServerError);
+    const found: LeftOutOperation[] = all.filter(({ isServerError }) => leavesOut === 'failing' || !isServerError);
+    if (found.length === 0 && inputs.size.ratePerSecond === undefined)
+      found.push(...(await findTooSlow(flow.operations, fastestMs, minRate, listRemaining)));
     if (found.length === 0) break;
     for (const { operation, reason } of found) say(`${operation} is left out: ${reason}.`);
     failing.push(...found);

@@ -5,7 +5,7 @@ import { fit, plain } from '../../../runtime/plain-text.ts';
 import { UsageError } from '../../command.ts';
 import type { OpenApiChoices } from '../../options/openapi-options.ts';
 import type { Credential } from './credentials.ts';
-import { asList, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
+import { asList, type DocumentHeaders, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
 import { type FlowCode, writeFlow } from './flow-source.ts';
 import { GivenValues } from './given-values.ts';
 import { planLogin, writeLogin } from './login/login-source.ts';
@@ -27,10 +27,14 @@ export interface OpenApiFlowOptions extends OpenApiChoices {
   readonly isTypeScript: boolean;
   /** Whether the run did not start the system. The flow then only reads, unless `writes` is set. */
   readonly isExternal?: boolean;
+  /** Whether the run starts the system and removes it. The flow may then change the profile of its account. */
+  readonly isDisposable?: boolean;
   /** Names of the headers that the user sends with every request. The flow asks for no credential that is among them. */
   readonly headerNames?: readonly string[];
   /** The variables that are set decide between the document's ways to log in. Default: those of this process. */
   readonly environment?: NodeJS.ProcessEnv;
+  /** Headers of the request for the document itself. */
+  readonly documentHeaders?: DocumentHeaders;
   /** Operations that are known to fail. */
   readonly leaveOut?: readonly LeftOutOperation[];
 }
@@ -38,6 +42,7 @@ export interface OpenApiFlowOptions extends OpenApiChoices {
 export interface OpenApiFlow extends FlowCode {
   /** The origin of the document's server, if it is known. The requests' paths already begin with that server's base path. */
   readonly origin: string | undefined;
+  readonly basePath: string;
   /** The names of the requests, such as 'GET /notes/{id}', in their order. */
   readonly operations: readonly string[];
   /** The names of those requests that need credentials. */
@@ -54,11 +59,15 @@ export interface OpenApiFlow extends FlowCode {
  * @throws UsageError if the document cannot be read, exceeds a limit, or has no operation that the flow can call
  */
 export async function readOpenApiFlow(place: string, options: OpenApiFlowOptions): Promise<OpenApiFlow> {
-  const { document, unread } = await addReferencedFiles(await readDocument(place), place);
-  const flow = createOpenApiFlow(document, parseDocumentUrl(place), options);
+  const { document, unread } = await addReferencedFiles(await readDocument(place, options.documentHeaders), place);
   const named = unread.slice(0, MAX_UNREAD_LISTED).map(({ file, reason }) => oneLine(`${file} was not read: ${reason}`));
   const others = unread.length > named.length ? [`${unread.length - named.length} more files were not read`] : [];
-  return { ...flow, warnings: [...named, ...others, ...flow.warnings] };
+  try {
+    const flow = createOpenApiFlow(document, parseDocumentUrl(place), options);
+    return { ...flow, warnings: [...named, ...others, ...flow.warnings] };
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError([error.message, ...named, ...others].join('\n')) : error;
+  }
 }
 
 /** @param source the URL that the document came from */
@@ -77,6 +86,7 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
     operations,
     schemas,
     scalars: new Scalars(),
+    ownsAccount: options.isDisposable === true,
     given: new GivenValues(options.params),
   };
   const unselected = findUnselected(listed, options, basePath);
@@ -106,20 +116,18 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
   const secured = listNames(plan.steps.filter(({ credentials }) => credentials.length > 0));
   if (secured.length === 0 && leaveOut.length > 0)
     checkLoginReached(leaveOut, createOpenApiFlow(document, source, { ...options, leaveOut: [] }));
-  const without = (steps: FlowPlan['steps'], isProvided: (credential: Credential) => boolean) =>
-    steps.map((step) => ({ ...step, credentials: step.credentials.filter((each) => !isProvided(each)) }));
-  const steps = without(plan.steps, isGiven);
+  const steps = plan.steps.map((step) => ({ ...step, credentials: step.credentials.filter((each) => !isGiven(each)) }));
   const hasOwnHeader = headerNames.has('authorization') && loginPlan?.isExplicit !== true;
   const login = loginPlan === undefined || hasOwnHeader ? undefined : writeLogin(loginPlan, steps, basePath);
   const asksForNothing = secured.length === 0 && !hasOwnHeader && loginPlan?.isExplicit !== true;
   return {
-    ...writeFlow(
-      login === undefined ? steps : without(steps, login.provides),
-      (operation) => serverOf(operation).basePath,
-      isTypeScript,
-      { login, asksForNothing },
-    ),
+    ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript, {
+      login,
+      asksForNothing,
+      credentialsOf: ({ credentials }) => credentials.filter((each) => !isGiven(each) && login?.provides(each) !== true),
+    }),
     origin: server.origin,
+    basePath,
     operations: listNames(plan.steps),
     secured,
     sendsCredentials:
@@ -135,7 +143,7 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
  * @throws UsageError if only public operations are left, because their success says nothing about the application
  */
 function checkLoginReached(failing: readonly LeftOutOperation[], whole: OpenApiFlow): void {
-  const refused = failing.filter(({ operation, reason }) => whole.secured.includes(operation) || /(?<!\d)401(?!\d)/.test(reason));
+  const refused = failing.filter(({ operation, reason }) => whole.secured.includes(operation) || /HTTP[ _]401/.test(reason));
   if (
     whole.secured.length === 0 &&
     (refused.length === 0 || (whole.sendsCredentials && 2 * refused.length < whole.operations.length))

@@ -7,6 +7,7 @@ import type { Call, Details } from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import { showOperation } from '../../result/shown-names.ts';
 
 export interface OperationId {
   /** The heading of its column, such as 'GET /orders'. */
@@ -87,7 +88,7 @@ function prefixOf(load: string, loads: Loads): string {
 function nameOperation(load: string, operation: string, loads: Loads): string {
   const request = requestLine(load, loads);
   const others = Object.keys(loads).filter((other) => other !== load);
-  if (request === undefined) return prefixOf(load, loads) + (operation === FLOW_NAME ? 'the flow' : operation);
+  if (request === undefined) return prefixOf(load, loads) + showOperation(operation);
   return others.some((other) => requestLine(other, loads) === request) ? `${load}: ${request}` : request;
 }
 
@@ -116,6 +117,18 @@ export function describeFailures(calls: readonly Call[], { assertion }: Pick<Ope
   const cause =
     error === undefined || assertion === 'check' ? '' : ` (${message === undefined ? error : `${error}: ${message}`})`;
   return `${failures.length} of ${calls.length} ${assertion ?? 'request'}s failed${cause}`;
+}
+
+export function mostlyFails({ calls }: { readonly calls: readonly Call[] }): boolean {
+  const { failed, tried } = countCalls(calls);
+  return failed > tried / 2;
+}
+
+/** Describes the failures of an operation in a healthy run, with the remedy for a redirect. */
+export function describeHealthyFailures(operation: Operation): string {
+  const isRedirected = !operation.isStep && operation.calls.some(({ error = '' }) => /^HTTP_30[12378]$/.test(error));
+  const remedy = isRedirected ? '. That is a redirect: -L (followRedirects) follows it, and --expect-status accepts it' : '';
+  return describeFailures(operation.calls, operation) + remedy;
 }
 
 /** Returns a quantile of the calls' durations, or 0 without calls. @param share from 0 to 1 */

@@ -44,7 +44,10 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const runNotes = [...surveyed.notes];
   const empty = { ...(surveyed.folder !== undefined && { survey: surveyed.folder }), operations: [], rows: [], notes: runNotes };
   if (surveyed.problem !== undefined) return { ...empty, problem: surveyed.problem };
-  const { survey, run } = surveyed;
+  const { run } = surveyed;
+  // A check that is left out still runs, so the rows must allow it to fail.
+  const hasChecks = surveyed.survey.hasChecks || leftOut.some(({ assertion }) => assertion === 'check');
+  const survey = { ...surveyed.survey, hasChecks };
   const { startMs } = survey;
   const knowledge = new Knowledge(survey, members);
   knowledge.addExits(run.details.exits);
@@ -65,7 +68,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const results = new Map<Row, MatrixRow>();
   const withoutJobs = (): Row[] => chosen.filter(({ from }) => !knowledge.isJob(from));
   // The matrix has a note of its own for each job.
-  const isAboutJob = (text: string): boolean => [...knowledge.jobs.keys()].some((job) => text.startsWith(`${job} has ended with`));
+  const isAboutJob = (text: string): boolean =>
+    [...knowledge.jobs.keys()].some((job) => text.startsWith(`${job} has ended with`));
   const matrix = (): Matrix => {
     // The rows of jobs stay only if there are no others, so that the command does not pass without a test.
     const rows =
