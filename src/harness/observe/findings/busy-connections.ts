@@ -1,9 +1,9 @@
 // Recognises a pool from outside: a fixed number of connections that are all in use while more requests are in flight.
 
-import { lengthOf, mostAtOnce, overlapWith, quantileOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
+import { type Interval, lengthOf, meanAtOnce, mostAtOnce, overlapWith, quantileOf, totalMs } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Call } from '../calls/call.ts';
-import { limitOf } from './queues.ts';
+import { FULL } from './queues.ts';
 import { transactionsOf } from './transactions.ts';
 
 /** Connections that are used more briefly look busy only while the machine or the database is saturated. */
@@ -32,13 +32,14 @@ export function findBusyConnections(calls: readonly Call[], requests: readonly I
   ];
   const long = kinds.filter((own: readonly Interval[]) => quantileOf(own.map(lengthOf), 0.05) >= MIN_USE_MS);
   if (sum(long, totalMs) < totalMs(uses) / 2) return undefined;
-  const size = mostAtOnce(uses);
+  // Short calls may come from a second pool, or from a health check with a connection of its own.
+  const size = mostAtOnce(long.flat());
   const firstMs = calls[0]?.fromMs ?? 0;
   const crowded = timesAbove(requests, size).map(({ fromMs, toMs }) => ({
     fromMs: Math.min(toMs, Math.max(fromMs, firstMs)),
     toMs,
   }));
-  if (limitOf(uses, crowded) === undefined) return undefined;
+  if (meanAtOnce(uses, crowded) < FULL * size) return undefined;
   // Requests that need the pool use it, whereas a worker's connection is busy whatever they do.
   const crowdedMs = overlapWith(crowded);
   const countIn = (all: readonly Interval[]): number => all.filter((each) => crowdedMs(each) > 0).length;

@@ -52,7 +52,7 @@ describe('a cause is named', () => {
     [/^idle-transaction: .*idle for 100ms after `UPDATE stock/, () => lockedUpdate(9)],
     [/^connection-per-request: .*to `db` for each request/, () => every(100, (r) => r.connect(4).call(ITEM, 1))],
     [/^serial-calls: .*3 slow calls in a row/, () => every(100, (r) => repeat(3, (at) => r.call(`GET /${'abc'[at]}`, 80, HTTP)))],
-    [/^exhausted-pool: .*all its 2 connections/, () => every(40, (r) => r.own(pool(r.nowMs, 90)).call(SEARCH, 90))],
+    [/^exhausted-pool: .*all its 2 connections/, () => every(40, (r) => r.own(pool(r.nowMs, 90)).call(SEARCH, 90)).requests('GET /', 500, (r) => r.call(ITEM, 2))],
     [
       /^blocking-command: `worker` blocks `cache` with `KEYS \?`/,
       () =>

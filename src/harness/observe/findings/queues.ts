@@ -19,7 +19,7 @@ import { named, percent, time } from './format.ts';
  * A pool counts as full if this share of its slots is in use on average. It is below 1, because a slot is briefly empty between
  * two users.
  */
-const FULL = 0.8;
+export const FULL = 0.8;
 
 /**
  * Returns the apparent concurrency limit: the peak number of concurrent `holders`, if their number stayed near that peak during
