@@ -36,6 +36,7 @@ describe.skipIf(!canRun)('without spans', { timeout: 240_000 }, () => {
     const { result, findings } = await run(SLOW, { CAUSE: 'get-for-each-item', MAX_CALLS: '5' }, 99, ...flags);
     expect(findings).toContainEqual(expect.stringMatching(/^n-plus-one `api` runs `GET item:\?` 60 times .* `GET \/work`/));
     expect(result.thresholds.filter(({ passed }) => !passed)).toMatchObject([{ observed: 60, note: 'in GET /work' }]);
+    expect(result.calls.routes.find(({ name }) => name === 'GET /status').calls).toEqual({ min: 1, median: 1, max: 1 });
     const { count } = result.requests.find(({ name }) => name === 'GET /work');
     expect(result.calls.byName.find(({ name }) => name === 'GET item:?').calls).toBe(60 * count);
     const callsBelowRequest = ({ spans }) => {

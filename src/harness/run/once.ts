@@ -52,7 +52,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   const members = new RunMembers(scenario, ofRun);
   cleanup.defer(() => members.close());
   const { addresses, system } = await startSystem(scenario, folder, ofRun, { traces: undefined, members }, cleanup);
-  const calls = system.calls && cleanup.use(new RunCalls(factsOf(scenario.system).members, system.calls, clock));
+  const calls = system.calls && cleanup.use(new RunCalls(factsOf(scenario.system).members, scenario.loads, system.calls, clock));
   const single = calls && new SingleRequests(calls, clock);
   let isGood = true;
   let failedChecks = 0;

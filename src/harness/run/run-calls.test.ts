@@ -25,7 +25,7 @@ const totals = (from, name, calls) => ({
 async function collect(...reports) {
   const take = () =>
     reports[0] instanceof Error ? Promise.reject(reports.shift()) : Promise.resolve({ ...EMPTY, ...reports.shift() });
-  const calls = new RunCalls(MEMBERS, { take }, new VirtualClock());
+  const calls = new RunCalls(MEMBERS, {}, { take }, new VirtualClock());
   await calls.read();
   calls.beginLoad(0);
   while (reports.length > 0) await calls.read();

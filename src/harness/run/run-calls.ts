@@ -11,6 +11,8 @@ import { CallSums } from '../observe/calls/call-totals.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { TrafficLog } from '../observe/calls/traffic-log.ts';
 import type { CallFigures } from '../result/parts/calls.ts';
+import { requestLine } from '../scenario/request-line.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { CallReport, CallSource } from '../systems/links/call-report.ts';
 import type { SystemFacts } from '../systems/system-kind.ts';
 
@@ -28,6 +30,7 @@ export class RunCalls implements Listener {
   readonly #source: CallSource;
   readonly #clock: Clock;
   readonly #serviceOf: (member: string) => string;
+  readonly #requestLines: ReadonlyMap<string, string | undefined>;
   readonly #sums: CallSums;
   readonly #filter = new RequestFilter();
   readonly #routes = new Map<string, SentRequest>();
@@ -42,8 +45,9 @@ export class RunCalls implements Listener {
   #lastRead: Promise<void> = Promise.resolve();
   #cancel: Cancel = () => {};
 
-  constructor(members: SystemFacts['members'], source: CallSource, clock: Clock) {
+  constructor(members: SystemFacts['members'], loads: ValidScenario['loads'], source: CallSource, clock: Clock) {
     const services = new Map(members.map(({ id, service }) => [id, service || id]));
+    this.#requestLines = new Map(Object.keys(loads).map((load) => [load, requestLine(load, loads)]));
     this.#source = source;
     this.#clock = clock;
     this.#serviceOf = (member) => services.get(member) ?? member;
@@ -98,12 +102,13 @@ export class RunCalls implements Listener {
 
   dropped(): void {}
 
-  addRequest({ load, operation: name, outcome, sentMs, atMs, exchange, pausedMs = 0 }: EndedRequest): void {
+  addRequest({ load, operation, outcome, sentMs, atMs, exchange, pausedMs = 0 }: EndedRequest): void {
     const offsetMs = this.#startedWallMs - this.#originWallMs;
     const isAbandoned = outcome === 'info' && exchange?.status === undefined;
     const request: SentRequest = {
       load,
-      name,
+      operation,
+      name: this.#requestLines.get(load) ?? operation,
       // Think time shifts the start of an iteration, whose own clients may have sent requests before it.
       fromMs: offsetMs + sentMs - (exchange === undefined ? pausedMs : 0),
       toMs: offsetMs + atMs,

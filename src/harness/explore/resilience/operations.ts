@@ -1,11 +1,10 @@
 // Groups the calls of a run into operations, which are the columns of the matrix.
 
-import { shownUrl } from '../../../runtime/hidden-values.ts';
-import { known } from '../../../runtime/assert.ts';
 import { FLOW_NAME } from '../../report/text/figures/figure-row.ts';
 import type { Call, Details } from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
+import { requestLine } from '../../scenario/request-line.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { showOperation } from '../../result/shown-names.ts';
 
@@ -90,14 +89,6 @@ function nameOperation(load: string, operation: string, loads: Loads): string {
   const others = Object.keys(loads).filter((other) => other !== load);
   if (request === undefined) return prefixOf(load, loads) + showOperation(operation);
   return others.some((other) => requestLine(other, loads) === request) ? `${load}: ${request}` : request;
-}
-
-/** Returns the method and URL of a load that always sends the same HTTP request. */
-function requestLine(load: string, loads: Loads): string | undefined {
-  const { workload } = known(loads[load], `there is a load ${load}`);
-  if (!('url' in workload && 'method' in workload)) return undefined;
-  const { method, url, isMade } = workload;
-  return isMade === true ? undefined : `${String(method)} ${shownUrl(String(url))}`;
 }
 
 export function failuresAmong(calls: readonly Call[]): Call[] {

@@ -63,6 +63,7 @@ export function rowVariant(
     ...commonOptions(target, `The row ${id} of windtunnel resilience.`),
     recovery: durationText(plan.allowedRecoveryMs),
     warmup: durationText(plan.limits.warmupMs),
+    ...(target.valid.countCalls === true && { countCalls: false }),
     loads: mapLoads(target, windowOf, flowMs),
     faults: plan.faults as unknown as NonNullable<Variant<string>['faults']>,
     thresholds: { operations_failed: ['rate<1'], ...(hasChecks && { checks: ['rate>=0'] }) },

@@ -12,8 +12,8 @@ export const NO_LINKS = 'no link reads calls in this run: it must start the serv
 
 export interface CountedCalls {
   readonly single: readonly SingleRequest[];
-  /** All routes that have had a success. */
-  readonly routes: readonly Pick<SentRequest, 'load' | 'name'>[];
+  /** One request of each route that has had a success. */
+  readonly routes: readonly SentRequest[];
   readonly dependencies: readonly Dependency[];
   /** Whether the run has made a pass of single requests. */
   readonly hasPass: boolean;
@@ -22,8 +22,8 @@ export interface CountedCalls {
 /** Returns no value, but a note, if any of the selected calls or requests could not be counted. */
 export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdTags, { kind }: Aggregation): Observation {
   if (counted === undefined) return { note: NO_LINKS };
-  const isChosen = ({ load, name }: Pick<SentRequest, 'load' | 'name'>): boolean =>
-    (tags.load ?? load) === load && (tags.operation ?? name) === name;
+  const isChosen = ({ load, operation }: SentRequest): boolean =>
+    (tags.load ?? load) === load && (tags.operation ?? operation) === operation;
   const isCalled = ({ to }: { readonly to: string }): boolean => (tags.member ?? to) === to;
   const dependencies = counted.dependencies.filter(isCalled);
   if (dependencies.length === 0) {

@@ -17,6 +17,9 @@ export interface Call extends Interval, Omit<ObservedCall, 'startMs' | 'endMs' |
 /** A request of the load, from its sending to its response. */
 export interface SentRequest extends Interval {
   readonly load: string;
+  /** The name in the statistics and thresholds. */
+  readonly operation: string;
+  /** The same, but with the URL where that name is only a method. */
   readonly name: string;
   /** `abandoned` means that no response came, so the system may have gone on working. */
   readonly outcome: 'ok' | 'failed' | 'abandoned';

@@ -70,7 +70,7 @@ export class MadeTraffic {
 
   requests(name: string, intervalMs: number, handle: (work: MadeWork) => unknown, firstMs = 0): this {
     for (let fromMs = firstMs; fromMs < DURATION_MS; fromMs += intervalMs)
-      this.#requests.push({ load: 'calls', name, outcome: 'ok', fromMs, toMs: this.#work(fromMs, handle) });
+      this.#requests.push({ load: 'calls', name, operation: name, outcome: 'ok', fromMs, toMs: this.#work(fromMs, handle) });
     return this;
   }
 
