@@ -10,7 +10,6 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { composeProgram } from '../../../src/harness/systems/compose/compose-program.ts';
 import { dockerEngine } from '../../../src/harness/systems/docker/docker-engine.ts';
-import { imageOfCheckout } from '../../../src/harness/systems/reference/image.ts';
 import { findRun } from '../../../src/harness/result/storage/find.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
@@ -82,7 +81,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
   const aim = ['--target', `compose=${PROJECT}`, '--results', results];
 
   beforeAll(async () => {
-    const [, tag = ''] = (await imageOfCheckout(known(engine, 'the tests have an engine'), () => {})).split(':');
+    const [, tag = ''] = (await windtunnel('image')).out.trim().split(':');
     environment = { ...ports, WINDTUNNEL_TAG: tag, WINDTUNNEL_SCENARIO: '/scenarios/inside.ts', WINDTUNNEL_SAMPLE: '0.5' };
     // The containers' user must be able to read the folder.
     chmodSync(folder, 0o755);
