@@ -104,12 +104,15 @@ function testVersion({ env, problem: missing }: ComposeVersion): void {
     async () => {
       writeShop(folder, image.name, systemId);
       const [one, two] = ['Shop_api.v1-1', 'Shop_api.v1-2'] as const;
-      const { system, front, notes, ask, eventsOf } = await launch(compose('.', {}, { profiles: ['edge'] }));
+      const { system, front, notes, ask, eventsOf } = await launch(compose('.', {}, { profiles: ['edge', 'egde'] }));
       const inCache = (...args: string[]) => docker('exec', system.containerName('cache'), 'redis-cli', ...args);
       const statusOf = (member: string) => docker('inspect', '--format={{.State.Status}}', system.containerName(member));
 
       expect(system.members.map(({ id }) => id).toSorted()).toEqual([one, two, 'cache', 'client-1', 'edge']);
-      expect([front, notes]).toEqual(['edge', [expect.stringContaining('go to edge, port 80')]]);
+      expect([front, notes]).toEqual([
+        'edge',
+        [expect.stringContaining("no service has the profile 'egde'"), expect.stringContaining('go to edge, port 80')],
+      ]);
       // They answer 503 until they are healthy, and the migration has set the schema.
       expect([await ask(one, '/schema'), await ask(two, '/schema')]).toEqual(['7', '7']);
       expect(JSON.parse(await ask(two, '/env'))).toMatchObject({ COLOUR: 'green', SIZE: 'large', secret: 'opens' });

@@ -80,6 +80,8 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-');
   const read = readProject(system, folder, name);
+  for (const profile of read.unknownProfiles)
+    onNote(`no service has the profile '${profile}', so only these start: ${Object.keys(read.model.services ?? {}).join(', ')}`);
   const outline = outlineOf(read.model, system[definition]);
   const problems = outlineProblems(outline, system);
   if (problems.length > 0) throw new LaunchError(problems.join('\n'));

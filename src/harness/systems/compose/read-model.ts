@@ -17,6 +17,8 @@ export type ComposeSource = Pick<ValidComposeFile, 'file' | 'profiles' | 'withou
 export interface ReadProject {
   /** The model, with only the services that will run. */
   readonly model: ComposeModel;
+  /** The chosen profiles that no service has. Compose ignores them. */
+  readonly unknownProfiles: readonly string[];
   readonly program: Command;
   /** The project's folder, which has its .env. */
   readonly directory: string;
@@ -54,10 +56,12 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
     const saved = attempt(() => parseEnv(readSavedTextSync(envFile ?? join(directory, '.env'))));
     keepProfiles(model, { ...saved, ...process.env, ...env }['COMPOSE_PROFILES']?.split(',') ?? []);
   }
+  const used = ['*', ...Object.values(model.services ?? {}).flatMap(({ profiles = [] }) => profiles)];
+  const unknownProfiles = source.profiles?.filter((profile) => !used.includes(profile)) ?? [];
   for (const service of Object.values(model.services ?? {})) delete service.profiles;
   removeServices(model, source.without ?? []);
   delete model.name;
-  return { model, program, directory, args, env };
+  return { model, unknownProfiles, program, directory, args, env };
 }
 
 /**
