@@ -17,8 +17,9 @@ import { setVariables } from '../options/script-options.ts';
 
 export const init: CommandDefinition<typeof INIT_OPTIONS> = {
   options: INIT_OPTIONS,
+  elsewhere: { '--count-calls': '`countCalls: true` in the scenario', '--threshold': '`thresholds` in the scenario' },
   everyday: ['example', 'http', 'grpc', 'compose', 'reference', ...EVERYDAY_INPUTS],
-  notes: `With a system and a load, init writes the scenario that run, resilience, hunt and gate make of the same arguments.
+  notes: `With a system and a load, init writes the scenario that run, resilience, hunt and gate make of the same arguments. For --openapi, it starts the system once.
 
 FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without a
 flag the scenario starts a server and its database, and breaks them: put your own programs there.

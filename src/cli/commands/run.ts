@@ -106,6 +106,8 @@ export const run: CommandDefinition<typeof OPTIONS> = {
   elsewhere: {
     ...OTHER_FLAGS_OF_K6,
     '--users': '--vus',
+    '--threshold': '`thresholds` in a scenario, which windtunnel init writes from the same arguments',
+    '--password': 'the variables API_USER and API_PASSWORD',
   },
   rewriteArgs: resolveProfileFlag,
   everyday: [
