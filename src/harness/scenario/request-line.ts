@@ -11,4 +11,3 @@ export function requestLine(load: string, loads: ValidScenario['loads']): string
   const { method, url, isMade } = workload;
   return isMade === true ? undefined : `${String(method)} ${shownUrl(String(url))}`;
 }
-

@@ -38,6 +38,8 @@ export interface Detection {
   readonly subject?: string;
   /** Further subjects that this cause accounts for, such as the statements that wait behind it. */
   readonly covers?: readonly string[];
+  /** The number of these calls from which a route has this problem. Default 1. */
+  readonly minCalls?: number;
   /** The called service, if a link has shown it. */
   readonly peer?: string | undefined;
   /** Whether the evidence is of a kind that spans do not have, such as transactions. */

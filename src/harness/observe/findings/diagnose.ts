@@ -93,7 +93,8 @@ function withoutTimeOf(onLinks: readonly Found[], left: Evidence): Evidence {
   const concerns = ({ sample }: Found): boolean =>
     sample.phase === phase &&
     (sample.links?.route === undefined ||
-      (sample.load === load && (noun === 'iteration' || requests.some(({ kept }) => kept.operation === sample.links?.sent[0]?.operation))));
+      (sample.load === load &&
+        (noun === 'iteration' || requests.some(({ kept }) => kept.operation === sample.links?.sent[0]?.operation))));
   const rest = onLinks.filter(concerns).reduce((share, { finding }) => share * (1 - (finding.share ?? 0)), 1);
   if (rest === 1) return left;
   const steps = left.steps.map((step) =>

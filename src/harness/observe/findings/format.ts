@@ -87,17 +87,23 @@ const MAX_ROUTES = 3;
  * Names the requests that make the call of a finding, or says how to find them.
  * @param mentioned the route that the finding has named already
  */
-export function routeWords({ service, subject }: Detection, result: ScenarioResult, mentioned: string | undefined): string[] {
+export function routeWords(
+  { service, subject, minCalls = 1 }: Detection,
+  result: ScenarioResult,
+  mentioned: string | undefined,
+): string[] {
   const { byName = [], routes = [] } = result.calls ?? {};
   const isSubject = ({ from, name }: { readonly from: string; readonly name: string }): boolean =>
     from === service && name === subject;
   if (!byName.some(isSubject)) return [];
   const names = new Set(
-    routes.filter((route) => route.name !== mentioned && route.byName.some(isSubject)).map(({ name }) => name),
+    routes
+      .filter((route) => route.name !== mentioned && route.byName.some((each) => isSubject(each) && each.calls.max >= minCalls))
+      .map(({ name }) => name),
   );
   const shown = [...names].slice(0, MAX_ROUTES).map(named).join(', ');
   const more = names.size > MAX_ROUTES ? ` and ${names.size - MAX_ROUTES} more` : '';
-  if (names.size > 0) return [`It is ${mentioned === undefined ? '' : 'also '}a part of ${shown}${more}.`];
+  if (names.size > 0) return [`This call is ${mentioned === undefined ? '' : 'also '}made for ${shown}${more}.`];
   return mentioned === undefined && result.configuration['countCalls'] !== true
     ? ['--count-calls shows which requests cause it.']
     : [];

@@ -52,7 +52,10 @@ describe('a cause is named', () => {
     [/^idle-transaction: .*idle for 100ms after `UPDATE stock/, () => lockedUpdate(9)],
     [/^connection-per-request: .*to `db` for each request/, () => every(100, (r) => r.connect(4).call(ITEM, 1))],
     [/^serial-calls: .*3 slow calls in a row/, () => every(100, (r) => repeat(3, (at) => r.call(`GET /${'abc'[at]}`, 80, HTTP)))],
-    [/^exhausted-pool: .*all its 2 connections/, () => every(40, (r) => r.own(pool(r.nowMs, 90)).call(SEARCH, 90)).requests('GET /', 500, (r) => r.call(ITEM, 2))],
+    [
+      /^exhausted-pool: .*all its 2 connections/,
+      () => every(40, (r) => r.own(pool(r.nowMs, 90)).call(SEARCH, 90)).requests('GET /', 500, (r) => r.call(ITEM, 2)),
+    ],
     [
       /^blocking-command: `worker` blocks `cache` with `KEYS \?`/,
       () =>
@@ -61,6 +64,16 @@ describe('a cause is named', () => {
         ),
     ],
   ])('%s', (expected, make) => expect(sentences(make())).toEqual([expect.stringMatching(expected)]));
+
+  test('a route that runs the statement of an N+1 once is not blamed', () => {
+    const loop = (r) => repeat(30, () => r.call(ITEM, 1));
+    const traffic = every(900, loop)
+      .requests('GET /one', 900, (r) => r.call(ITEM, 1), 300)
+      .requests('GET /all', 900, loop, 600);
+    expect(new Set(JSON.stringify(traffic.diagnose().diagnosis.findings).match(/GET \/\w+/g))).toEqual(
+      new Set(['GET /orders', 'GET /all']),
+    );
+  });
 
   test('a proxy that waits for the slow service is no second cause', () => {
     const traffic = every(100, (r) =>

@@ -133,6 +133,7 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
     {
       service,
       subject: name,
+      minCalls: MIN_CALLS,
       covers: first.others,
       peer: steps.find((step) => step.name === name)?.call?.to,
       sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${calls} times ${whose}`,
@@ -176,6 +177,7 @@ function withoutRoute(calls: readonly Call[], evidence: Evidence): Detection[] {
       {
         service,
         subject: name,
+        minCalls: MIN_CALLS,
         peer: to,
         sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${often}`,
         evidence: [

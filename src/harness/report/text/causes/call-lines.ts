@@ -4,6 +4,7 @@ import { formatCount, formatLatency, plural } from '../../../../runtime/numbers.
 import type { PerRequest, RouteCalls } from '../../../result/parts/calls.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { shownText } from '../exchange-lines.ts';
+import { namesInShort } from '../verdict/reasons.ts';
 
 const MAX_ROUTES = 5;
 
@@ -17,12 +18,18 @@ export function describeCallCount({ calls }: RouteCalls): string {
 }
 
 /** Returns one sentence on the requests with the most calls, and one for each dependency. */
-export function callSentences({ calls }: Pick<ScenarioResult, 'calls'>): string[] {
+export function callSentences({ calls, steps = [], requests: requestRows = [], configuration }: ScenarioResult): string[] {
   const dependencies = calls?.dependencies.filter((each) => each.calls > 0) ?? [];
   if (calls === undefined || dependencies.length === 0) return [];
   const routes = calls.routes.toSorted((a, b) => b.calls.max - a.calls.max);
   const counts = routes.slice(0, MAX_ROUTES).map((route) => `${route.name} makes ${describeCallCount(route)}`);
   if (routes.length > MAX_ROUTES) counts.push(`the page has ${routes.length - MAX_ROUTES} more`);
+  const requests = new Set(requestRows.flatMap(({ name }) => name ?? []));
+  const uncounted = [...new Set(steps.map(({ operation }) => operation))].filter(
+    (name) => requests.has(name) && !routes.some((route) => route.name === name),
+  );
+  if (configuration['countCalls'] === true && uncounted.length > 0)
+    counts.push(`too few successes to count: ${namesInShort(uncounted)}`);
   return [
     ...(counts.length > 0 ? [counts.join('; ')] : []),
     ...dependencies.map(({ from, to, calls: count, errors, meanMs }) => {

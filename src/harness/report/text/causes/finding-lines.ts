@@ -33,7 +33,7 @@ export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
 }
 
 function evidenceText({ evidence, link }: Finding): string {
-  return [...evidence, `See ${linkWords(link)}.`].join(' ');
+  return [...evidence, `See ${linkWords(link)}${link.to === 'calls' ? ' on the page' : ''}.`].join(' ');
 }
 
 const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;

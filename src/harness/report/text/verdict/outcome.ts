@@ -58,6 +58,8 @@ export function outcomeOf(run: Run, shownElsewhere?: Reason['kind']): Outcome {
 function wordsOf({ exit, scenarios }: Run, kinds: readonly Reason['kind'][]): string {
   if (exit.code === EXIT.passed) return 'passed';
   const [, specific] = [...FAILURES].find(([kind]) => kinds.includes(kind)) ?? [];
-  const failure = specific ?? (scenarios.every(hasNoSuccess) ? 'nothing succeeded' : undefined);
+  const hasGoodRequest = scenarios.some(({ steps = [] }) => steps.some(({ outcome }) => outcome === 'ok'));
+  const none = hasGoodRequest ? 'no iteration succeeded' : 'nothing succeeded';
+  const failure = specific ?? (scenarios.every(hasNoSuccess) ? none : undefined);
   return (exit.code === EXIT.thresholds ? failure : undefined) ?? OUTCOMES.get(exit.code) ?? 'failed';
 }
