@@ -196,7 +196,9 @@ function writeLoad(workload: string, { ratePerSecond, vus, durationMs = DEFAULT_
     ratePerSecond === undefined && vus !== undefined
       ? { executor: "'constant-vus'", vus }
       : { executor: "'constant-arrival-rate'", rate, preAllocatedVUs: Math.min(maxVUs, Math.ceil(2 * rate)), maxVUs };
-  const options = { ...executor, duration: writeDuration(durationMs), workload };
+  // The default would cut off the last iterations of a long flow, and count them as failed.
+  const stop = requests > 1 && { gracefulStop: "'30s'" };
+  const options = { ...executor, duration: writeDuration(durationMs), ...stop, workload };
   return objectOf(Object.entries(options).map(([name, value]) => [name, String(value)]));
 }
 
