@@ -26,7 +26,8 @@ function order(item) {
   return http.post(URL + 'orders', JSON.stringify({ item }), { headers: { 'Content-Type': 'application/json' } });
 }
 export const setup = () => Array.from({ length: VUS }, (_, id) => ({ id, token: String(id).padEnd(800, 'x') }));
-export default function () {
+export default function (tokens) {
+  if (!tokens[__VU - 1].token) throw new Error('no token');
   check(http.get(URL + 'items'), { 'is 200': (r) => r.status === 200, 'has text': (r) => r.body.includes('ok') });
   check(order(__ITER), { 'is ordered': (r) => r.status === 200 });
   if (PAUSE) sleep(Number(PAUSE));
