@@ -14,6 +14,7 @@ import {
   flag,
   grouped,
   groupsFirst,
+  type Invocation,
   text,
   UsageError,
   wholeNumber,
@@ -41,6 +42,7 @@ const OPTIONS = groupsFirst(GROUPS, {
     description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
   },
   once: { description: 'run one iteration of each load, and print each request and response' },
+  'count-calls': { description: 'after the load, send each request alone a few times, and count its queries and calls' },
   ...INPUT_OPTIONS,
   ...SCRIPT_OPTIONS,
   ...K6_FLAGS,
@@ -56,6 +58,11 @@ const OPTIONS = groupsFirst(GROUPS, {
       placeholder: 'on|off',
       description: 'whether traffic goes through links, which network faults need',
       defaultText: "the scenario's",
+    },
+    'read-calls': {
+      placeholder: 'on|off',
+      description: 'whether links read the statements and requests between services',
+      defaultText: "the scenario's, or on",
     },
   }),
   ...grouped('Load', {
@@ -90,6 +97,10 @@ const OPTIONS = groupsFirst(GROUPS, {
   ...RECORDING_OPTIONS,
 });
 
+function readOnOrOff(invocation: Invocation<typeof OPTIONS>, name: 'links' | 'read-calls'): boolean | undefined {
+  return text(invocation, name) === undefined ? undefined : choice(invocation, name, ['on', 'off'], 'on') === 'on';
+}
+
 export const run: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
   elsewhere: {
@@ -100,6 +111,7 @@ export const run: CommandDefinition<typeof OPTIONS> = {
   everyday: [
     ...EVERYDAY_INPUTS,
     'once',
+    'count-calls',
     'env-file',
     'env',
     'load',
@@ -151,10 +163,14 @@ More examples:
       loads: invocation.options['load']?.flatMap((names) => names.split(',')),
       ...findSizeOverrides(inputs),
       nodes: wholeNumber(invocation, 'nodes', 1, 9),
-      links: text(invocation, 'links') === undefined ? undefined : choice(invocation, 'links', ['on', 'off'], 'on') === 'on',
+      links: readOnOrOff(invocation, 'links'),
+      readCalls: readOnOrOff(invocation, 'read-calls'),
+      countCalls: flag(invocation, 'count-calls'),
       generators: generatorsOf(invocation),
       system: systemOf(invocation),
     };
+    if (overrides.countCalls && overrides.readCalls === false)
+      throw new UsageError('--count-calls needs links that read calls: leave out --read-calls off');
     const recording = recordingOf(invocation);
     passLoadToScripts({ ...invocation, positionals: listPossibleScripts(inputs) }, inputs.size);
     await passFlagsToScripts(invocation);

@@ -177,6 +177,11 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly thresholds?: Readonly<Record<string, readonly ThresholdInput[]>>;
   /** Further checks of the histories, by name: functions of all operations, or sequential models. */
   readonly checks?: Readonly<Record<string, Check>>;
+  /**
+   * Whether to send up to ten more iterations after the load, one request at a time, to count the statements and calls of each
+   * request. No other figure includes them. Default false.
+   */
+  readonly countCalls?: boolean;
   /** Optional dependencies, accepted weaknesses and further rows, for `windtunnel resilience`. See docs/guides/resilience.md. */
   readonly resilience?: ResilienceOptions<Kind>;
   /**
@@ -189,6 +194,11 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    * `windtunnel resilience` sets it for its runs. Default false.
    */
   readonly preferLinks?: boolean;
+  /**
+   * Whether links read the statements and requests that services send to each other. With false, the services of a compose file
+   * connect directly, unless a fault needs links. Default true.
+   */
+  readonly readCalls?: boolean;
 }
 
 /** A fault that copies its options from a fault of the base scenario, with new times. */

@@ -1,5 +1,6 @@
 // Decides whether a flow logs in, and writes its call of `logIn`.
 
+import { attempt } from '../../../../runtime/attempt.ts';
 import { plain } from '../../../../runtime/plain-text.ts';
 import { UsageError } from '../../../command.ts';
 import type { OpenApiChoices } from '../../../options/openapi-options.ts';
@@ -33,6 +34,8 @@ export interface LoginCode {
   readonly isOptional: boolean;
   /** The variable that can take the place of the login. */
   readonly tokenVariable: string | undefined;
+  /** What a user without an account can do, such as 'set API_TOKEN'. */
+  readonly alternatives: readonly string[];
   /** Whether the login provides a credential. */
   readonly provides: (credential: Credential) => boolean;
 }
@@ -43,14 +46,14 @@ export function planLogin(api: Api, { login, register }: OpenApiChoices, environ
   const oauth = findOAuthFlow(api, Boolean(environment['API_CLIENT_ID']) && !environment['API_USER']);
   const endpoint = findLogin(api, login, oauth);
   const registration = register === undefined ? undefined : findNamed(api, 'register', register);
-  if (endpoint !== undefined)
-    return {
-      endpoint,
-      isExplicit,
-      suggested: findRegistration(api),
-      ...writeLoginRequests(api, endpoint, registration, environment),
-    };
-  if (oauth !== undefined && !environment['API_TOKEN'] && VARIABLES.some((name) => environment[name]))
+  const hasAccount = VARIABLES.some((name) => environment[name]);
+  if (endpoint !== undefined) {
+    const write = () => writeLoginRequests(api, endpoint, registration, environment);
+    // A login that nobody has asked for must not stop a flow that can use a token.
+    const requests = isExplicit || hasAccount ? write() : attempt(write);
+    return requests && { endpoint, isExplicit, suggested: findRegistration(api), ...requests };
+  }
+  if (oauth !== undefined && !environment['API_TOKEN'] && hasAccount)
     throw new UsageError(
       plain(
         `the document gets its tokens from another server, ${oauth.tokenUrl}. To send the credentials there, name that URL with --login. For a service of the system, write --login SERVICE:/PATH`,
@@ -109,6 +112,7 @@ export function writeLogin(plan: LoginPlan, steps: readonly FlowStep[], basePath
     declared,
     isOptional: isUndeclared || register !== undefined,
     tokenVariable,
+    alternatives: listAlternatives(plan, tokenVariable),
     provides,
   };
 }
@@ -133,16 +137,18 @@ function declareVariables({ register, isUserEmail }: LoginPlan, names: readonly 
   );
 }
 
-function requireVariables(
-  { endpoint, register, suggested }: LoginPlan,
-  names: readonly string[],
-  tokenVariable: string | undefined,
-): string[] {
-  if (register !== undefined) return [];
-  const message = [
-    `set the environment variables ${names.join(' and ')} to log in at ${endpoint.url}`,
-    ...(suggested === undefined ? [] : [`create an account with --register ${suggested.path}`]),
+function listAlternatives({ suggested, register }: LoginPlan, tokenVariable: string | undefined): string[] {
+  return [
+    ...(suggested === undefined || register !== undefined ? [] : [plain(`create an account with --register ${suggested.path}`)]),
     ...(tokenVariable === undefined ? [] : [`set ${tokenVariable}`]),
+  ];
+}
+
+function requireVariables(plan: LoginPlan, names: readonly string[], tokenVariable: string | undefined): string[] {
+  if (plan.register !== undefined) return [];
+  const message = [
+    `set the environment variables ${names.join(' and ')} to log in at ${plan.endpoint.url}`,
+    ...listAlternatives(plan, tokenVariable),
   ].join(', or ');
   return [
     `if (!(${names.join(' && ')})${tokenVariable === undefined ? '' : ` && !process.env['${tokenVariable}']`})`,
