@@ -5,6 +5,7 @@ import { openPointFiles } from '../../harness/load/statistics/point-files.ts';
 import { SCRIPT_FLAGS } from '../../harness/scenario/k6/given-variables.ts';
 import { loadScript, writeFiles } from '../../harness/scenario/k6/testing/run-script.ts';
 import { known } from '../../runtime/assert.ts';
+import { rememberSecrets } from '../../runtime/secrets.ts';
 import { parseInvocation } from '../command.ts';
 import { K6_FLAGS, passFlagsToScripts, prepareScriptOutput } from './k6-flags.ts';
 
@@ -59,4 +60,13 @@ test('the output csv has a column for each system tag, and no formula or passwor
   const [head = '', row] = String(gunzipSync(readFileSync(path))).split('\n');
   expect(head).toMatch(/^metric_name,timestamp,metric_value,check,(\w+,){12}url,extra_tags$/);
   expect(row).toMatch(/^checks,1500,1\.000000,"'=1,2",{13}http:\/\/(me:)?\*\*\*@a\/,team=x&zone=y$/);
+});
+
+test('an output keeps the value of --tag, unless its name says that it is secret', async () => {
+  const [path, value] = [writeFiles({ 'out.csv': '' }), '7c1eb02d0ae598e9'];
+  rememberSecrets([value]);
+  const { script } = await load(`--out csv=${path} --tag commit=${value} --tag token=${value}`);
+  const [file] = openPointFiles(known(script, 'it is a script'), () => {});
+  file?.add([['checks', 0, 1, { commit: value, token: value, other: value }]]);
+  expect(readFileSync(path, 'utf8')).toContain(`,commit=${value}&token=***&other=***\n`);
 });

@@ -16,7 +16,7 @@ import { ScheduledWarmUp } from '../load/generators/scheduled-warm-up.ts';
 import { ResponseMedians } from '../load/generators/steadiness.ts';
 import { DetailLog } from '../load/statistics/detail-log.ts';
 import { DiskRecorder } from '../load/statistics/disk-recorder.ts';
-import { droppedProblems, unfinishedProblems } from '../load/statistics/dropped-arrivals.ts';
+import { droppedProblems, findShortfalls, unfinishedProblems } from '../load/statistics/dropped-arrivals.ts';
 import { faultFigures } from '../load/statistics/fault-figures.ts';
 import { defaultLimits } from '../load/users/instrument.ts';
 import { LoadTimes } from '../load/statistics/load-times.ts';
@@ -403,13 +403,15 @@ class Measurement {
     const limited = limitedLoads(load.generators, scenario, this.#recorder.measured());
     // A late generator starts many operations at once, and may drop arrivals for that reason alone.
     // In k6, only a threshold on dropped_iterations fails a test for them, so a script that runs by itself gets a warning too.
-    const droppedLate = late.length > 0 || scenario.script?.onlyThresholds === true ? dropped : [];
+    const onlyWarns = scenario.script?.onlyThresholds === true;
+    const droppedLate = late.length > 0 || onlyWarns ? dropped : [];
+    const unfinished = this.#recordUnfinished(load.durationMs);
     return {
       originMs: this.#originMs,
       startedWallMs: this.#startedWallMs,
       durationMs: load.durationMs,
       metricsPath: this.#metrics.path,
-      metricsNotes: this.#metrics.notes,
+      notes: [...this.#metrics.notes, ...(onlyWarns ? unfinished : [])],
       finalReads: load.finalReads,
       loadSummaries: load.loads,
       aborted: this.#crossed.signal.aborted,
@@ -434,19 +436,29 @@ class Measurement {
         // Checkers judge the operations that were sent, however many those are.
         hasUnsent: droppedLate.length > 0 && !Object.values(scenario.loads).every(({ workload }) => isChecked(workload)),
       },
-      invalid: [...(droppedLate.length > 0 ? [] : dropped), ...this.#problems({ faults, skipped })],
+      invalid: [
+        ...(droppedLate.length > 0 ? [] : dropped),
+        ...(onlyWarns ? [] : unfinished),
+        ...this.#problems({ faults, skipped }),
+      ],
     };
+  }
+
+  /** Records the iterations for which there was no time, and returns their descriptions. */
+  #recordUnfinished(atMs: number): string[] {
+    if (this.#stop.aborted) return [];
+    const [scenario, recorder] = [this.#scenario, this.#recorder];
+    for (const { name, made, wanted } of findShortfalls(scenario, recorder)) recorder.neverStarted(name, wanted - made, atMs);
+    return unfinishedProblems(scenario, recorder);
   }
 
   /** Returns the reasons why the measurement is invalid. Generators that fell behind their schedule are checked elsewhere. */
   #problems({ faults, skipped }: FaultsOutcome): string[] {
-    const [scenario, recorder] = [this.#scenario, this.#recorder];
     const isAborted = this.#stop.aborted;
     const unproven = faults.filter(({ proof }) => !proof.proven && !isAborted);
     const { others } = findMemberFailures(this.#parts.system.events, faults, this.#startedWallMs);
     return [
-      ...(isAborted ? [] : unfinishedProblems(scenario, recorder)),
-      ...skipProblems(scenario, faults.length, skipped, isAborted),
+      ...skipProblems(this.#scenario, faults.length, skipped, isAborted),
       ...unproven.map(
         ({ kind, target, proof }) => `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`,
       ),

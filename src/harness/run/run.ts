@@ -306,7 +306,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
     notes.push(...(await handleScriptSummary(scenario, input)));
   }
   const all = [
-    ...new Set([...(result.notes ?? []), ...measured.metricsNotes, ...cutLogs, ...members.notes, ...generators.notes, ...notes]),
+    ...new Set([...(result.notes ?? []), ...measured.notes, ...cutLogs, ...members.notes, ...generators.notes, ...notes]),
   ];
   return all.length === 0 ? result : { ...result, notes: all };
 }

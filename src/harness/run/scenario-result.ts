@@ -61,8 +61,8 @@ export interface Measured {
   readonly durationMs: number;
   /** Path of the file with the recorded metrics of all processes. */
   readonly metricsPath: string;
-  /** Notes that say which metrics were not recorded, and why. */
-  readonly metricsNotes: readonly string[];
+  /** Notes on metrics that were not recorded, and on iterations that a script had no time for. */
+  readonly notes: readonly string[];
   readonly finalReads: readonly PlannedOperation[];
   readonly loadSummaries: readonly LoadSummary[];
   /** Whether a threshold with abortOnFail ended the run. */

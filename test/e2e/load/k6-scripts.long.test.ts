@@ -120,3 +120,17 @@ test('two thresholds of one name say whose they are, and a request that hangs is
     { passed: true, note: "the scenario's, over the loads" },
   ]);
 });
+
+test.for(['shared-iterations', ...nightly('per-vu-iterations')])(
+  '%s counts what maxDuration leaves out as dropped',
+  async (executor) => {
+    const ended = await run(
+      writeScript(`import { sleep } from 'k6';
+    export const options = { thresholds: { dropped_iterations: ['count==9'] },
+      scenarios: { a: { executor: '${executor}', iterations: 10, maxDuration: '2s' } } };
+    export default () => sleep(2.1);`),
+    );
+    expect(ended.code, ended.output).toBe(EXIT.passed);
+    expect(ended.output).toContain('1 of 10 iterations');
+  },
+);

@@ -39,15 +39,29 @@ export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord):
   });
 }
 
+interface Shortfall {
+  readonly name: string;
+  readonly made: number;
+  readonly wanted: number;
+  readonly durationMs: number;
+}
+
+/** Returns the loads that have made fewer iterations than they must. */
+export function findShortfalls(scenario: ValidScenario, record: Pick<ArrivalRecord, 'measured'>): Shortfall[] {
+  return Object.entries(scenario.loads).flatMap(([name, load]) => {
+    const executor = executorOf(load);
+    const wanted = executor.mustComplete === true ? executor.iterations?.(load) : undefined;
+    const made = sum(record.measured(), (cell) => (cell.load === name ? cell.count : 0));
+    return wanted === undefined || made >= wanted ? [] : { name, made, wanted, durationMs: load.durationMs };
+  });
+}
+
 /**
  * Returns why the run is invalid: iterations that did not complete in time, unless a threshold counts operations. Call it only
  * for runs that were not stopped early.
  */
 export function unfinishedProblems(scenario: ValidScenario, record: Pick<ArrivalRecord, 'measured'>): string[] {
-  return Object.entries(scenario.loads).flatMap(([name, load]) => {
-    const executor = executorOf(load);
-    const wanted = executor.mustComplete === true ? executor.iterations?.(load) : undefined;
-    if (wanted === undefined) return [];
+  return findShortfalls(scenario, record).flatMap(({ name, made, wanted, durationMs }) => {
     const isCounted = scenario.thresholds.some(
       ({ selector: { name: metric, tags }, expression: { aggregation } }) =>
         metric === 'operations' &&
@@ -55,10 +69,11 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
         (tags.load ?? name) === name &&
         (tags.outcome ?? 'ok') === 'ok',
     );
-    const made = sum(record.measured(), (cell) => (cell.load === name ? cell.count : 0));
-    if (isCounted || made >= wanted) return [];
+    if (isCounted) return [];
+    // A script cannot have that threshold.
+    const advice = scenario.script ? '' : `; a threshold on the count of operations{load:${name}} allows fewer`;
     return [
-      `${made} of ${wanted} iterations of ${theLoad(name)} were made before its maxDuration of ${formatDuration(load.durationMs)} was over: give it more time or more virtual users; a threshold on the count of operations{load:${name}} allows fewer`,
+      `${made} of ${wanted} iterations of ${theLoad(name)} were made before its maxDuration of ${formatDuration(durationMs)} was over: give it more time or more virtual users${advice}`,
     ];
   });
 }

@@ -6,8 +6,9 @@ import { gzipSync } from 'node:zlib';
 import { systemClock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
-import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { isSecretName, shownUrl } from '../../../runtime/hidden-values.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { scriptFlagsOf } from '../../scenario/k6/given-variables.ts';
 import type { SampleOutput } from '../../scenario/k6/job-settings.ts';
 import { type Tags, toTexts, type ValidScript } from '../../scenario/k6/valid-script.ts';
 import type { Point } from '../../workloads/measures.ts';
@@ -58,15 +59,20 @@ function formatTime(wallMs: number, format: SampleOutput['timeFormat']): string 
   return String(Math.floor(wallMs * { unix: 0.001, unix_milli: 1, unix_micro: 1_000 }[format]));
 }
 
-function withoutSecrets(tags: Point[3]): Point[3] {
+/** @param given the tags of --tag. They are meant for this file, although a commit or a build's id looks like a token. */
+function withoutSecrets(tags: Point[3], given: Tags): Point[3] {
   return Object.fromEntries(
-    Object.entries(tags).map(([name, text]) => [name, hideSecrets(/^\w+:\/\//.test(text) ? shownUrl(text) : text)]),
+    Object.entries(tags).map(([name, text]) => {
+      if (/^\w+:\/\//.test(text)) return [name, hideSecrets(shownUrl(text))];
+      return [name, given[name] === text && !isSecretName(name) ? text : hideSecrets(text)];
+    }),
   );
 }
 
 export class PointFile implements Listener {
   /** Why the file is incomplete. The run goes on without it. */
   problem: string | undefined;
+  readonly #givenTags = scriptFlagsOf(process.env).tags ?? {};
   readonly #path: string;
   readonly #format: PointFormat;
   readonly #print: (text: string) => void;
@@ -86,7 +92,7 @@ export class PointFile implements Listener {
   add(points: readonly Point[]): void {
     let tags = '';
     const lines = points.map((point, at) => {
-      if (point[3] !== points[at - 1]?.[3]) tags = this.#format.formatTags(withoutSecrets(point[3]));
+      if (point[3] !== points[at - 1]?.[3]) tags = this.#format.formatTags(withoutSecrets(point[3], this.#givenTags));
       return this.#format.formatLine(point, tags);
     });
     if (this.problem === undefined) this.#write(lines.join(''), 'a');

@@ -203,6 +203,11 @@ export class Recorder {
     this.#sampleForScript('vus_max', this.#script?.maxUsers ?? 0, atMs, OUTSIDE_LOADS);
   }
 
+  /** Records iterations for which `maxDuration` has left no time. Only a k6 script counts them as dropped. */
+  neverStarted(load: string, count: number, atMs: number): void {
+    this.#sampleForScript('dropped_iterations', count, atMs, load);
+  }
+
   /** Records a sample of a script's metric that only the run can know. */
   #sampleForScript(metric: string, value: number, atMs: number, load: string): void {
     const tags = this.#script?.tags[load];

@@ -53,11 +53,11 @@ function withoutUnset(options: object): WrittenOptions {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined && value !== null));
 }
 
-/** Puts the script's options over those of --config. A duration, iterations, stages or scenarios replace all four. */
-export function withConfig(config: WrittenOptions, written: WrittenOptions): WrittenOptions {
+/** Puts options over others, such as the script's over those of --config. A duration, iterations, stages or scenarios replace all four. */
+export function overrideOptions(base: WrittenOptions, written: WrittenOptions): WrittenOptions {
   const own = withoutUnset(written);
   const hasLoad = SHORTCUTS.some((name) => name in own);
-  return { ...Object.fromEntries(Object.entries(config).filter(([name]) => !(hasLoad && SHORTCUTS.includes(name)))), ...own };
+  return { ...Object.fromEntries(Object.entries(base).filter(([name]) => !(hasLoad && SHORTCUTS.includes(name)))), ...own };
 }
 
 /** Returns the scenarios that the options stand for. A duration, iterations or stages in `overrides` replace all of the script's. */

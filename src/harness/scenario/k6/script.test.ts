@@ -307,3 +307,11 @@ describe('a scenario that takes its loads from a script', () => {
     expect(result.stops).toEqual([{ kind: 'unsupported', message: expect.stringContaining('the ports 3000 and 4000') }]);
   });
 });
+
+test('JSON may have a member that a response lacks', async () => {
+  const server = await openServer((_request, response) => response.end('{"remote_ip":"a"}'));
+  await runScript(
+    `${HTTP}export default () => { const r = http.get('${server.origin}').json(); http.get('${server.origin}/' + r.remote_ip) }`,
+  );
+  expect(server.lines()).toEqual(['GET /', 'GET /a']);
+});

@@ -39,13 +39,16 @@ export function findUnsupported(
     refuse(call, `a request or sleep cannot wait in ${place}; move it into an ordinary function or method`);
   for (const { call, place } of immediate) if (place !== undefined && waits(call)) cannotWait(call, place);
 
-  const responses = http.length > 0 ? [...RESPONSE_NAMES] : [];
+  const responses = new Set(http.length > 0 ? RESPONSE_NAMES : []);
   walk(file.program, (node) => {
-    if (node.type === 'VariableDeclarator' && node.id.type === 'Identifier' && waits(node.init)) responses.push(node.id.name);
-    else if (node.type === 'ImportExpression') refuse(node, 'import() is not available; write an import statement');
+    if (node.type === 'VariableDeclarator' && node.id.type === 'Identifier') {
+      if (waits(node.init)) responses.add(node.id.name);
+      // It may be parsed JSON. A true response refuses the member when it is read.
+      else if (node.init) responses.delete(node.id.name);
+    } else if (node.type === 'ImportExpression') refuse(node, 'import() is not available; write an import statement');
     else if (node.type === 'MemberExpression') {
       const name = propertyName(node) ?? '';
-      const missing = isOf(node.object, responses) || waits(node.object) ? MISSING_OF_RESPONSE.get(name) : undefined;
+      const missing = isOf(node.object, [...responses]) || waits(node.object) ? MISSING_OF_RESPONSE.get(name) : undefined;
       if (missing !== undefined) refuse(node.property, missing);
       if (name === 'md4' && isOf(node.object, crypto)) refuse(node.property, 'md4 is not available; md5 and the SHA family are');
     } else if (node.type === 'Property' && isOf(node.key, ['auth']) && node.value.type === 'Literal' && http.length > 0) {
