@@ -26,6 +26,8 @@ const MACHINES = '**/*.machines.long.test.ts';
 const CLUSTER = '**/*.cluster.long.test.ts';
 /** The corpus of outages, which has packages of its own. */
 const OUTAGES = 'test/outages/**';
+/** Some of the packages that fixtures install come with their tests. */
+const PACKAGES = '**/node_modules/**';
 /** Need registries to which no other test has added kinds of its own, or a thread without other responses in flight. */
 const ALONE = [
   'test/repository/kinds.test.ts',
@@ -58,7 +60,10 @@ export default defineConfig({
   test: {
     projects: [
       // A process of its own for each file would take a fifth of the time.
-      { extends: true, test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, OUTAGES, ...ALONE], isolate: false } },
+      {
+        extends: true,
+        test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, OUTAGES, PACKAGES, ...ALONE], isolate: false },
+      },
       { extends: true, test: { ...quick, name: 'alone', include: ALONE } },
       // Each long test starts several processes, so three keep two cores busy. More would delay faults and responses.
       {
