@@ -36,16 +36,20 @@ describe('catalogue', () => {
     }
   });
 
-  test.each(definitions)('%s has a bounded number of series', (name, definition) => {
-    const perLabel = Object.values(definition.labels).map(
-      (bound) => (bound.kind === 'one-of' ? bound.values.length : bound.count) + 1,
-    );
-    const perSeries = definition.type === 'histogram' ? definition.buckets.length + 3 : 1;
-    expect(perLabel.reduce((product, count) => product * count, perSeries)).toBeLessThan(
-      // There are many long-lived nodes, but only one harness. Nodes use few of the methods.
-      name in HARNESS_METRICS ? 20_000 : 'method' in definition.labels ? 8_000 : 2_000,
-    );
-  });
+  // The series of calls are limited as a whole, and not label by label. call-metrics.test.ts counts them.
+  test.each(definitions.filter(([name]) => !name.startsWith('distributed_dependency_')))(
+    '%s has a bounded number of series',
+    (name, definition) => {
+      const perLabel = Object.values(definition.labels).map(
+        (bound) => (bound.kind === 'one-of' ? bound.values.length : bound.count) + 1,
+      );
+      const perSeries = definition.type === 'histogram' ? definition.buckets.length + 3 : 1;
+      expect(perLabel.reduce((product, count) => product * count, perSeries)).toBeLessThan(
+        // There are many long-lived nodes, but only one harness. Nodes use few of the methods.
+        name in HARNESS_METRICS ? 20_000 : 'method' in definition.labels ? 8_000 : 2_000,
+      );
+    },
+  );
 
   test('buckets ascend, and state labels are closed sets', () => {
     for (const [name, definition] of definitions) {

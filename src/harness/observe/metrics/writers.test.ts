@@ -220,6 +220,22 @@ async function harnessOfAScenario(): Promise<HarnessMetrics> {
   const harness = new HarnessMetrics({
     members: () => resources.families(),
     users: () => 3,
+    calls: () => [
+      {
+        from: 'api',
+        to: 'db',
+        protocol: 'redis',
+        kind: 'statement',
+        name: 'PING',
+        calls: 2,
+        errors: 1,
+        totalMs: 3,
+        minMs: 1,
+        maxMs: 2,
+        requestBytes: 28,
+        responseBytes: 14,
+      },
+    ],
     loads: { registers: ['read', 'write'] },
     faults: [{ kind: 'crash', target: 'leader' }],
     phaseAt: (ms) => (ms < 100 ? 'baseline' : 'fault'),
