@@ -146,6 +146,11 @@ describe('the calls of a route', () => {
     expect(counts(traffic)).toEqual([['GET /orders', 2, 2]]);
   });
 
+  test('leave out a statement that ran once, which a rare timer explains as well', () => {
+    const traffic = every(500, (r) => r.call(ITEM, 200).number === 5 && r.call(SEARCH, 1));
+    expect(counts(traffic)).toEqual([['GET /orders', 1, 1]]);
+  });
+
   test('keep the statements of a cache miss', () => {
     expect(counts(every(500, (r) => r.call('GET item:?', 1, REDIS).number % 4 === 0 && three(r)))).toEqual([
       ['GET /orders', 1, 4],
