@@ -91,8 +91,10 @@ test('a run serves its metrics, records those of everybody, a crashed node as a 
   const recorded = namesOf(text.replaceAll(/ \d+\.\d{3}(?= #|$)/gm, ''));
   // The crash may cause no error.
   const names = (Object.keys(METRICS) as MetricName[]).filter((name) => name !== 'distributed_load_request_errors_total');
-  // This run has no flow. dashboards/prometheus.long.test.ts records one.
-  expect(names.filter((name) => !recorded.has(name))).toEqual(names.filter((name) => name.startsWith('distributed_flow_')));
+  // This run has no flow, and no calls between services. dashboards/prometheus.long.test.ts records a flow.
+  expect(names.filter((name) => !recorded.has(name))).toEqual(
+    names.filter((name) => /^distributed_(flow|dependency)_/.test(name)),
+  );
   const active = [...text.matchAll(/^distributed_fault_active\{(.*)\} ([01]) ([\d.]+)$/gm)];
   expect(active.map(([, , value]) => value).join('')).toMatch(/^0+1+0+$/);
   for (const label of [`scenario="${folder.scenario}"`, `run="${id}"`, 'job="windtunnel-harness"', 'instance="harness"'])
