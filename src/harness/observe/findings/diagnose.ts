@@ -125,7 +125,8 @@ function examine(given: Omit<Evidence, 'areFailuresExplained'>): { found: Found[
 
 function foundOf(detector: Detector, detection: Detection, { sample, result }: Evidence): Found[] {
   const { service, sentence, evidence, including, explainsFailures } = detection;
-  const link = detection.link ?? (sample.links === undefined ? traceOf(detection, sample) : { to: 'calls', member: service });
+  const link =
+    detection.link ?? (sample.links === undefined ? traceOf(detection, sample) : { to: 'log', member: service, calls: true });
   if (link === undefined) return [];
   const share = shareOfDetection(detection, sample);
   const cost = share === undefined ? '' : `: ${percent(share)} of ${sample.words}`;

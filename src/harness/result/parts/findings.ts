@@ -6,8 +6,11 @@ const link = z.discriminatedUnion('to', [
   z.strictObject({ to: z.literal('trace'), traceId: z.string().regex(/^[0-9a-f]{32}$/) }),
   z.strictObject({ to: z.literal('chart'), chart: z.enum(['cpu', 'memory', 'gc']), member: z.string() }),
   z.strictObject({ to: z.literal('profile'), member: z.string() }),
-  z.strictObject({ to: z.literal('log'), member: z.string() }),
-  z.strictObject({ to: z.literal('calls'), member: z.string() }),
+  z.strictObject({
+    to: z.literal('log'),
+    member: z.string(),
+    calls: z.literal(true).optional().describe("The evidence is among the member's calls"),
+  }),
 ]);
 /** The place that shows a finding's evidence. */
 export type FindingLink = z.infer<typeof link>;
@@ -52,4 +55,9 @@ export function piecesOf(sentence: string): { readonly text: string; readonly is
     .split('`')
     .map((text, at) => ({ text, isName: at % 2 === 1 }))
     .filter(({ text }) => text !== '');
+}
+
+/** Returns the kind of evidence. `to` has no value for calls, because released programs rely on its list of values. */
+export function linkKind(link: FindingLink): FindingLink['to'] | 'calls' {
+  return 'calls' in link ? 'calls' : link.to;
 }

@@ -1,7 +1,7 @@
 // The findings of a scenario, each with its evidence and a link to it, and what is not known.
 
 import { linkWords } from '../../text/causes/finding-lines.ts';
-import { type Finding, type FindingLink, piecesOf } from '../../../result/parts/findings.ts';
+import { type Finding, type FindingLink, piecesOf, linkKind } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
@@ -57,7 +57,7 @@ const FIGURES: Record<'cpu' | 'memory' | 'gc', MemberFigure> = { cpu: 'cpu', mem
 /** Returns the ids of the page elements that may show a finding's evidence, the most specific first. */
 function targetsOf(link: FindingLink, number: number): string[] {
   if (link.to === 'trace') return [`trace-${link.traceId}`];
-  const section = { chart: 'resources', profile: 'profile', log: 'logs', calls: 'calls' }[link.to];
+  const section = linkKind(link) === 'calls' ? 'calls' : { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
   const own = link.to === 'chart' ? FIGURES[link.chart] : link.member;
   return [`${section}-${own}`, section].map((name) => anchorOf(number, name));
 }

@@ -1,6 +1,6 @@
 // The findings of a scenario as text.
 
-import type { Finding, FindingLink, OpenQuestion } from '../../../result/parts/findings.ts';
+import { type Finding, type FindingLink, type OpenQuestion, linkKind } from '../../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { Item, List } from '../blocks/block.ts';
 import { quote } from '../blocks/phrase.ts';
@@ -33,7 +33,7 @@ export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
 }
 
 function evidenceText({ evidence, link }: Finding): string {
-  return [...evidence, `See ${linkWords(link)}${link.to === 'calls' ? ' on the page' : ''}.`].join(' ');
+  return [...evidence, `See ${linkWords(link)}${linkKind(link) === 'calls' ? ' on the page' : ''}.`].join(' ');
 }
 
 const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;
@@ -41,5 +41,5 @@ const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as con
 /** Names the target of a link, such as 'the memory chart of api'. */
 export function linkWords(link: FindingLink): string {
   if (link.to === 'trace') return `trace ${link.traceId}`;
-  return `the ${link.to === 'chart' ? `${CHARTS[link.chart]} chart` : link.to} of ${link.member}`;
+  return `the ${link.to === 'chart' ? `${CHARTS[link.chart]} chart` : linkKind(link)} of ${link.member}`;
 }

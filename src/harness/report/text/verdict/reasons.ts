@@ -1,5 +1,6 @@
 // Explains in a few sentences what happened to a scenario, and why.
 
+import { linkKind } from '../../../result/parts/findings.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { isUnexplained, loadsWithoutSuccess, tailPaths } from '../../../result/evidence.ts';
 import type { CriticalPath, FaultWindow, Headline, ScenarioResult } from '../../../result/schema.ts';
@@ -19,7 +20,8 @@ import { kneeWords } from '../figures/saturation-table.ts';
 export function reasonsOf(scenario: ScenarioResult): string[] {
   const { saturation } = scenario;
   const speed = saturation === undefined ? slownessWords(scenario) : `knee: ${kneeWords(saturation)}`;
-  const isExplained = speed?.endsWith(NO_CAUSE) === true && scenario.diagnosis?.findings.some(({ link }) => link.to === 'calls');
+  const isExplained =
+    speed?.endsWith(NO_CAUSE) === true && scenario.diagnosis?.findings.some(({ link }) => linkKind(link) === 'calls');
   return [
     faultWords(scenario),
     neverSyncedWords(scenario),
