@@ -36,7 +36,7 @@ const MAX_ITERATIONS = 8;
 const RETRY_MS = 1_000;
 /** Time for which server errors are tried again: if a few operations have them, and if at least half do. */
 const FEW_ERRORS_MS = 8_000;
-const MOST_ERRORS_MS = 75_000;
+const MAX_ERRORS_MS = 75_000;
 
 /** @throws the reason of the signal */
 export async function findFailingOperations(
@@ -56,12 +56,12 @@ export async function findFailingOperations(
     const errors = requests.filter((request) => isServerError(request.failure)).length;
     const isLockedOut = failure?.code === LOGIN_FAILED;
     const isDown = isLockedOut ? !/[ _(]4\d\d\b/.test(failure.message ?? '') : 2 * errors >= requests.length;
-    if (mayBeStarting && (isLockedOut ? isDown : errors > 0) && elapsedMs < (isDown ? MOST_ERRORS_MS : FEW_ERRORS_MS)) {
+    if (mayBeStarting && (isLockedOut ? isDown : errors > 0) && elapsedMs < (isDown ? MAX_ERRORS_MS : FEW_ERRORS_MS)) {
       await sleep(clock, RETRY_MS, signal);
       continue;
     }
     if (isLockedOut) return { failing: [], failure };
-    const needed = elapsedMs < MOST_ERRORS_MS ? FAILURES_IN_A_ROW : Math.min(count, FAILURES_IN_A_ROW);
+    const needed = elapsedMs < MAX_ERRORS_MS ? FAILURES_IN_A_ROW : Math.min(count, FAILURES_IN_A_ROW);
     const isOpen = operations.some((name) => (streaks.get(name)?.length ?? 0) > 0 && (streaks.get(name)?.length ?? 0) < needed);
     if (count < MIN_ITERATIONS || (isOpen && count < MAX_ITERATIONS)) continue;
     const failing = operations.flatMap((operation) => {

@@ -52,7 +52,7 @@ export async function readDocument(place: string, headers?: DocumentHeaders): Pr
   }
 }
 
-/** What is left of the limits. The files that a document refers to share one budget. */
+/** The remaining budget. The files that a document refers to share one budget. */
 export interface ReadBudget {
   bytes: number;
   values: number;

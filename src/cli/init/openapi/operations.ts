@@ -44,7 +44,7 @@ export interface ApiOperation {
   readonly definition: JsonObject;
 }
 
-/** What is known even of an operation that cannot be read in full. */
+/** The facts that are known even of an operation that cannot be read in full. */
 export type ListedOperation = Pick<ApiOperation, 'name' | 'method' | 'path' | 'definition'>;
 
 export interface LeftOutOperation {

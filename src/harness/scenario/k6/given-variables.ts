@@ -9,7 +9,7 @@ export const GIVEN_NAMES = 'WINDTUNNEL_GIVEN_VARIABLES';
 /** The variable that has the `ScriptFlags` as JSON, so that every thread of a run knows them. */
 export const SCRIPT_FLAGS = 'WINDTUNNEL_SCRIPT_FLAGS';
 
-/** What the command line says to a script, besides the size of its load. */
+/** The command-line settings of a script, besides the size of its load. */
 export interface ScriptFlags {
   /** The values of flags, under the names of their variables, such as K6_RPS. The script does not see them in `__ENV`. */
   readonly variables?: Environment;

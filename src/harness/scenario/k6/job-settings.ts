@@ -23,7 +23,7 @@ export interface JobSettings {
   readonly logFormat: 'text' | 'raw' | 'json';
 }
 
-/** What to use instead of the other outputs of k6, by a pattern of their name. */
+/** The alternatives to the other outputs of k6, by a pattern of their name. */
 const OTHER_OUTPUTS: readonly (readonly [RegExp, string])[] = [
   [/dashboard/, 'use --ui for a live page'],
   [/prometheus|opentelemetry/, 'use --push-metrics to send the metrics, or --metrics-port to serve them'],

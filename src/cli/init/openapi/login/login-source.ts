@@ -34,7 +34,7 @@ export interface LoginCode {
   readonly isOptional: boolean;
   /** The variable that can take the place of the login. */
   readonly tokenVariable: string | undefined;
-  /** What a user without an account can do, such as 'set API_TOKEN'. */
+  /** Advice for a user without an account, such as 'set API_TOKEN'. */
   readonly alternatives: readonly string[];
   /** Whether the login provides a credential. */
   readonly provides: (credential: Credential) => boolean;

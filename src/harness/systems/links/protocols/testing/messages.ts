@@ -4,7 +4,7 @@ import { HpackEncoder } from '../../../../../runtime/http2/hpack-encoder.ts';
 import { FLAG, FRAME, PREFACE } from '../../../../../runtime/http2/numbers.ts';
 import { encodeFrame, encodeHeaderFrames, NO_BYTES } from '../../requests/http2-frames.ts';
 
-/** What the caller sends, and what the member sends then. Either may be empty. */
+/** A request of the caller, and the response of the member. Either may be empty. */
 export type RoundTrip = readonly [request: string, response: string];
 
 const bytesOf = (value: number, shifts: readonly number[]): string =>
