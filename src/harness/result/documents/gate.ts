@@ -70,6 +70,29 @@ const grownFunction = z.strictObject({
 });
 export type GrownFunction = z.infer<typeof grownFunction>;
 
+/** The quantities that the pass of single requests counts for each route. */
+export const COUNTED_QUANTITIES = ['statements', 'calls', 'rows', 'response bytes'] as const;
+
+const routeCount = z.strictObject({
+  route: z.string().describe("The name of the request, such as 'GET /orders'"),
+  quantity: z.enum(COUNTED_QUANTITIES),
+  requests: z.int().min(1).describe('Single requests on the side that had fewer'),
+  limit: z.number().min(0).describe('The highest value of HEAD that passes'),
+});
+export type RouteCount = z.infer<typeof routeCount>;
+
+const cause = z.strictObject({
+  kind: z.enum(['statement', 'call', 'function']),
+  name: z.string().describe('The statement or route without its values, or the function with its file'),
+  service: z.string().describe('The service that gets the statement or call, or that runs the function'),
+  unit: z
+    .enum(['calls', 'rows', 'ms'])
+    .describe('`calls` and `rows` are for one request. `ms` is the time of all such calls, or in the function, for one request'),
+  base: z.number().min(0),
+  head: z.number().min(0),
+});
+export type GateCause = z.infer<typeof cause>;
+
 const subject = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario', 'command']),
   id: z.string().describe('suite/name, or scenario and metric'),
@@ -105,6 +128,12 @@ const subject = z.strictObject({
   seconds: z.number().min(0).describe('How long it was measured'),
   grown: z.array(grownFunction).optional().describe('Functions that take more time in HEAD. Only with --cpu-profile'),
   growth: z.array(growth).optional().describe('For a slower scenario, the parts that grew, from one further round with traces'),
+  counted: routeCount
+    .optional()
+    .describe(
+      'Present for a count of single requests, which has no rounds and is listed only if it changed. A change within its limit has the verdict `same`',
+    ),
+  causes: z.array(cause).optional().describe('The statements, calls or functions that account for the change, the largest first'),
   acceptance: acceptanceSchema.optional().describe('The entry of results/accepted.json that accepts the slowdown'),
 });
 export type GateSubject = z.infer<typeof subject>;
@@ -126,6 +155,9 @@ const gatedScenario = z.strictObject({
   slicedRounds: z.int().min(1).optional().describe('Number of rounds whose turns alternated in slices of some 200 ms'),
   restartedBecause: z.string().optional().describe('Why each round started both systems anew, if it did'),
   measures: z.array(z.enum(MEASURES)).describe('The quantities that could be compared'),
+  countedRoutes: z.int().min(0).optional().describe('Number of routes whose single requests were compared'),
+  countsOnly: z.literal(true).optional().describe('No times were measured, because of --counts-only'),
+  notes: z.array(z.string()).optional().describe('Sentences on what was not counted or profiled, and on changes to the load'),
   omitted: z.int().min(1).optional().describe('Number of figures that were not judged, because the scenario has too many'),
 });
 export type GatedScenario = z.infer<typeof gatedScenario>;
