@@ -2,7 +2,7 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import { HUGE } from '../../../benchmarks/compare/gate-rule.ts';
-import type { RequestFigures } from '../../../result/parts/requests.ts';
+import { type RequestRow, requestRows } from '../../../benchmarks/compare/request-rows.ts';
 import { tally } from '../../../result/parts/subjects.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
@@ -79,15 +79,14 @@ function tailOf({ loads, totalDurationMs, warmupMs }: ValidScenario): readonly n
 }
 
 /** Returns the rows of the named requests and steps of each load, with the name that the gate gives them. */
-function namedRows({ requests = [], flows = [] }: ScenarioResult): { readonly label: string; readonly row: RequestFigures }[] {
-  const steps = flows.filter(({ kind }) => kind === 'step').map((step) => ({ ...step, name: `step ${step.name}` }));
-  return [...requests, ...steps].flatMap((row) =>
-    row.load === undefined || row.name === undefined ? [] : [{ label: `${row.load}: ${row.name}`, row }],
-  );
+function namedRows(result: ScenarioResult): { readonly label: string; readonly row: RequestRow }[] {
+  return requestRows(result)
+    .filter(({ kind, load, name }) => kind !== 'iteration' && load !== undefined && name !== undefined)
+    .map((row) => ({ label: `${row.load}: ${row.kind === 'step' ? 'step ' : ''}${row.name}`, row }));
 }
 
 export function requestTimes(result: ScenarioResult): Figure[] {
-  return namedRows(result).flatMap(({ label, row: { p50, p95, timed } }): Figure[] => [
+  return namedRows(result).flatMap(({ label, row: { responseTime: { p50, p95 } = {}, timed } }): Figure[] => [
     { name: `${label} p50`, rule: MEDIAN, value: p50, samples: { count: timed, needed: MIN_SAMPLES } },
     { name: `${label} p95`, rule: TAIL, value: p95 },
   ]);

@@ -6,7 +6,8 @@ import { subjectNoun } from '../../text/figures/figure-row.ts';
 import { figureRows } from '../../text/figures/figure-rows.ts';
 import { asRequests } from '../../text/figures/request-view.ts';
 import { percentileOf } from '../../text/figures/seconds.ts';
-import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { mergeTimes } from '../../../benchmarks/compare/request-rows.ts';
+import type { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import { percentilesMs } from '../../../result/parts/latency.ts';
 import type { Headline, ScenarioResult, Second } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
@@ -64,11 +65,7 @@ function percentileFigure(name: 'p50' | 'p95' | 'p99', note: KeyFigure['note']):
 
 /** Response times of the successes after the warm-up, or during the warm-up if the scenario has no other phase. */
 export function successTimes({ statistics }: Pick<ScenarioResult, 'statistics'>): LatencyHistogram {
-  const isOver = statistics.some(({ phase }) => phase !== 'warmup');
-  const times = new LatencyHistogram();
-  for (const { outcome, phase, responseTime } of statistics)
-    if (outcome === 'ok' && (phase !== 'warmup' || !isOver)) times.merge(LatencyHistogram.decode(responseTime.histogram));
-  return times;
+  return mergeTimes(statistics);
 }
 
 /** Returns the figures of the first row of the table of requests. `okPerSecond` is that row's rate, which includes failures. */

@@ -1,7 +1,8 @@
 // Selects the rows of figures that the screen, the summary, Markdown and the page show, so that all of them agree.
 
-import { type FlowFigures, type RequestFigures, rowsByName } from '../../../result/parts/requests.ts';
+import { type RequestFigures, rowsByName } from '../../../result/parts/requests.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { showRow } from '../../../result/shown-names.ts';
 import { type FigureRow, FLOW_NAME, hasFlows, subjectNoun } from './figure-row.ts';
 import { olderRows } from './older-rows.ts';
 import { OTHER_NAME } from './request-remarks.ts';
@@ -27,20 +28,14 @@ export function figureRows(scenario: ScenarioResult): FigureRow[] {
   return [
     toRow(total, 'total', hasFlows(scenario) || noun === 'iteration' ? `${noun}s` : 'all', droppedOf(undefined, false)),
     ...rowsByName(iterations).map((row) =>
-      toRow(row, 'iteration', nameIteration(row, scenario), row.name === FLOW_NAME ? droppedOf(row.load, true) : 0),
+      toRow(row, 'iteration', showRow('iteration', row.name, scenario), row.name === FLOW_NAME ? droppedOf(row.load, true) : 0),
     ),
     ...(ofLoads.length > 1 ? ofLoads : []).map((row) => toRow(row, 'load', `load ${row.load}`, droppedOf(row.load, false))),
     ...(named.length > 1 || hasFlows(scenario) ? shown : []).map((row) =>
-      toRow(row, 'request', row.name === FLOW_NAME ? 'iterations without requests' : (row.name as string)),
+      toRow(row, 'request', showRow('request', row.name as string, scenario)),
     ),
-    ...rowsByName(steps).map((row) => toRow(row, 'step', `step ${row.name}`)),
+    ...rowsByName(steps).map((row) => toRow(row, 'step', showRow('step', row.name, scenario))),
   ];
-}
-
-/** Names a flow, a choice of a mix, or an operation of a checked client. */
-function nameIteration({ name }: FlowFigures, { subjects = [] }: ScenarioResult): string {
-  if (name === FLOW_NAME) return 'iterations';
-  return subjects.some((each) => each.kind === 'iteration' && each.name === name) ? `iterations of ${name}` : `operation ${name}`;
 }
 
 function toRow(figures: RequestFigures, kind: FigureRow['kind'], label: string, dropped = 0): FigureRow {

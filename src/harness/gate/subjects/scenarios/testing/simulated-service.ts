@@ -149,7 +149,7 @@ function simulatedSide(
 
 function rowOf(times: readonly number[], tried: number): RequestFigures {
   const sorted = times.toSorted((a, b) => a - b);
-  const at = (share: number): number | undefined => sorted[Math.ceil(share * sorted.length) - 1];
+  const at = (share: number): number => sorted[Math.ceil(share * sorted.length) - 1] ?? 0;
   const perSecond = (1_000 * tried) / TURN_MS;
   const timed = times.length;
   return {
@@ -160,6 +160,6 @@ function rowOf(times: readonly number[], tried: number): RequestFigures {
     timed,
     inWarmUp: 0,
     p50: at(0.5),
-    p95: at(0.95),
+    ...(timed > 0 && { responseTime: { mean: sum(times) / timed, p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) } }),
   };
 }

@@ -1,0 +1,117 @@
+// The rows that `compare`, `history` and the gate read from a scenario's result. They have the names and the figures of the run's
+// own page, so that the three commands differ only in their statistics.
+
+import { sum } from '../../../runtime/sum.ts';
+import type { RouteCalls } from '../../result/parts/calls.ts';
+import { percentilesMs } from '../../result/parts/latency.ts';
+import type { RequestFigures, RequestTimes } from '../../result/parts/requests.ts';
+import type { ScenarioResult, Statistic } from '../../result/schema.ts';
+import { showRow } from '../../result/shown-names.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+
+interface RowFigures extends Pick<RequestFigures, 'load' | 'name' | 'count' | 'failed' | 'timed'> {
+  readonly kind: 'request' | 'iteration' | 'step';
+  /** Response times of the successes, in milliseconds. */
+  readonly responseTime?: Partial<RequestTimes> | undefined;
+}
+
+/** A request, an iteration or a step. A row without a `name` is a total, and one without a `load` covers all loads. */
+export interface RequestRow extends RowFigures {
+  /** The name on the run's page, such as 'GET /orders'. The load precedes it only if several loads have that name. */
+  readonly label: string;
+  /** The stored histograms that the row covers. */
+  readonly cells: readonly Statistic[];
+  /** The calls of one such request, if links counted them. */
+  readonly route: RouteCalls | undefined;
+  /** Bytes of one successful response. */
+  readonly responseBytes: number | undefined;
+}
+
+/** Returns the rows of a result of any version. A total is left out if it would repeat another row. */
+export function requestRows(scenario: ScenarioResult): RequestRow[] {
+  const { requests, flows = [], calls } = scenario;
+  const cells = groupCells(scenario);
+  const all: RowFigures[] =
+    requests === undefined ? computeRows(cells) : [...requests.map((row) => ({ ...row, kind: 'request' as const })), ...flows];
+  const single = all.filter(({ load, name }) => load !== undefined && name !== undefined);
+  const countParts = (row: RowFigures): number => single.filter((each) => each.kind === row.kind && covers(row, each)).length;
+  const hasOneLoad = new Set(single.flatMap(({ kind, load }) => (kind === 'request' ? [load] : []))).size < 2;
+  return all
+    .filter((row) => row.name !== undefined || (countParts(row) > 1 && (row.load === undefined || !hasOneLoad)))
+    .map((row) => {
+      const { kind, load, name, count, failed, timed, responseTime } = row;
+      const isShared = load !== undefined && name !== undefined && countParts({ ...row, load: undefined }) > 1;
+      const route = kind === 'request' ? calls?.routes.find((each) => each.load === load && each.name === name) : undefined;
+      return {
+        kind,
+        load,
+        name,
+        count,
+        failed,
+        timed,
+        responseTime,
+        label: `${isShared ? `${load}: ` : ''}${labelRow(row, scenario, single.length)}`,
+        cells: cells[kind].filter((cell) => covers(row, { load: cell.load, name: cell.operation })),
+        route,
+        responseBytes: route?.responseBytes?.median,
+      };
+    });
+}
+
+/** Merges the response times of the successes after the warm-up, or of the warm-up if the cells have no other phase. */
+export function mergeTimes(cells: readonly Statistic[]): LatencyHistogram {
+  const later = cells.filter(({ phase }) => phase !== 'warmup');
+  const times = new LatencyHistogram();
+  for (const { outcome, responseTime } of later.length > 0 ? later : cells)
+    if (outcome === 'ok') times.merge(LatencyHistogram.decode(responseTime.histogram));
+  return times;
+}
+
+type RowName = Pick<RowFigures, 'load' | 'name'>;
+
+function covers(row: RowName, { load, name }: RowName): boolean {
+  return (row.load ?? load) === load && (row.name ?? name) === name;
+}
+
+function labelRow({ kind, load, name }: RowFigures, scenario: ScenarioResult, rows: number): string {
+  // The page calls a lone function 'iterations', because there are no requests to tell it from.
+  if (name !== undefined) return showRow(rows === 1 && name === 'function' ? 'iteration' : kind, name, scenario);
+  if (load !== undefined) return `load ${load}`;
+  return scenario.steps?.some(({ isRequest }) => isRequest) === true ? 'requests' : 'all';
+}
+
+type CellsByKind = Readonly<Record<RowFigures['kind'], readonly Statistic[]>>;
+
+function groupCells({ statistics, steps = [], requests, flows = [] }: ScenarioResult): CellsByKind {
+  const inFlows = steps.filter(({ isRequest }) => isRequest);
+  const isIteration = ({ load, operation }: Statistic): boolean =>
+    requests === undefined
+      ? inFlows.some((each) => each.load === load)
+      : flows.some((row) => row.kind === 'iteration' && row.load === load && row.name === operation);
+  return {
+    request: [...statistics.filter((cell) => !isIteration(cell)), ...inFlows],
+    iteration: statistics.filter(isIteration),
+    step: steps.filter(({ isRequest }) => isRequest !== true),
+  };
+}
+
+/** Computes the rows for results of older versions, which have only histograms. */
+function computeRows(cells: CellsByKind): RowFigures[] {
+  const compute = (kind: RowFigures['kind'], own: readonly Statistic[], name: RowName): RowFigures => {
+    const times = mergeTimes(own);
+    return {
+      kind,
+      ...name,
+      count: sum(own, ({ count }) => count),
+      failed: sum(own, ({ outcome, count }) => (outcome === 'ok' ? 0 : count)),
+      timed: times.count,
+      responseTime: percentilesMs(times, 'p50', 'p95', 'p99'),
+    };
+  };
+  const named = (['request', 'iteration', 'step'] as const).flatMap((kind) =>
+    [...Map.groupBy(cells[kind], ({ load, operation }) => `${load}\n${operation}`).values()].map((own) =>
+      compute(kind, own, { load: own[0]?.load, name: own[0]?.operation }),
+    ),
+  );
+  return [compute('request', cells.request, {}), ...named];
+}
