@@ -1,8 +1,8 @@
 // Gives a temporary checkout (tree) of a commit its own programs. npx and `npm run` put node_modules/.bin of the user's checkout on
 // the PATH, so both sides of a gate would run the same programs.
 
-import { existsSync } from 'node:fs';
-import { delimiter, dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { existsSync, globSync } from 'node:fs';
+import { delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { realPath } from './real-path.ts';
 
 /** Environment variable with the root of the user's checkout. It is set during a gate, for the systems that scenarios start. */
@@ -27,6 +27,47 @@ export function pathForTree(folder: string, checkout: string | undefined, path =
     return own.endsWith(PACKAGE_PROGRAMS) || existsSync(own) ? own : entry;
   };
   return path.split(delimiter).map(replace).join(delimiter);
+}
+
+/** Returns the folder of a tree's own Python environment, which need not exist. It lies outside, so that no build copies it. */
+export function pythonFolder(tree: string): string {
+  return `${resolve(tree)}-python`;
+}
+
+export function findSitePackages(tree: string): string | undefined {
+  const cwd = realPath(pythonFolder(tree));
+  return globSync('lib/*/site-packages', { cwd }).map((path) => join(cwd, path))[0];
+}
+
+/**
+ * Returns the variables with which a program in a tree uses that tree's own code and packages. Undefined values must be unset.
+ * @param folder any folder of the tree
+ * @param checkout root of the user's checkout; undefined outside a gate, which changes nothing
+ * @param cwd the folder in which the program starts
+ */
+export function environmentForTree(folder: string, checkout: string | undefined, cwd = folder): Record<string, string | undefined> {
+  const path = pathForTree(folder, checkout);
+  if (checkout === undefined) return { PATH: path };
+  const tree = findRepositoryRoot(folder) ?? folder;
+  const [python, packages] = [realPath(pythonFolder(tree)), findSitePackages(tree)];
+  const project = findPythonProject(cwd, tree);
+  const joinPaths = (...paths: (string | undefined)[]) => paths.filter(Boolean).join(delimiter) || undefined;
+  return {
+    // With these, one side would reuse what cargo or uv has made for the other.
+    CARGO_TARGET_DIR: undefined,
+    CARGO_BUILD_TARGET_DIR: undefined,
+    UV_PROJECT_ENVIRONMENT: undefined,
+    PATH: joinPaths(packages && join(python, 'bin'), path),
+    // After `pip install -e .`, Python would import the checkout. The packages are for an interpreter that is named by its path.
+    PYTHONPATH: joinPaths(project && join(project, 'src'), project, process.env['PYTHONPATH'], packages),
+    ...(packages !== undefined && { VIRTUAL_ENV: python, UV_PROJECT_ENVIRONMENT: python, UV_SYSTEM_PYTHON: undefined }),
+  };
+}
+
+function findPythonProject(folder: string, tree: string): string | undefined {
+  if (relative(tree, folder).split(sep)[0] === '..') return undefined;
+  if (['pyproject.toml', 'setup.py', 'setup.cfg'].some((file) => existsSync(join(folder, file)))) return folder;
+  return relative(tree, folder) === '' ? undefined : findPythonProject(dirname(folder), tree);
 }
 
 function findRepositoryRoot(folder: string): string | undefined {

@@ -78,6 +78,15 @@ export interface SystemFacts {
   readonly httpEndpoints?: readonly string[];
 }
 
+export interface SystemPrograms {
+  /** The commands and the names of images of all services. A function that returns a command is given as its source. */
+  readonly commands: string;
+  /** The folders in which the commands start. */
+  readonly folders: readonly string[];
+  /** The programs run on this machine, in images that the launch builds, or only in images that exist already. */
+  readonly runsIn: 'host' | 'build' | 'image';
+}
+
 /** The requests that a scenario allows besides its scheduled ones. */
 export interface AskedFor {
   /** Whether the scenario names or uses the protocol of the system's store. If so, the store's telemetry is read. */
@@ -222,6 +231,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
    * their runs need this.
    */
   describeRisks?(system: Valid, folder: string): readonly string[];
+  /** Tells the gate what the system runs, so that it knows which packages each commit needs. Undefined if that is unknown. */
+  describePrograms?(system: Valid, folder: string): SystemPrograms | undefined;
   /**
    * Returns the system as another copy of its repository has it. This lets the gate use a scenario outside the repository.
    * @param findCopy maps an absolute path to that of its copy, and throws if there is none

@@ -3,11 +3,17 @@
 
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
-import { GATED_CHECKOUT, pathForTree } from '../../../runtime/tree-path.ts';
+import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.ts';
+import type { Gate } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
 import { checkOut } from './check-out.ts';
 import { provideDependencies } from './dependencies.ts';
+import { listMeasuredPrograms, type Measured } from './measured-programs.ts';
+import { expandCommand } from './packages/expand-command.ts';
+import { adoptPreparedPython, providePackages } from './packages/provide-packages.ts';
 import { runInTree, TreeError } from './run-in-tree.ts';
+import { warnOfSharedDatabase } from './shared-database.ts';
+import { compareTrackedFiles } from './tracked-files.ts';
 
 export interface Tree {
   readonly folder: string;
@@ -17,7 +23,7 @@ export interface Tree {
   readonly dirty: boolean;
 }
 
-export interface TreeOptions {
+export interface TreeOptions extends Measured {
   readonly checkout: string;
   readonly base: string;
   /** The commit to judge. Undefined means the working tree, with uncommitted changes. */
@@ -32,10 +38,14 @@ export interface TreeOptions {
   readonly onStep: (step: string) => void;
 }
 
+type Isolation = Pick<Gate, 'unhonoured' | 'warnings' | 'packages'>;
+
 export interface Trees {
   readonly base: Tree;
   readonly head: Tree;
   readonly checkout: string;
+  /** The fields of gate.json that say how far the sides could be kept apart. */
+  readonly isolation?: Isolation;
 }
 
 /**
@@ -63,12 +73,27 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   process.env[GATED_CHECKOUT] = root;
   cleanup.defer(() => void delete process.env[GATED_CHECKOUT]);
   await options.beforeInstall?.(trees);
+  const isolation = await isolate(trees, options);
   for (const side of ['base', 'head'] as const) {
     const where = { tree: trees[side].folder, checkout: root, project, isWritten: options.prepare !== undefined };
     await provideDependencies({ ...where, signal, onStep });
-    if (options.prepare !== undefined) await build(options.prepare, side, trees[side], { ...options, checkout: root });
+    if (options.prepare === undefined) continue;
+    await build(options.prepare, side, trees[side], { ...options, checkout: root });
+    await adoptPreparedPython(trees[side]);
   }
-  return trees;
+  return { ...trees, isolation };
+}
+
+async function isolate(trees: Trees, options: TreeOptions): Promise<Isolation> {
+  const { signal, onStep } = options;
+  const programs = listMeasuredPrograms(options, trees);
+  if (programs.length === 0) return {};
+  const [base, head] = [trees.base.folder, trees.head.folder];
+  const files = await compareTrackedFiles(base, head, signal);
+  const prepare = options.prepare && expandCommand(options.prepare, [trees.head.project]);
+  const report = await providePackages({ base, head, files, programs, prepare, signal, onStep });
+  report.warnings.push(...(await warnOfSharedDatabase(programs, files.changed, trees, signal)));
+  return Object.fromEntries(Object.entries(report).filter(([, { length }]) => length > 0));
 }
 
 async function build(command: string, side: string, { project, commit }: Tree, options: TreeOptions): Promise<void> {
@@ -76,7 +101,7 @@ async function build(command: string, side: string, { project, commit }: Tree, o
   const where = `${side} (${commit.slice(0, 7)})`;
   onStep(`${command}, in ${where}`);
   const [shell, flag] = process.platform === 'win32' ? ['cmd', '/c'] : ['sh', '-c'];
-  const environment = { PATH: pathForTree(project, options.checkout) };
+  const environment = environmentForTree(project, options.checkout);
   await runInTree(shell, [flag, command], { cwd: project, signal, environment }).catch((error: unknown) => {
     signal.throwIfAborted();
     throw new TreeError(`--prepare failed in ${where}: ${(error as Error).message}`, { cause: error });

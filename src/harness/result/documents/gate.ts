@@ -162,6 +162,9 @@ const gatedScenario = z.strictObject({
 });
 export type GatedScenario = z.infer<typeof gatedScenario>;
 
+const unhonouredFile = z.strictObject({ file: z.string(), reason: z.string() });
+export type UnhonouredFile = z.infer<typeof unhonouredFile>;
+
 export const gateSchema = z.strictObject({
   schema: z.literal('windtunnel-gate'),
   schemaVersion: z.literal(GATE_VERSION),
@@ -211,6 +214,16 @@ export const gateSchema = z.strictObject({
     .array(z.string())
     .optional()
     .describe('If no benchmark is affected: the changed source files, none of which was read'),
+  packages: z
+    .array(z.strictObject({ name: z.string(), base: z.string().optional(), head: z.string().optional() }))
+    .optional()
+    .describe('Python packages whose installed versions differ. A side that lacks the package has no version'),
+  unhonoured: z
+    .array(unhonouredFile)
+    .optional()
+    .describe('Manifests and lock files that differ, although both sides may have run the same packages. The gate does not pass'),
+  warnings: z.array(z.string()).optional().describe('Sentences on what both sides may share, such as a database'),
+  minChange: z.number().positive().optional().describe('The share of --min-change. Smaller changes have the verdict `same`'),
   lapsed: z.array(acceptanceSchema).optional().describe('Acceptances whose commit is not part of HEAD, as after a rebase'),
   unused: z
     .array(acceptanceSchema)

@@ -7,7 +7,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { z } from 'zod';
 import { withTimeout } from '../../../runtime/wait.ts';
-import { GATED_CHECKOUT, pathForTree } from '../../../runtime/tree-path.ts';
+import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.ts';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { MemberDisk } from '../disk/member-disks.ts';
 import { command } from '../services/options.ts';
@@ -164,7 +164,7 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     const { member, service, guard, folder: from } = this.#options;
     const folder = resolve(from, service.cwd === undefined ? '.' : valueFor('cwd', z.string(), service.cwd, member));
     if (!existsSync(folder)) throw new LaunchError(`${this.id}: there is no folder ${folder} to start in (cwd)`);
-    const variables = { ...this.#environment(mark) };
+    const variables = { ...this.#environment(mark, folder) };
     if (nodeOptions !== undefined) variables['NODE_OPTIONS'] = `${nodeOptions} ${variables['NODE_OPTIONS'] ?? ''}`;
     const program = findProgram(args[0] as string, variables['PATH'] ?? '', folder);
     if (program === undefined) throw new LaunchError(this.#noProgram(args[0] as string, folder));
@@ -179,11 +179,13 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     return handle;
   }
 
-  #environment(mark: string): Readonly<Record<string, string | undefined>> {
+  #environment(mark: string, folder: string): Readonly<Record<string, string | undefined>> {
+    const own = environmentForTree(this.#options.folder, process.env[GATED_CHECKOUT], folder);
     const user = this.#user && { HOME: this.#user.home, USER: this.#user.name, LOGNAME: this.#user.name };
     return {
       ...inheritedEnvironment(process.env, this.#options.environment),
-      PATH: widened(pathForTree(this.#options.folder, process.env[GATED_CHECKOUT])),
+      ...own,
+      PATH: widened(own['PATH']),
       ...user,
       PORT: String(this.#options.member.port),
       ...this.variables(),

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { processesSchema, type ValidProcesses } from './options.ts';
 import { offersOfLocalProcesses, type SystemKind } from '../system-kind.ts';
 import { definition } from '../services/options.ts';
@@ -27,6 +28,15 @@ export const processesKind: SystemKind<ValidProcesses> = {
     return { ...serviceFacts(system, offers), network, comesFrom: 'folder', needs: [] };
   },
   canRunTwice,
+  describePrograms({ services }, folder) {
+    const all = services.map((service) => service[definition]);
+    const commands = all.flatMap(({ prepare, command }) => [prepare ?? '', command].map(String)).join(' ');
+    return {
+      commands: commands.replaceAll('process.execPath', 'node'),
+      folders: all.map(({ cwd }) => resolve(folder, typeof cwd === 'string' ? cwd : '.')),
+      runsIn: 'host',
+    };
+  },
   // Each run with a private network has namespaces of its own.
   sharedBetweenRuns: (system) =>
     system.network === 'private' || canRunTwice(system) === true ? undefined : 'the system has a fixed port',

@@ -1,14 +1,14 @@
 // Runs the command of another benchmark runner in one tree, and reads its figures.
 
-import { existsSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { attempt } from '../../../../runtime/attempt.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { describeEnd, startProgram } from '../../../../runtime/program.ts';
 import { readSavedText } from '../../../../runtime/saved-text.ts';
-import { pathForTree } from '../../../../runtime/tree-path.ts';
+import { environmentForTree } from '../../../../runtime/tree-path.ts';
 import {
   type Figures,
   findPrintedFailure,
@@ -64,7 +64,7 @@ export async function runCommand(command: string, options: CommandOptions): Prom
   try {
     const line = command.replaceAll(/(["']?)\{output\}\1/g, '"$WINDTUNNEL_OUTPUT"');
     const merge = options.withStderr ? 'exec 2>&1; ' : '';
-    const env = { ...environmentOf(options.tree.project), PATH: pathForTree(folder, options.checkout), WINDTUNNEL_OUTPUT: path };
+    const env = { ...process.env, ...environmentForTree(options.tree.project, options.checkout ?? folder), WINDTUNNEL_OUTPUT: path };
     const printed = await execute(merge + line, env, options);
     const failure = findPrintedFailure(printed);
     if (failure !== undefined) throw new ExperimentError(anywhere(failure));
@@ -91,16 +91,6 @@ async function written(path: string): Promise<string> {
   if (file === undefined) return '';
   if (file.size > MAX_OUTPUT_BYTES) throw new ExperimentError(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
   return readSavedText(path);
-}
-
-/** Returns the command's environment, changed so that Rust and Python benchmarks of BASE and HEAD each run their own code. */
-function environmentOf(project: string): NodeJS.ProcessEnv {
-  // With a shared target folder, cargo would reuse the build of one side for the other.
-  const { CARGO_TARGET_DIR: _, CARGO_BUILD_TARGET_DIR: __, ...environment } = process.env;
-  if (!['pyproject.toml', 'setup.py', 'setup.cfg'].some((file) => existsSync(join(project, file)))) return environment;
-  // After `pip install -e .`, Python would import the checkout.
-  const paths = [join(project, 'src'), project, environment['PYTHONPATH'] ?? ''];
-  return { ...environment, PYTHONPATH: paths.filter((each) => each !== '').join(delimiter) };
 }
 
 /** Runs a shell command and resolves with its standard output. Kills its whole process group at the end. */

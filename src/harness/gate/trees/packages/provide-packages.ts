@@ -1,0 +1,83 @@
+// Gives each side its own packages outside npm, and reports the files for which that was not possible.
+
+import { existsSync } from 'node:fs';
+import { symlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { ProgramError } from '../../../../runtime/program.ts';
+import { hideSecrets } from '../../../../runtime/secrets.ts';
+import { pythonFolder } from '../../../../runtime/tree-path.ts';
+import type { Gate } from '../../../result/documents/gate.ts';
+import { readOptionalFile } from '../manifests.ts';
+import type { MeasuredPrograms } from '../measured-programs.ts';
+import { TreeError } from '../run-in-tree.ts';
+import type { TrackedFiles } from '../tracked-files.ts';
+import { planManifests } from './changed-manifests.ts';
+import { mayRun, programPattern, PYTHON } from './ecosystems.ts';
+import { installPython } from './python-install.ts';
+import { type PythonManifest, readPythonManifest } from './python-manifests.ts';
+
+export type PackageReport = { readonly [Field in 'unhonoured' | 'warnings' | 'packages']: NonNullable<Gate[Field]> };
+
+export interface PackageOptions {
+  /** The roots of the trees. */
+  readonly base: string;
+  readonly head: string;
+  readonly files: TrackedFiles;
+  readonly programs: readonly MeasuredPrograms[];
+  /** The expanded command of --prepare. */
+  readonly prepare: string | undefined;
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+}
+
+const MAKES_ENVIRONMENT = programPattern('(?:-m|uv) venv|virtualenv|uv sync');
+const MAX_ERROR_LENGTH = 300;
+
+export async function providePackages(options: PackageOptions): Promise<PackageReport> {
+  const { files, programs, prepare, signal, onStep } = options;
+  const manifests = await readChangedPython(options);
+  const changed = files.changed.filter((path) => !PYTHON.files.test(path) || manifests.some(({ file }) => file === path));
+  const plan = planManifests({ ...files, changed }, programs, prepare);
+  const report: PackageReport = { unhonoured: [...plan.unhonoured], warnings: [...plan.warnings], packages: [] };
+  if (plan.python.length === 0 || MAKES_ENVIRONMENT.test(prepare ?? '')) return report;
+  const wanted = manifests.filter(({ file }) => plan.python.includes(file));
+  const problems: string[] = [];
+  const install = async (side: 'base' | 'head', other: 'base' | 'head') => {
+    onStep(`installing the Python packages of ${side}`);
+    const own = wanted.map((each) => ({ file: each.file, own: each[side], other: each[other] }));
+    return installPython(options[side], own, signal).catch((error: unknown) => {
+      if (!(error instanceof TreeError)) throw error;
+      const text = hideSecrets(error.cause instanceof ProgramError ? error.cause.reason : error.message);
+      problems.push(`the install for ${side.toUpperCase()} failed: ${text.replaceAll(/\s+/g, ' ').slice(-MAX_ERROR_LENGTH)}`);
+      return new Map<string, string>();
+    });
+  };
+  const [before, after] = [await install('base', 'head'), await install('head', 'base')];
+  const [reason] = problems;
+  if (reason === undefined) {
+    for (const name of [...new Set([...before.keys(), ...after.keys()])].sort())
+      if (before.get(name) !== after.get(name)) report.packages.push({ name, base: before.get(name), head: after.get(name) });
+    if (report.packages.length === 0)
+      report.warnings.push(
+        `${plan.python[0]} differs, but both commits got the same versions, because each also sees the active environment. To compare other ones, pin them, or make a fresh .venv with --prepare.`,
+      );
+  } else if (prepare !== undefined && mayRun(prepare, PYTHON))
+    report.warnings.push(`${plan.python[0]} is left to --prepare, because ${reason}`);
+  else report.unhonoured.push(...plan.python.map((file) => ({ file, reason })));
+  return report;
+}
+
+/** Makes a virtual environment that --prepare has created the active one of its side. */
+export async function adoptPreparedPython({ folder, project }: { readonly folder: string; readonly project: string }): Promise<void> {
+  const made = ['.venv', 'venv'].map((name) => join(project, name)).find((path) => existsSync(join(path, 'pyvenv.cfg')));
+  if (made !== undefined && !existsSync(pythonFolder(folder))) await symlink(made, pythonFolder(folder));
+}
+
+async function readChangedPython({ base, head, files }: PackageOptions) {
+  const read = async (tree: string, file: string): Promise<PythonManifest> =>
+    readPythonManifest(file, (await readOptionalFile(join(tree, file))) ?? '');
+  const paths = files.changed.filter((path) => PYTHON.files.test(path));
+  const all = await Promise.all(paths.map(async (file) => ({ file, base: await read(base, file), head: await read(head, file) })));
+  return all.filter((each) => !isDeepStrictEqual(each.base.entries, each.head.entries));
+}
