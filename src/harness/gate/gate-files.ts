@@ -23,7 +23,7 @@ export async function writeGate(
   const path = join(folder, GATE_FILE);
   await writeWhole(path, (file) => file.writeFile(layOut(named)));
   await writeWhole(join(folder, 'gate.md'), (file) => file.writeFile(renderGateMarkdown(named)));
-  for (const [name, profile] of profiles) await writeWhole(join(folder, name), (file) => file.writeFile(JSON.stringify(profile)));
+  for (const [name, profile] of profiles) await writeWhole(join(folder, name), (file) => file.writeFile(profile));
   return { path, gate: named };
 }
 

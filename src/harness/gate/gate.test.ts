@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { GateSubject } from '../result/documents/gate.ts';
 import type { Experiment } from './rounds/experiment.ts';
-import { budgetFor, doubtIfDiluted, gateExit, subjectsOf } from './gate.ts';
+import { gateExit } from './gate-exit.ts';
+import { budgetFor } from './gate.ts';
+import { subjectsOf } from './rounds/judge-series.ts';
+import { doubtIfDiluted } from './subjects/benchmarks/benchmark-subjects.ts';
 import type { Series } from './rounds/play-rounds.ts';
 
 /** Ten rounds, all close to a ratio of HEAD to BASE. */
@@ -27,7 +30,7 @@ function seriesOf(better: GateSubject['better'], ratio: number, over: Partial<Se
   };
 }
 
-const subjectOf = (series: Series) => subjectsOf([series], [], 'the budget')[0] as GateSubject;
+const subjectOf = (series: Series) => subjectsOf([series], 'the budget')[0] as GateSubject;
 
 const exitOf = (subject: GateSubject, strict = false) =>
   gateExit(
@@ -60,10 +63,9 @@ test('what was given up says why, unless a verdict had fallen', () => {
 });
 
 test('there is time for thirty rounds of everything, besides what is kept for reruns, but never less than ten minutes', () => {
-  const scenario = { totalDurationMs: 12_000 };
-  expect(budgetFor(1, [])).toBe(600_000);
-  expect(0.85 * budgetFor(64, [])).toBeGreaterThan(30 * 64 * 1_350);
-  expect(0.85 * (budgetFor(64, [scenario]) - budgetFor(64, []))).toBeGreaterThan(30 * 2 * 19_000);
+  expect(budgetFor([{ roundMs: 1_400 }])).toBe(600_000);
+  expect(0.85 * budgetFor([{ roundMs: 90_000 }, { roundMs: 56_000 }])).toBeCloseTo(30 * 146_000);
+  expect(budgetFor([{ roundMs: 1_400 }, { totalMs: 5_000 }])).toBe(605_000);
 });
 
 test('what takes no time on either side did not get slower', () => {
@@ -123,7 +125,7 @@ test('a mean and memory are listed when they changed, and once', () => {
     of('a/two mean', 'mean', 2),
     of('a/two memory once prepared', 'prepared', 2),
   ];
-  expect(subjectsOf(all, [], 'the budget').map(({ id, verdict }) => `${id}: ${verdict}`)).toEqual([
+  expect(subjectsOf(all, 'the budget').map(({ id, verdict }) => `${id}: ${verdict}`)).toEqual([
     'a/one: slower',
     'a/one memory once prepared: slower',
     'a/two: same',
@@ -131,7 +133,7 @@ test('a mean and memory are listed when they changed, and once', () => {
   ]);
   // Undecided does not pass: nine rounds of 30 % more are too few for a verdict.
   const more = { ...of('a/one allocated', 'allocated', 1.3), first: Array.from({ length: 9 }, () => Math.log(1.3)), rerun: [] };
-  const [allocated] = subjectsOf([more], [], 'the budget');
+  const [allocated] = subjectsOf([more], 'the budget');
   expect(allocated).toMatchObject({ id: 'a/one allocated', verdict: 'undecided' });
   expect(exitOf(allocated as GateSubject).code).toBe(EXIT.invalid);
 });

@@ -9,7 +9,7 @@ import { renderGate } from '../../report/text/gate/gate-text.ts';
 import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../../result/documents/gate.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';
-import { gateExit } from '../gate.ts';
+import { gateExit } from '../gate-exit.ts';
 import { leastChangeFor, readThresholds } from './thresholds.ts';
 import { GatedRepository } from '../testing/gated-repository.ts';
 

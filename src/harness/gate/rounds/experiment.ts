@@ -14,6 +14,8 @@ export interface Experiment {
   readonly metrics: readonly Metric[];
   /** Whether a round runs only on its assigned core, so that other benchmarks can use the remaining cores. */
   readonly needsOneCore?: boolean;
+  /** Fields that the result has for each of the metrics. */
+  readonly details?: Pick<GateSubject, 'edited' | 'callsPerSample'>;
   /**
    * Plays one round. Resolves with a pair for each metric, or undefined for a metric that this round says nothing about.
    * @throws ExperimentError when this experiment cannot be measured and must be dropped; DisturbedError

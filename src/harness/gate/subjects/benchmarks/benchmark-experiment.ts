@@ -99,9 +99,8 @@ export class BenchmarkExperiment implements Experiment {
     this.#options = options;
   }
 
-  /** Number of calls in each sample of HEAD. Undefined before the first round. */
-  get calls(): number | undefined {
-    return this.#prepared?.pair.head.calls;
+  get details(): NonNullable<Experiment['details']> {
+    return { ...(this.edited && { edited: true }), ...(this.#prepared && { callsPerSample: this.#prepared.pair.head.calls }) };
   }
 
   /** See `PreparedBenchmark`. 0 before the first round. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { medianOf } from '../../../../runtime/median.ts';
 import { Random } from '../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
-import { subjectsOf } from '../../gate.ts';
+import { subjectsOf } from '../../rounds/judge-series.ts';
 import type { Experiment } from '../../rounds/experiment.ts';
 import { playRounds } from '../../rounds/play-rounds.ts';
 import { meanOf, samplesFor } from './paired-round.ts';
@@ -42,7 +42,7 @@ async function gate(seed: number, periodMs: number, share: number) {
   };
   const around = { clock: new VirtualClock(), signal: new AbortController().signal, onProgress() {} };
   const series = await playRounds([experiment], { ...around, budgetMs: 1e6, cores: [], random });
-  const isSlower = subjectsOf(series, [], 'the budget').some(({ verdict }) => verdict === 'slower');
+  const isSlower = subjectsOf(series, 'the budget').some(({ verdict }) => verdict === 'slower');
   return { isSlower, longRounds, rounds: series[0]?.first.length };
 }
 

@@ -12,7 +12,8 @@ import type { ScenarioResult } from '../../../../result/schema.ts';
 import { LatencyHistogram } from '../../../../result/statistics/histogram.ts';
 import { sampleRun } from '../../../../result/testing/sample-run.ts';
 import { validateScenario } from '../../../../scenario/validate.ts';
-import { gateExit, subjectsOf } from '../../../gate.ts';
+import { gateExit } from '../../../gate-exit.ts';
+import { subjectsOf } from '../../../rounds/judge-series.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
 import { playRounds } from '../../../rounds/play-rounds.ts';
 import type { RunningSide } from '../running-side.ts';
@@ -82,7 +83,7 @@ export async function simulateGate({ seed, base = {}, head = {}, noise = QUIET, 
   });
   const signal = new AbortController().signal;
   const options = { budgetMs: 1, cores: [], random, clock: new VirtualClock(), signal, onProgress: () => {} };
-  const subjects = subjectsOf(await playRounds([experiment], options), [], 'the budget');
+  const subjects = subjectsOf(await playRounds([experiment], options), 'the budget');
   await experiment[Symbol.asyncDispose]();
   rmSync(folder, { recursive: true });
   const lists: Partial<Gate> = { status: 'complete', subjects, counts: [], added: [], broken: [] };

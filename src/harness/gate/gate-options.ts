@@ -1,0 +1,56 @@
+// The options of one gate.
+
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import type { PlayOptions } from './rounds/play-rounds.ts';
+import type { Shard } from './shard.ts';
+import type { Injection } from './subjects/benchmarks/injection.ts';
+
+export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onProgress'> {
+  /** How long the gate may measure. Default: `budgetFor`. */
+  readonly budgetMs: number | undefined;
+  /** Text that 'suite/name' of a benchmark must contain; undefined selects all. */
+  readonly filter: string | undefined;
+  /** Globs of benchmark files; undefined selects the default globs, and an empty list selects no file. */
+  readonly patterns: readonly string[] | undefined;
+  readonly scenarios: readonly ValidScenario[];
+  /** Length of a scenario's turn of load. Default: chosen by its rate. */
+  readonly turnMs?: number | undefined;
+  /** Whether every round of a scenario starts both systems anew. Default: only where turns cannot be used. */
+  readonly restart?: boolean | undefined;
+  /** Shell commands of other benchmark runners. */
+  readonly commands?: readonly string[];
+  /** Environment variables for HEAD's nodes in scenarios. Used to start nodes with known defects. */
+  readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
+  /** Slowdown injected into every benchmark of HEAD. */
+  readonly injection: Injection | undefined;
+  readonly checkout: string;
+  /** Shell command that runs in both trees before anything is measured. */
+  readonly prepare: string | undefined;
+  readonly base: string;
+  /** The commit to judge. Undefined means the working tree. */
+  readonly head: string | undefined;
+  readonly seed: number;
+  /**
+   * Whether every metric with the verdict 'undecided' fails the gate. If false, such a metric passes when its rounds rule out a
+   * large slowdown and do not suggest a small one.
+   */
+  readonly strict: boolean;
+  /** Paths of accepted.json and thresholds.json; the files may be missing. */
+  readonly acceptedPath: string;
+  readonly thresholdsPath: string;
+  /** Whether the user gave `acceptedPath`, so that the file must exist. */
+  readonly isAcceptedNamed?: boolean;
+  /** Whether HEAD's benchmark files are also measured on the code of BASE. */
+  readonly shareSuites: boolean;
+  readonly profile: boolean;
+  /** Whether synchronous benchmarks are judged by their instructions instead of their times. */
+  readonly instructions?: boolean | undefined;
+  /** Whether to measure also the benchmarks that use no changed file. */
+  readonly all?: boolean | undefined;
+  /** The part of the benchmarks and scenarios to measure. Default: all. */
+  readonly shard?: Shard | undefined;
+  readonly command: readonly string[];
+  /** Receives notes for the user, such as that accepted.json or thresholds.json uses ids of version 0.1. */
+  readonly onNote?: (note: string) => void;
+}
+

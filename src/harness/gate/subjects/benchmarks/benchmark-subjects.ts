@@ -1,0 +1,151 @@
+// Microbenchmarks as a kind of subject.
+
+import { formatPercent } from '../../../../runtime/numbers.ts';
+import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
+import type { GateSubject } from '../../../result/documents/gate.ts';
+import { type GateLists, withListedIds } from '../../lists/listed-ids.ts';
+import { leastChangeFor } from '../../lists/thresholds.ts';
+import { ExperimentError } from '../../rounds/experiment.ts';
+import { isInShard } from '../../shard.ts';
+import { findUnaffected } from '../../trees/affected.ts';
+import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';
+import { BenchmarkExperiment } from './benchmark-experiment.ts';
+import { type BenchmarkList, listBenchmarks } from './benchmarks.ts';
+import { countSubjects } from './counted-subjects.ts';
+import { shareHeadSuites } from './head-suites.ts';
+import { type BenchmarkPair, SIDES } from './paired-round.ts';
+
+/**
+ * Assumed time of one round of a benchmark, for the default budget. The measured mean was 830 ms on two cores, but some suites
+ * are slower.
+ */
+const ROUND_MS = 1_400;
+
+export async function listBenchmarkSubjects(context: GateContext, given: GateLists): Promise<SubjectListing> {
+  const { trees, clock, signal, random, shard } = context;
+  await using _servers = serveVitest();
+  const projects = { base: trees.base.project, head: trees.head.project, checkout: trees.checkout };
+  if (context.shareSuites) await shareHeadSuites(projects, context.patterns);
+  context.onStep('listing the benchmarks of both');
+  const list = await listBenchmarks(projects, context, { clock, signal, random: random.fork('list'), core: undefined });
+  const lists = withListedIds(given, list.both, (note) => context.onNote?.(note));
+  const isOurs = (id: string) => isInShard(id, shard);
+  const ours = list.both.filter(({ id }) => isOurs(id));
+  return {
+    added: list.added.filter(isOurs),
+    removed: list.removed.filter(isOurs),
+    broken: [...list.broken],
+    skipped: [...list.skipped],
+    unselected: list.unselected,
+    isEmpty: [list.both, list.added, list.removed, list.broken].flat().length === 0,
+    isInBase: list.inBase > 0 || list.broken.some(({ side }) => side === 'base'),
+    hasPairs: list.both.length > 0,
+    lists,
+    prepare: () => prepareBenchmarks(ours, projects, lists, context),
+  };
+}
+
+async function prepareBenchmarks(
+  pairs: BenchmarkList['both'],
+  projects: BenchmarkPair['projects'],
+  { thresholds }: GateLists,
+  context: GateContext,
+): Promise<SubjectGroup> {
+  const { injection, valgrind } = context;
+  const unread: string[] = [];
+  const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
+  const unaffected = measuresAll(context) ? [] : await findUnaffected(pairs, { ...context, onUnread });
+  context.cleanup.use(serveVitest());
+  const experiments = pairs
+    .filter((each) => !unaffected.includes(each))
+    .map((each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }));
+  return {
+    experiments,
+    unaffected: unaffected.map(unaffectedSubject),
+    cost: { roundMs: experiments.length * ROUND_MS },
+    count: async (budgetMs) => (valgrind === undefined ? [] : countSubjects(experiments, { ...context, budgetMs })),
+    annotate(subject) {
+      const formerId = pairs.find(({ id }) => id === subject.id)?.formerId;
+      const importShare = experiments.find(({ id }) => id === subject.id)?.importShare ?? 0;
+      return { ...doubtIfDiluted(subject, importShare), ...(formerId !== undefined && { formerId }) };
+    },
+    explain: async (subjects) => (context.profile ? profileSlower(subjects, experiments, context) : subjects),
+    describe: (timed) => ({
+      ...(valgrind !== undefined && { counting: { valgrind, timed: timed.map(({ id }) => id) } }),
+      counts: experiments.flatMap(({ counts }) => counts),
+      ...(unread.length > 0 && timed.length === 0 && { unread }),
+    }),
+  };
+}
+
+/** A gate of a commit against itself, or with an injected slowdown, is a test of the gate. Such a gate must measure. */
+function measuresAll({ trees: { base, head }, ...options }: GateContext): boolean {
+  const isSelfTest = base.commit === head.commit && (options.base === 'HEAD' || !head.dirty);
+  return options.all === true || options.injection !== undefined || isSelfTest;
+}
+
+/** The verdict is 'same', so that programs that read the verdicts of earlier versions need not know another one. */
+function unaffectedSubject({ id }: { readonly id: string }): GateSubject {
+  const first = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
+  return {
+    kind: 'microbenchmark',
+    id,
+    measure: 'time',
+    unit: 'ns',
+    better: 'lower',
+    verdict: 'same',
+    unaffected: true,
+    first,
+    seconds: 0,
+  };
+}
+
+/** From this share of vitest's wrappers around imports on, 'same' says too little about the benchmark's own code. */
+const DILUTING_SHARE = 0.2;
+
+/** From this estimated share on, 'same' may hide a slowdown of 20 %. The estimate is low, because real proxies do more work. */
+const HIDING_SHARE = 0.5;
+
+/** Withholds the verdict 'same' if much of the time went to vitest, and not to the benchmark's code. */
+export function doubtIfDiluted(subject: GateSubject, importShare: number): GateSubject {
+  const { harmless, ...rest } = subject;
+  if (importShare < DILUTING_SHARE || (subject.verdict !== 'same' && harmless !== true)) return subject;
+  return {
+    ...rest,
+    verdict: 'undecided',
+    reason: `about ${formatPercent(importShare)} of the time goes to vitest's wrappers around imports, which hides changes: copy imports of mocks and packages into constants`,
+    ...(importShare < HIDING_SHARE && { harmless: true }),
+  };
+}
+
+/** Profiles the benchmarks that got slower, to find the functions that take more time. */
+async function profileSlower(
+  judged: readonly GateSubject[],
+  benchmarks: readonly BenchmarkExperiment[],
+  { clock, signal, random, cores, profiles, onStep }: GateContext,
+): Promise<GateSubject[]> {
+  const surroundings = { clock, signal, random, core: cores[0] };
+  const subjects: GateSubject[] = [];
+  for (const subject of judged) {
+    const benchmark =
+      subject.verdict === 'slower' && subject.measure === 'time' && benchmarks.find(({ id }) => id === subject.id);
+    if (!benchmark || signal.aborted) {
+      subjects.push(subject);
+      continue;
+    }
+    onStep(`profiling ${subject.id}`);
+    const taken = await benchmark
+      .profile({ base: subject.base ?? 0, head: subject.head ?? 0 }, surroundings)
+      .catch((error: unknown) => withoutProfile(error, signal));
+    subjects.push(taken === undefined ? subject : { ...subject, grown: [...taken.grown] });
+    for (const side of SIDES)
+      if (taken !== undefined) profiles.set(`${subject.id.replace('/', '-')}-${side}.cpuprofile`, JSON.stringify(taken.profiles[side]));
+  }
+  return subjects;
+}
+
+/** Ignores a profiling failure or an abort, so that the benchmark keeps its verdict. Rethrows other errors. */
+function withoutProfile(error: unknown, signal: AbortSignal): undefined {
+  if (!(error instanceof ExperimentError) && !signal.aborted) throw error;
+}
+
