@@ -1,0 +1,48 @@
+// The rule for the counts of one request: how far they may rise, and which statements or calls account for a change.
+
+import type { GateCause, RouteCount } from '../../result/documents/gate.ts';
+import { callKey, type RouteCalls } from '../../result/parts/calls.ts';
+
+export type CountedQuantity = RouteCount['quantity'];
+
+/** A count is a regression only if it exceeds both the factor and the allowance. A new feature may thus add a few queries. */
+const LIMITS: Readonly<Record<CountedQuantity, { readonly factor: number; readonly allowance: number }>> = {
+  statements: { factor: 1.5, allowance: 3 },
+  calls: { factor: 1.5, allowance: 3 },
+  rows: { factor: 2, allowance: 100 },
+  'response bytes': { factor: 2, allowance: 1_024 },
+};
+
+const MAX_CAUSES = 3;
+const MIN_SHARE_OF_LARGEST = 0.1;
+
+/** Returns the highest value of HEAD that passes by default. */
+export function countLimit(quantity: CountedQuantity, base: number): number {
+  const { factor, allowance } = LIMITS[quantity];
+  return Math.max(base * factor, base + allowance);
+}
+
+/**
+ * Returns the statements or calls that account for the change of a count. Rows explain response bytes.
+ * @param direction 1 if the count rose, and -1 if it fell
+ */
+export function findCountCauses(base: RouteCalls, head: RouteCalls, quantity: CountedQuantity, direction = 1): GateCause[] {
+  const kind = quantity === 'calls' ? 'call' : 'statement';
+  const unit = quantity === 'calls' || quantity === 'statements' ? 'calls' : 'rows';
+  const valueIn = ({ byName }: RouteCalls, key: string): number => byName.find((each) => callKey(each) === key)?.[unit]?.median ?? 0;
+  const named = new Map([...base.byName, ...head.byName].map((each) => [callKey(each), each]));
+  const causes = [...named].flatMap(([key, { name, to: service, role, kind: own }]): GateCause[] =>
+    own === kind && role !== 'control' ? [{ kind, name, service, unit, base: valueIn(base, key), head: valueIn(head, key) }] : [],
+  );
+  return selectLargest(causes, direction);
+}
+
+/** Returns the few causes that changed most in the given direction, the largest first. */
+export function selectLargest(causes: readonly GateCause[], direction = 1): GateCause[] {
+  const sizeOf = ({ base, head }: GateCause): number => direction * (head - base);
+  const largest = Math.max(0, ...causes.map(sizeOf));
+  return causes
+    .filter((each) => sizeOf(each) > MIN_SHARE_OF_LARGEST * largest)
+    .toSorted((a, b) => sizeOf(b) - sizeOf(a))
+    .slice(0, MAX_CAUSES);
+}
