@@ -122,6 +122,7 @@ Examples:
       throw new UsageError(`--instructions can only --inject work, not ${injection.kind}`);
     if (instructions && flag(invocation, 'cpu-profile'))
       throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
+    const minChange = readMinChange(invocation);
     const shard = shardOf(invocation);
     const inputs = await readGateInputs(invocation);
     const { patterns, commands } = subjectsOf(invocation, inputs);
@@ -153,6 +154,7 @@ Examples:
         budgetMs,
         seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
         strict: flag(invocation, 'strict'),
+        minChange,
         acceptedPath: text(invocation, 'accepted') ?? join(process.cwd(), 'results', 'accepted.json'),
         isAcceptedNamed: text(invocation, 'accepted') !== undefined,
         thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
@@ -228,6 +230,15 @@ function hasScenario(inputs: Inputs): boolean {
 function windowMs(invocation: GateInvocation): number | undefined {
   const window = text(invocation, 'window');
   return window === undefined ? undefined : parseDuration(window);
+}
+
+/** @throws UsageError */
+function readMinChange(invocation: GateInvocation): number | undefined {
+  const value = text(invocation, 'min-change');
+  if (value === undefined) return undefined;
+  const percent = Number(/^(\d{1,9}(?:\.\d+)?)%$/.exec(value)?.[1] ?? 0);
+  if (percent === 0) throw new UsageError(`--min-change takes a share above 0, such as 100% for a factor of 2, not '${value}'`);
+  return percent / 100;
 }
 
 /**

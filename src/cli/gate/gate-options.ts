@@ -8,6 +8,7 @@ import { REPORTER_OPTION } from '../reports.ts';
 import { BENCHMARKS_OPTION, RESULTS_OPTION } from '../options/measure-options.ts';
 
 export const FORMATS = ['text', 'json', 'markdown'] as const;
+export const REPORTS = [...FORMATS, 'junit', 'html'] as const;
 
 export const DEFAULT_GATES = 10;
 /**
@@ -80,6 +81,7 @@ export const GATE_OPTIONS = {
     defaultText: 'text',
   },
   strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
+  'min-change': { placeholder: 'SHARE', description: 'count smaller changes as the same, as for git bisect: 100% is a factor of 2' },
   seed: {
     placeholder: 'N',
     description: 'seed for the order of rounds and samples',
@@ -110,7 +112,7 @@ export const GATE_OPTIONS = {
   reporter: {
     ...REPORTER_OPTION,
     group: 'Result',
-    description: `make a report: ${FORMATS.join(', ')}; FILE - prints; may be repeated`,
+    description: `make a report: ${REPORTS.join(', ')}; FILE - prints; may be repeated`,
   },
   ...INPUT_OPTIONS,
   ...SIZE_OPTIONS,

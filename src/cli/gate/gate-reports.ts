@@ -1,6 +1,8 @@
 // Reads --format and --reporter of `windtunnel gate`, and makes those reports.
 
 import { dirname, join } from 'node:path';
+import { renderGateJunit } from '../../harness/report/formats/gate-junit.ts';
+import { renderGatePage } from '../../harness/report/page/gate-page.ts';
 import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.ts';
 import { renderGate } from '../../harness/report/text/gate/gate-text.ts';
 import type { Gate } from '../../harness/result/documents/gate.ts';
@@ -11,7 +13,7 @@ import { shortPath } from '../../runtime/folders.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { choice, UsageError } from '../command.ts';
 import { reportsOf } from '../reports.ts';
-import { FORMATS, type GateInvocation } from './gate-options.ts';
+import { FORMATS, type GateInvocation, REPORTS } from './gate-options.ts';
 
 export interface GateReports {
   /** The format for standard output. */
@@ -22,8 +24,8 @@ export interface GateReports {
 /** @throws ExpectedError, also if a report's file cannot be written */
 export async function readGateReports(invocation: GateInvocation): Promise<GateReports> {
   const reports = reportsOf(invocation);
-  const other = reports.find(({ reporter }) => !FORMATS.some((format) => format === reporter.name));
-  if (other !== undefined) throw new UsageError(`gate has no report in ${other.reporter.name}: use ${FORMATS.join(', ')}`);
+  const other = reports.find(({ reporter }) => !REPORTS.some((format) => format === reporter.name));
+  if (other !== undefined) throw new UsageError(`gate has no report in ${other.reporter.name}: use ${REPORTS.join(', ')}`);
   const printed = reports.find(isPrinted)?.reporter.name;
   if (printed !== undefined && invocation.options['format'] !== undefined)
     throw new UsageError(`--format and --reporter ${printed} would both be printed: write --reporter ${printed}=FILE`);
@@ -37,6 +39,8 @@ export async function writeGateReports({ printed, files }: GateReports, gate: Ga
   const render = (format: string, colour = false): string => {
     if (format === 'json') return `${JSON.stringify(gate, null, 2)}\n`;
     if (format === 'markdown') return renderGateMarkdown(gate);
+    if (format === 'junit') return renderGateJunit(gate);
+    if (format === 'html') return renderGatePage(gate);
     return renderGate(gate, { colour, width: widthOf(process.stdout), path: shortPath(path) });
   };
   const written = await Promise.all(

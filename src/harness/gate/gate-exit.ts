@@ -24,6 +24,11 @@ export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean, isUnpaired =
     const text = `${benchmark}: ${perOperation(base)} ${count} an operation became ${perOperation(head)}`;
     reasons.push({ code: EXIT.regression, text });
   }
+  for (const [reason, files] of Map.groupBy(gate.unhonoured ?? [], (each) => each.reason)) {
+    const names = files.map(({ file }) => file).join(', ');
+    const remedy = "Install or build each commit's packages with --prepare, or pass --prepare true if they play no part.";
+    reasons.push({ code: EXIT.invalid, text: `the commits differ in ${names}, but ${reason.replace(/\.$/, '')}. ${remedy}` });
+  }
   // A file that only BASE cannot load is no problem if HEAD changed the file: the change counts as its repair.
   const ofHead = new Set(gate.broken.flatMap(({ side, file }) => (side === 'head' ? [file] : [])));
   for (const { side, file, error, unchanged } of gate.broken) {

@@ -1,9 +1,10 @@
-// Writes and reads the folder results/<UTC>-<commit>-gate: gate.json, gate.md and CPU profiles of slower benchmarks.
+// Writes and reads the folder results/<UTC>-<commit>-gate: gate.json, gate.md, gate.html and CPU profiles of slower benchmarks.
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../runtime/assert.ts';
 import { renderGateMarkdown } from '../report/formats/gate-markdown.ts';
+import { renderGatePage } from '../report/page/gate-page.ts';
 import { readChecked } from '../result/storage/checked-json.ts';
 import { createResultFolder } from '../result/storage/files.ts';
 import { type Gate, GATE_FILE, gateSchema, storedGateSchema } from '../result/documents/gate.ts';
@@ -23,6 +24,7 @@ export async function writeGate(
   const path = join(folder, GATE_FILE);
   await writeWhole(path, (file) => file.writeFile(layOut(named)));
   await writeWhole(join(folder, 'gate.md'), (file) => file.writeFile(renderGateMarkdown(named)));
+  await writeWhole(join(folder, 'gate.html'), (file) => file.writeFile(renderGatePage(named)));
   for (const [name, profile] of profiles) await writeWhole(join(folder, name), (file) => file.writeFile(profile));
   return { path, gate: named };
 }

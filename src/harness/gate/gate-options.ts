@@ -35,6 +35,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
    * large slowdown and do not suggest a small one.
    */
   readonly strict: boolean;
+  /** Changes for the worse below this share count as the same. 1 is a factor of 2. */
+  readonly minChange?: number | undefined;
   /** Paths of accepted.json and thresholds.json; the files may be missing. */
   readonly acceptedPath: string;
   readonly thresholdsPath: string;

@@ -15,6 +15,7 @@ import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './lists/accepted.ts';
 import type { GateLists } from './lists/listed-ids.ts';
+import { ignoreSmallChanges } from './lists/min-change.ts';
 import { readThresholds } from './lists/thresholds.ts';
 import { pinnableCores } from './rounds/cores.ts';
 import { subjectsOf } from './rounds/judge-series.ts';
@@ -94,7 +95,8 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     pinnedTo: cores,
     ...(options.injection && { injected: options.injection }),
     ...(shard && { shard }),
-    ...measured,
+    ...ignoreSmallChanges(measured, options.minChange),
+    ...trees.isolation,
     added: listings.flatMap(({ added = [] }) => added),
     removed: listings.flatMap(({ removed = [] }) => removed),
     broken: listings.flatMap(({ broken = [] }) => broken),

@@ -30,3 +30,22 @@ export function showRow(
   if (kind === 'request') return name;
   return subjects.some((each) => each.kind === 'iteration' && each.name === name) ? `iterations of ${name}` : `operation ${name}`;
 }
+
+/** Returns the word for a figure of a request. Ids keep the word 'statements' of earlier releases. */
+export function showFigure(figure: string): string {
+  return figure.replace(/\bstatements$/, 'queries');
+}
+
+/** Returns the id of a gate's figure without the name of a load that has none. */
+export function showId(id: string): string {
+  return id.replace(new RegExp(`^(\\S+) ${UNNAMED_LOAD}: `), '$1 ');
+}
+
+/** Returns the id of a scenario's figure, and the shorter names under which the gate may print it. Its lists accept them all. */
+export function spellingsOf(id: string): string[] {
+  const [, scenario, part, figure] = /^(\S+) ([^:]+): (.+)$/s.exec(id) ?? [];
+  if (figure === undefined) return [id];
+  const shown = showFigure(figure).replace(/^(iteration )?function /, 'iterations ');
+  const names = [figure, shown].flatMap((each) => [`${part}: ${each}`, `${part} ${each}`, each]);
+  return names.flatMap((name) => [`${scenario} ${name}`, name]).filter((name) => name.includes(' '));
+}

@@ -77,6 +77,7 @@ export function compareRuns(base: Run, head: Run): Comparison {
     ...(drift !== undefined && { drift }),
     correctness,
     measurements: [...ofBenchmarks, ...compared.flatMap(({ measurements }) => measurements)],
+    ...(compared.length > 0 && { requests: compared.flatMap(({ requests }) => requests) }),
     ...(growth.length > 0 && { growth }),
     ...(moreFailures.length > 0 && { moreFailures }),
     ...(newFindings.length > 0 && { newFindings }),

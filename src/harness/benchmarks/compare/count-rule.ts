@@ -1,6 +1,7 @@
 // The rule for the counts of one request: how far they may rise, and which statements or calls account for a change.
 
-import type { GateCause, RouteCount } from '../../result/documents/gate.ts';
+import type { GateCause } from '../../result/documents/causes.ts';
+import type { RouteCount } from '../../result/documents/gate.ts';
 import { callKey, type RouteCalls } from '../../result/parts/calls.ts';
 
 export type CountedQuantity = RouteCount['quantity'];

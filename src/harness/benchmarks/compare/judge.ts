@@ -36,6 +36,8 @@ export function relate(compared: Compared, reason: string | undefined): Measurem
   const ratio = head.value / base.value;
   if (reason !== undefined) return { ...open, ratio, reason };
   const interval = divide(head, base);
+  if (interval === undefined && compared.row !== undefined)
+    return { ...open, ratio, reason: `too few samples in ${base.interval95 === undefined ? 'BASE' : 'HEAD'}` };
   if (interval === undefined) return { ...open, ratio, reason: 'one number a run, which has no interval' };
   return { ...open, ratio, ratioInterval: interval };
 }

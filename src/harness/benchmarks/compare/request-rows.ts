@@ -12,7 +12,7 @@ import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 interface RowFigures extends Pick<RequestFigures, 'load' | 'name' | 'count' | 'failed' | 'timed'> {
   readonly kind: 'request' | 'iteration' | 'step';
   /** Response times of the successes, in milliseconds. */
-  readonly responseTime?: Partial<RequestTimes> | undefined;
+  readonly responseTime?: { readonly [Name in keyof RequestTimes]?: number | undefined } | undefined;
 }
 
 /** A request, an iteration or a step. A row without a `name` is a total, and one without a `load` covers all loads. */
@@ -53,7 +53,7 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
         label: `${isShared ? `${load}: ` : ''}${labelRow(row, scenario, single.length)}`,
         cells: cells[kind].filter((cell) => covers(row, { load: cell.load, name: cell.operation })),
         route,
-        responseBytes: route?.responseBytes?.median,
+        responseBytes: kind === 'request' ? (meanResponseBytes(row, scenario) ?? route?.responseBytes?.median) : undefined,
       };
     });
 }
@@ -65,6 +65,15 @@ export function mergeTimes(cells: readonly Statistic[]): LatencyHistogram {
   for (const { outcome, responseTime } of later.length > 0 ? later : cells)
     if (outcome === 'ok') times.merge(LatencyHistogram.decode(responseTime.histogram));
   return times;
+}
+
+/** Returns the mean size of a named request's successful responses. Undefined for results of older versions. */
+export function meanResponseBytes({ load, name }: RowName, { network = [] }: ScenarioResult): number | undefined {
+  const own = network
+    .flatMap((each) => ((load ?? each.load) === each.load ? (each.statuses ?? []) : []))
+    .filter((each) => each.name === name);
+  const bytes = sum(own, ({ okBytes = 0 }) => okBytes);
+  return bytes === 0 ? undefined : Math.round(bytes / sum(own, ({ ok }) => ok));
 }
 
 type RowName = Pick<RowFigures, 'load' | 'name'>;

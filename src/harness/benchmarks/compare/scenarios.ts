@@ -1,32 +1,26 @@
-// Compares one scenario between two results: its response times by load, operation and phase, and the figures that have a single
-// value per run.
+// Compares one scenario between two results: the rows of its requests, and the figures that have a single value per run.
 
-import type { Comparison, Measurement, Quantity } from '../../result/documents/comparison.ts';
+import type { Comparison, Measurement, Quantity, RequestComparison } from '../../result/documents/comparison.ts';
 import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.ts';
-import { LatencyHistogram } from '../../result/statistics/histogram.ts';
-import type { ScenarioResult, Statistic } from '../../result/schema.ts';
+import { PERCENTILES } from '../../result/parts/latency.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
 import { findFailedSubject } from '../../verdict/decide.ts';
 import { configurationDifferences, loadOf } from './configurations.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
+import { compareRequestCounts, isMuchMore } from './request-counts.ts';
+import { mergeTimes } from './request-rows.ts';
+import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows } from './row-figures.ts';
 
 /** Maximum number of configuration differences that are listed in the message about two incomparable runs. */
 const MAX_DIFFERENCES = 3;
 
-/** A rise in the failure rate is reported if the rate doubled and rose by `SOME_MORE`, or if it rose by `MUCH_MORE`. */
-const SOME_MORE = 0.01;
-const MUCH_MORE = 0.1;
-
 const SUCCESSES = 'successes';
-
-const PERCENTILES = [
-  ['p50', 50],
-  ['p99', 99],
-] as const;
 
 export interface ScenarioComparison {
   readonly measurements: readonly Measurement[];
-  /** Statistics that only one result has, such as 'steady registers read after'. */
+  readonly requests: readonly RequestComparison[];
+  /** Rows that only one result has, such as 'shop GET /cart'. */
   readonly onlyInBase: readonly string[];
   readonly onlyInHead: readonly string[];
 }
@@ -42,18 +36,36 @@ export function compareScenario(
   clearly: number | undefined,
 ): ScenarioComparison {
   const why = obstacleOf(base, head);
-  const [before, after] = [byName(base), byName(head)];
-  const measurements = [...before].flatMap(([name, statistic]) => {
-    const other = after.get(name);
-    return other === undefined ? [] : responseTimes(base.name, name, statistic, other);
+  const [before, after] = [byId(base), byId(head)];
+  const rows = [...before].flatMap(([id, row]) => {
+    const other = after.get(id);
+    if (other === undefined) return [];
+    return [{ row, times: responseTimes(base.name, row, other), counts: compareRequestCounts(base.name, row, other) }];
   });
-  const named = ([name]: readonly [string, unknown]) => `${base.name} ${name}`;
+  const requests = rows.flatMap(({ counts }) => counts);
   const machineFor = ({ metric }: Compared) => (metric === SUCCESSES && hasFixedRate(head) ? undefined : machine);
+  const judgeOne = (each: Compared): Measurement => judge(relate(each, why), machineFor(each), clearly);
+  const times = rows.flatMap(({ row, counts, times: own }) =>
+    own.map((each) => doubtImprovement(judgeOne(each), row.kind === 'request' ? counts : requests)),
+  );
+  // Older results lack some totals, which is no difference between the runs.
+  const onlyIn = (one: typeof before, other: typeof before): string[] =>
+    [...one.values()]
+      .filter(({ id, load, name }) => load !== undefined && name !== undefined && !other.has(id))
+      .map(({ label }) => `${base.name} ${label}`);
   return {
-    measurements: [...measurements, ...singles(base, head)].map((each) => judge(relate(each, why), machineFor(each), clearly)),
-    onlyInBase: [...before].filter(([name]) => !after.has(name)).map(named),
-    onlyInHead: [...after].filter(([name]) => !before.has(name)).map(named),
+    measurements: [...times, ...singles(base, head).map(judgeOne)],
+    requests,
+    onlyInBase: onlyIn(before, after),
+    onlyInHead: onlyIn(after, before),
   };
+}
+
+/** A request that fails quickly shortens its iteration, and a slow one that times out leaves only the fast ones to be timed. */
+function doubtImprovement(measurement: Measurement, counts: readonly RequestComparison[]): Measurement {
+  const failsMore = counts.some(({ quantity, verdict }) => quantity === 'failures' && verdict === 'more');
+  if (measurement.verdict !== 'faster' || !failsMore) return measurement;
+  return { ...measurement, verdict: 'inconclusive', reason: 'many more requests fail in HEAD' };
 }
 
 /** Whether any load starts operations at a configured rate, which does not depend on the machine's speed. */
@@ -64,10 +76,18 @@ function hasFixedRate({ configuration }: ScenarioResult): boolean {
 
 /** Returns both failure rates if HEAD's is much higher, regardless of the scenario's thresholds. */
 export function moreFailuresOf(base: ScenarioResult, head: ScenarioResult): NonNullable<Comparison['moreFailures']> {
-  const shareOf = ({ totals: { ok, fail, info } }: ScenarioResult): number => (fail + info) / (ok + fail + info || 1);
-  const [before, after] = [shareOf(base), shareOf(head)];
-  const areMany = after - before >= (after >= 2 * before ? SOME_MORE : MUCH_MORE);
-  return areMany ? [{ scenario: head.name, base: before, head: after }] : [];
+  const ofOperations = ({ totals: { ok, fail, info } }: ScenarioResult): number => (fail + info) / (ok + fail + info || 1);
+  const ofRequests = ({ requests: [all] = [] }: ScenarioResult): number => (all ? all.failed / (all.count || 1) : NaN);
+  // An iteration may succeed although its requests fail, and the other way round.
+  return [ofRequests, ofOperations]
+    .map((shareOf) => ({ scenario: head.name, base: shareOf(base), head: shareOf(head) }))
+    .filter((each) => isMuchMore('failures', 100 * each.base, 100 * each.head))
+    .slice(0, 1);
+}
+
+/** Whether the run's own verdict found too many failures. */
+export function hasTooManyFailures(scenario: ScenarioResult): boolean {
+  return scenario.thresholds.some((each) => !each.passed && isAboutFailures(each)) || findFailedSubject(scenario) !== undefined;
 }
 
 /** Why the results cannot be compared, whatever machines they come from. */
@@ -97,25 +117,29 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   return `another configuration: ${differences.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }
 
-function byName({ statistics }: ScenarioResult): Map<string, Statistic> {
-  const kept = statistics.filter(({ outcome, phase }) => outcome === 'ok' && phase !== 'warmup');
-  return new Map(kept.map((each) => [`${each.load} ${each.operation} ${each.phase}`, each]));
+function byId(scenario: ScenarioResult): Map<string, IdentifiedRow> {
+  return new Map(identifyRows(scenario).map((row) => [row.id, row]));
 }
 
-function responseTimes(scenario: string, name: string, base: Statistic, head: Statistic): Compared[] {
-  const [before, after] = [base, head].map(({ responseTime }) => LatencyHistogram.decode(responseTime.histogram));
-  return PERCENTILES.flatMap(([word, percentile]) => {
-    const both = sides(quantile(before, percentile), quantile(after, percentile));
+function responseTimes(name: string, base: IdentifiedRow, head: IdentifiedRow): Compared[] {
+  const [before, after] = [percentilesOf(base), percentilesOf(head)];
+  return COMPARED_PERCENTILES.flatMap((word, at): Compared[] => {
+    const both = sides(before[at], after[at]);
     if (both.base === undefined && both.head === undefined) return [];
-    return [{ kind: 'scenario', name: scenario, metric: `${name} ${word}`, unit: 'ms', better: 'lower', ...both } as const];
+    return [{ kind: 'scenario', name, metric: `${head.id} ${word}`, row: head.label, unit: 'ms', better: 'lower', ...both }];
   });
 }
 
-function quantile(histogram: LatencyHistogram | undefined, percentile: number): Quantity | undefined {
-  const us = histogram?.percentile(percentile);
-  const interval = histogram?.interval95(percentile);
-  if (us === undefined || interval === undefined) return undefined;
-  return { value: us / 1_000, interval95: [interval[0] / 1_000, interval[1] / 1_000] };
+/** A percentile needs enough samples for an interval. Without them only the median is kept, which then gets no verdict. */
+function percentilesOf({ cells, responseTime }: IdentifiedRow): (Quantity | undefined)[] {
+  const histogram = mergeTimes(cells);
+  return COMPARED_PERCENTILES.map((word) => {
+    const us = histogram.percentile(PERCENTILES[word]);
+    const interval = histogram.interval95(PERCENTILES[word]);
+    const value = responseTime?.[word];
+    if (us === undefined || interval === undefined) return word === 'p50' && value !== undefined ? { value } : undefined;
+    return { value: value ?? us / 1_000, interval95: [interval[0] / 1_000, interval[1] / 1_000] };
+  });
 }
 
 /** Returns the figures that have a single value per run. They have no confidence interval, and so get no verdict. */

@@ -8,7 +8,8 @@ import type { Gate } from '../../result/documents/gate.ts';
 import { unexcusedMemberFailures } from '../../result/evidence.ts';
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
-import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../../result/documents/trends.ts';
+import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION, unitOfQuantity } from '../../result/documents/trends.ts';
+import { showFigure, showId } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
 import { type CommitGraph, NO_COMMITS } from './commit-graph.ts';
@@ -18,7 +19,8 @@ import { loadOf } from './configurations.ts';
 import { countingFingerprintOf, fingerprintOf } from './environments.ts';
 import { judgeInstructions } from './instructions.ts';
 import { speedRatio } from './machine-speed.ts';
-import { faultTimes } from './scenarios.ts';
+import { COMPARED_PERCENTILES, countsOfRow, identifyRows } from './row-figures.ts';
+import { faultTimes, hasTooManyFailures } from './scenarios.ts';
 
 /** Minimum number of points for computing a series' usual range (its band). Fewer give no useful deviation. */
 const MIN_FOR_BAND = 5;
@@ -33,7 +35,7 @@ const SEED = 1;
 /** Only the latest points are kept: older ones say little, and the search for change points takes quadratic time. */
 const MAX_POINTS = 200;
 
-interface TrendReading {
+interface TrendReading extends Pick<Trend, 'label' | 'quantity'> {
   readonly metric: string;
   readonly unit: TrendUnit;
   readonly better: Trend['better'];
@@ -84,7 +86,7 @@ export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Tren
     const readings = readingsOf(run.schema === 'foreign' ? { ...run, figures: run.figures.map(rename) } : run, speeds.get(own));
     for (const { value, condition = '', counts, ...what } of readings) {
       const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
-      if (![what.metric, formerMetric].some((each) => each.toLowerCase().includes(metric.toLowerCase()))) continue;
+      if (![what.metric, formerMetric, what.label ?? ''].some((each) => each.toLowerCase().includes(metric.toLowerCase()))) continue;
       const machine =
         counts === undefined || run.schema === 'foreign' ? own : machines.addCounting(countingFingerprintOf(run.environment));
       const name = JSON.stringify([machine, what.metric, branch]);
@@ -111,7 +113,10 @@ export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Tren
     ...(commits.size > 1 && unknownCommits > 0 && { unknownCommits }),
     falseRate: FALSE_RATE,
     leastPoints: MIN_POINTS,
-    series: [...series.values()].map(finish),
+    // Most requests never fail, and many make no calls.
+    series: [...series.values()]
+      .filter(({ quantity, points }) => quantity === undefined || points.some(({ value }) => value > 0))
+      .map(finish),
   };
 }
 
@@ -153,11 +158,12 @@ function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
  */
 function ofGate({ subjects, injected }: Gate): TrendReading[] {
   if (injected !== undefined) return [];
-  return subjects.flatMap(({ id, unit, better, head }): TrendReading[] => {
-    if (head === undefined || unit === 'percent') return [];
+  return subjects.flatMap(({ id, unit, better, head, counted }): TrendReading[] => {
+    // A gate lists failures and counts only if they changed, which makes no series.
+    if (head === undefined || unit === 'percent' || counted !== undefined) return [];
     return unit === 'instructions'
       ? [{ metric: `${id} instructions in gates`, unit: 'per operation', better, value: head }]
-      : [{ metric: `${id} in gates`, unit, better, value: head }];
+      : [{ metric: `${id} in gates`, ...(showId(id) !== id && { label: `${showId(id)} in gates` }), unit, better, value: head }];
   });
 }
 
@@ -193,46 +199,46 @@ function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
       ? []
       : [{ metric: `${id} instructions`, unit: 'per operation', ...lower, value: medianOf(counts), counts }],
   );
-  const usable = run.scenarios.filter(
-    (each) =>
-      each.status === 'complete' &&
-      each.lateness === undefined &&
-      !reasonsFor(each).some((reason) => 'silence' in reason && !isWarning(reason)) &&
-      each.invalid.length + unexcusedMemberFailures(each).length === 0,
-  );
-  return [...ofBenchmarks, ...counted, ...usable.flatMap(ofScenario)];
+  return [...ofBenchmarks, ...counted, ...run.scenarios.filter(({ status }) => status === 'complete').flatMap(ofScenario)];
 }
 
+function hasReliableTimes(scenario: ScenarioResult): boolean {
+  return (
+    scenario.lateness === undefined &&
+    !reasonsFor(scenario).some((reason) => 'silence' in reason && !isWarning(reason)) &&
+    scenario.invalid.length + unexcusedMemberFailures(scenario).length === 0
+  );
+}
+
+/** Failures can make a run look fast. If it has too many, only the requests that never failed keep their times. */
 function ofScenario(scenario: ScenarioResult): TrendReading[] {
+  const { name, totals, saturation, faults } = scenario;
   const condition = JSON.stringify(loadOf(scenario));
-  const times = scenario.statistics
-    .filter(({ outcome, phase }) => outcome === 'ok' && phase !== 'warmup')
-    .flatMap(({ load, operation, phase, count, responseTime }) =>
-      (['p50', 'p99'] as const)
-        .filter((word) => !restsOnFewSamples(count, word))
-        .map((word) => [`${load} ${operation} ${phase} ${word}`, responseTime[word]] as const),
-    );
-  const inMs = [...times, ...requestTimes(scenario), ...faultTimes(scenario.faults)].flatMap(([name, value]) =>
-    value === undefined ? [] : [{ metric: `${scenario.name} ${name}`, unit: 'ms', better: 'lower', value, condition } as const],
-  );
-  const rate = { unit: 'per second', better: 'higher', condition } as const;
-  return [
-    ...inMs,
-    { metric: `${scenario.name} successes`, ...rate, value: scenario.totals.okPerSecond },
-    ...(scenario.saturation?.knee === undefined
-      ? []
-      : [{ metric: `${scenario.name} knee`, ...rate, value: scenario.saturation.knee }]),
-  ];
-}
-
-/** Returns the percentiles of the requests that flows make. Other requests are operations, which have series by phase. */
-function requestTimes({ requests = [], statistics }: ScenarioResult): (readonly [metric: string, ms: number | undefined])[] {
-  return requests.flatMap(({ load, name, fewSamples, ...row }) => {
-    if (load === undefined || name === undefined) return [];
-    if (statistics.some((each) => each.load === load && each.operation === name)) return [];
-    const percentiles = (['p50', 'p99'] as const).filter((word) => fewSamples?.includes(word) !== true);
-    return percentiles.map((word) => [`${load} ${name} ${word}`, row[word]] as const);
+  const [isTimed, isFailing] = [hasReliableTimes(scenario), hasTooManyFailures(scenario)];
+  const read = (metric: string, unit: TrendUnit, value: number | undefined, more?: Partial<TrendReading>): TrendReading[] => {
+    const better = unit === 'per second' ? 'higher' : 'lower';
+    return value === undefined ? [] : [{ metric: `${name} ${metric}`, unit, better, value, condition, ...more }];
+  };
+  const ofRows = identifyRows(scenario).flatMap((row) => {
+    const label = (figure: string): string => `${name} ${row.label} ${showFigure(figure)}`;
+    const hasTimes = isTimed && (!isFailing || (row.kind === 'request' && row.failed === 0));
+    const percentiles = COMPARED_PERCENTILES.filter((word) => hasTimes && !restsOnFewSamples(row.timed, word));
+    return [
+      ...percentiles.flatMap((word) => read(`${row.id} ${word}`, 'ms', row.responseTime?.[word], { label: label(word) })),
+      ...[...countsOfRow(row)].flatMap(([quantity, value]) =>
+        read(`${row.id} ${quantity}`, unitOfQuantity(quantity), value, { label: label(quantity), quantity }),
+      ),
+    ];
   });
+  if (!isTimed) return ofRows;
+  // The iterations of a script succeed, and come round sooner, if its requests fail quickly.
+  const isRateInflated = isFailing && scenario.flows !== undefined;
+  return [
+    ...ofRows,
+    ...faultTimes(faults).flatMap(([metric, ms]) => read(metric, 'ms', ms)),
+    ...read('successes', 'per second', isRateInflated ? undefined : totals.okPerSecond),
+    ...read('knee', 'per second', saturation?.knee),
+  ];
 }
 
 /**

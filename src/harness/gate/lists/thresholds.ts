@@ -2,6 +2,7 @@
 
 import { matchesGlob } from 'node:path';
 import { z } from 'zod';
+import { spellingsOf } from '../../result/shown-names.ts';
 import { readReviewed } from './accepted.ts';
 
 const thresholdSchema = z.strictObject({
@@ -23,7 +24,8 @@ export function readThresholds(path: string): Promise<Threshold[]> {
 }
 
 export function matchesThreshold(id: string, { benchmark }: Threshold): boolean {
-  return benchmark === id || matchesGlob(id, benchmark);
+  const names = benchmark.includes(' ') ? spellingsOf(id) : [id];
+  return names.some((name) => benchmark === name || matchesGlob(name, benchmark));
 }
 
 /**

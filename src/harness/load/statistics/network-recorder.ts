@@ -60,7 +60,7 @@ export class NetworkRecorder implements Listener {
     network.bytesReceived += exchange.bytesReceived ?? 0;
     addToSecond(network.bytesBySecond.sent, atMs, exchange.bytesSent);
     addToSecond(network.bytesBySecond.received, atMs, exchange.bytesReceived);
-    network.statuses.add(operation, exchange.status, outcome === 'ok');
+    network.statuses.add(operation, exchange.status, outcome === 'ok', exchange.bytesReceived);
     const { times } = network;
     // A connection that was made took its time, whatever the response was. Most connections are made in the warm-up.
     if (exchange.connectMs !== undefined) times.connect.record(exchange.connectMs * 1_000);

@@ -9,10 +9,11 @@ export class StatusCounts {
   readonly #names = new Map<string, StatusCount[]>();
 
   /** @param status undefined for a request without an HTTP response */
-  add(name: string, status: number | undefined, isOk: boolean): void {
+  add(name: string, status: number | undefined, isOk: boolean, bytesReceived = 0): void {
     const counts = this.#find(name, status);
     if (isOk) counts.ok++;
     else counts.failed++;
+    if (isOk && bytesReceived > 0) counts.okBytes = (counts.okBytes ?? 0) + bytesReceived;
   }
 
   /** Returns the field `statuses`, unless no request had an HTTP response. */

@@ -1,7 +1,8 @@
 // Renders a gate as Markdown, for a comment on a pull request.
 
 import type { Gate } from '../../result/documents/gate.ts';
-import { gateBlocks, isQuiet } from '../text/blocks/gate.ts';
+import { gateBlocks } from '../text/blocks/gate.ts';
+import { isQuiet } from '../text/gate/gate-changes.ts';
 import { COMMENT, renderMarkdown } from './markdown-renderer.ts';
 
 /**
@@ -12,7 +13,7 @@ export function renderGateMarkdown(gate: Gate): string {
   return `<!-- windtunnel: ${hasNews(gate) ? 'changed' : 'unchanged'} -->\n\n${renderMarkdown(gateBlocks(gate), COMMENT)}`;
 }
 
-function hasNews({ exit, subjects, counts, broken }: Gate): boolean {
+function hasNews({ exit, subjects, counts, broken, warnings = [] }: Gate): boolean {
   const isUnchanged = subjects.every((each) => isQuiet(each) || each.fewSamples === true);
-  return exit.code !== 0 || !isUnchanged || counts.some(({ verdict }) => verdict !== 'same') || broken.length > 0;
+  return exit.code !== 0 || !isUnchanged || counts.some(({ verdict }) => verdict !== 'same') || broken.length + warnings.length > 0;
 }

@@ -12,6 +12,7 @@ import { observedText, shownThresholds, thresholdNote } from '../text/verdict/th
 import { nameOfCheck } from '../../result/evidence.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
 import type { CheckResult, FaultWindow, Microbenchmark, Run, ScenarioResult, ThresholdResult } from '../../result/schema.ts';
+import { showLoad } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Reporter } from './reporter.ts';
 
@@ -72,7 +73,7 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
       const outcome = reasons.some((each) => each.kind === 'load-without-success' && each.load === at) ? 'failure' : 'passed';
       const words = outcome === 'failure' ? noSuccessWords(load) : `${load.ok} of ${load.ended} operations succeeded`;
       return {
-        name: `load ${load.load} has successes`,
+        name: `${nameLoad(load.load)} has successes`,
         outcome: onlyWarns && outcome === 'failure' ? 'skipped' : outcome,
         lines: [words],
       };
@@ -129,11 +130,11 @@ function reasonCaseName(reason: Reason, scenario: ScenarioResult): string | unde
       return `progress of ${nameSubject(reason.subject, scenario)}`;
     case 'stopped-working':
     case 'outage':
-      return `${reason.subject === undefined ? `load ${reason.load}` : nameSubject(reason.subject, scenario)} keeps working`;
+      return `${reason.subject === undefined ? nameLoad(reason.load) : nameSubject(reason.subject, scenario)} keeps working`;
     case 'still-slow':
-      return `load ${reason.load} is fast again after the faults`;
+      return `${nameLoad(reason.load)} is fast again after the faults`;
     case 'redirected':
-      return `requests of load ${reason.load} end where they are sent`;
+      return `requests of ${nameLoad(reason.load)} end where they are sent`;
     case 'script-stopped':
       return 'the script does not stop the test';
     case 'empty-threshold':
@@ -148,12 +149,16 @@ function reasonCaseName(reason: Reason, scenario: ScenarioResult): string | unde
     case 'held-without-warm-up':
       return `threshold ${scenario.thresholds[reason.threshold]?.metric} holds with the warm-up`;
     case 'cut-off':
-      return `load ${scenario.loads?.[reason.load]?.load} finishes its iterations`;
+      return `${nameLoad(scenario.loads?.[reason.load]?.load)} finishes its iterations`;
     case 'out-of-rows':
-      return `load ${scenario.loads?.[reason.load]?.load} has enough rows`;
+      return `${nameLoad(scenario.loads?.[reason.load]?.load)} has enough rows`;
     default:
       return undefined;
   }
+}
+
+function nameLoad(load = ''): string {
+  return showLoad(load) === load ? `load ${load}` : showLoad(load);
 }
 
 function thresholdCase(result: ThresholdResult): Case {

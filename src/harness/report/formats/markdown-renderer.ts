@@ -146,21 +146,26 @@ function renderTable(table: Table, section: string | undefined, to: Destination)
   if (rows.length === 0) return [];
   const heads = columns.map(({ head }, at) => escape(at === 0 ? (title ?? head) : head, to));
   const alignments = columns.map(({ align }) => (align === 'left' ? '---' : '--:'));
-  const body = rows.slice(0, maxRows).map((row) => renderCells(row, to));
-  const isUsed = (_: string, at: number): boolean => heads[at] !== '' || body.some((cells) => cells[at] !== '');
+  const notes = rows.flatMap(({ note }) => note?.text ?? []);
+  const footnotes = [...new Set(notes.filter((text, at) => notes.indexOf(text) < at))];
+  const body = rows.slice(0, maxRows).map((row) => renderCells(row, footnotes, to));
+  const isUsed = (_: string, at: number): boolean => body.some((cells) => cells[at] !== '');
   // The caption goes below the rows that are not folded. If all rows are in one folded section, the caption goes there.
   const hasCaption = caption !== undefined && (section === undefined || rows.length === table.rows.length);
   return [
     [heads, alignments, ...body].map((cells) => `| ${cells.filter(isUsed).join(' | ')} |`).join('\n'),
     ...leftOut(rows.length - maxRows),
+    ...footnotes.map((text, at) => `<sub>(${at + 1}) ${escape(quote(text), to)}</sub>`),
     ...(hasCaption ? [`<sub>${escape(caption, to)}</sub>`] : []),
   ];
 }
 
-function renderCells({ cells, note, detail }: Row, to: Destination): string[] {
-  const remark = [detail, note?.text].filter((text) => text !== undefined).join('; ');
+function renderCells({ cells, note, details = [] }: Row, footnotes: readonly string[], to: Destination): string[] {
+  const footnote = footnotes.indexOf(note?.text ?? '') + 1;
+  const remarks = [...details, ...(note?.text === undefined || footnote > 0 ? [] : [quote(note.text)])];
+  const added = [footnote > 0 ? ` (${footnote})` : '', ...remarks.map((remark, at) => [at === 0 ? ': ' : '; ', remark])];
   return cells.map(asMarkedCell).map(({ text, tone, emoji }, at) => {
-    const content = escape(at === cells.length - 1 && remark !== '' ? phrase`${text}: ${quote(remark)}` : text, to);
+    const content = escape(at === cells.length - 1 ? [text, added] : text, to);
     return `${emoji === undefined ? '' : `${emoji} `}${tone === 'strong' ? `**${content}**` : content}`;
   });
 }

@@ -1,31 +1,27 @@
-// comparison.html: the outcome, each scenario's results laid over each other, and all times.
+// comparison.html: the verdict, the changes, and each scenario's results laid over each other.
 
-import { plainText } from '../text/blocks/phrase.ts';
+import { comparisonChanges, describeCount, isAboutCount } from '../text/comparison/comparison-changes.ts';
+import { asRequests } from '../text/figures/request-view.ts';
 import {
-  byEffect,
   causePhrases,
   correctnessTexts,
   countsText,
   openingOf,
-  quantityText,
   ratioText,
   sideText,
   speedText,
   verdictCounts,
 } from '../text/comparison/comparison-format.ts';
 import { plainDeep } from '../text/layout/text.ts';
-import { VERDICT_MARKS } from '../text/verdict/verdict-lines.ts';
-import type { Comparison, Measurement } from '../../result/documents/comparison.ts';
+import type { Comparison } from '../../result/documents/comparison.ts';
 import type { Run } from '../../result/schema.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { overlays, type Side } from './charts/comparison-charts.ts';
 import { renderDocument } from './html/document.ts';
-import { KEY_FIGURES, wholeOf } from './parts/key-figures.ts';
-import { type Markup, markup, type Part } from './html/markup.ts';
-import { outcomeBanner } from './parts/overview.ts';
-import { dataTable, figures, numberColumns } from './html/tables.ts';
-
-const BAR_WIDTH = 200;
+import { KEY_FIGURES, leadingFigures, wholeOf } from './parts/key-figures.ts';
+import { type Markup, markup } from './html/markup.ts';
+import { changeSummary } from './parts/change-parts.ts';
+import { figures } from './html/tables.ts';
 
 /**
  * Renders the comparison page. All text from results is escaped.
@@ -45,7 +41,7 @@ export function renderComparisonPage(originals: readonly Comparison[], runs: rea
   const body = markup`<header class="page"><h1><span>Windtunnel</span> Comparison</h1></header>
 <main id="comparison">${comparisons.map((each, at) => board(each, labelOf(at + 1)))}
 ${scenarios}
-${comparisons.map((each, at) => timesSection(each, labelOf(at + 1)))}</main>`.text;
+${comparisons.map((each, at) => methodSection(each, labelOf(at + 1)))}</main>`.text;
   return renderDocument(
     { title: 'Comparison · Windtunnel', body, data: charts.data },
     { skipTo: { id: 'comparison', name: 'the comparison' } },
@@ -57,28 +53,21 @@ ${comparisons.map((each, at) => timesSection(each, labelOf(at + 1)))}</main>`.te
  */
 function board(comparison: Comparison, label: string): Markup {
   const { base, head, measurements, counts, exit } = comparison;
-  const slower = byEffect(measurements).find(({ verdict }) => verdict === 'slower');
   const { symbol, words } = openingOf(comparison);
   const mood = exit.code !== 0 ? 'bad' : symbol === '✓' ? 'good' : 'doubtful';
   const reasons = [
-    ...exit.reasons,
+    ...exit.reasons.filter((reason) => !isAboutCount(reason, counts)),
     ...correctnessTexts(comparison),
-    ...(slower === undefined ? [] : [changeText(slower)]),
-    ...causePhrases(comparison).map((cause) => plainText(cause).replaceAll('`', '')),
+    ...causePhrases(comparison),
   ];
   const facts = [
     ['base', sideText(base)],
     [label, sideText(head)],
     ['times', verdictCounts(measurements).join(', ') || 'none in both'],
-    ...(counts.length === 0 ? [] : [['counts', countsText(counts)]]),
-  ];
-  return markup`<div class="board one">${outcomeBanner(mood, words, exit.code, reasons.length > 0 && markup`<ul>${reasons.map((reason) => markup`<li>${reason}</li>`)}</ul>`)}
-<article class="verdicts"><dl class="answers">${facts.map(([name, text]) => markup`<div><dt>${name}</dt><dd>${text}</dd></div>`)}</dl></article></div>`;
-}
-
-function changeText(measurement: Measurement): string {
-  const { name, metric, base, head, ratio } = measurement;
-  return `${name} ${metric}: from ${quantityText(measurement, base?.value)} to ${quantityText(measurement, head?.value)}, ${ratioText(ratio)}`;
+    ...(counts.length === 0 ? [] : [['counts', countsText(counts)] as const]),
+  ] as const;
+  const changes = [...comparisonChanges(comparison), ...counts.map(describeCount)];
+  return changeSummary({ mood, words, exitCode: exit.code, changes, reasons, facts, sides: ['base', label] });
 }
 
 function scenarioSection(sides: readonly Side[], comparisons: readonly Comparison[], charts: ChartPlaces): Markup {
@@ -88,14 +77,18 @@ function scenarioSection(sides: readonly Side[], comparisons: readonly Compariso
     .flatMap(({ measurements }) => measurements)
     .filter((each) => each.kind === 'scenario' && each.name === name && each.verdict === 'incomparable');
   const reasons = [...new Set(obstacles.flatMap(({ reason }) => reason ?? []))];
+  // Results of older versions have charts and key figures only for whole iterations.
+  const haveRequests = sides.every(({ scenario }) => scenario.requests !== undefined);
+  const haveTimelines = sides.every(({ scenario }) => scenario.requestTimeline !== undefined);
+  const drawn = haveTimelines ? sides.map((side) => ({ ...side, scenario: asRequests(side.scenario) })) : sides;
   return markup`<section class="scenario"><div class="title"><h2>${name}</h2><p class="description">${description}</p></div>
 ${reasons.length > 0 && markup`<div class="alarm doubtful" role="note"><p><strong>incomparable</strong> ${reasons.join('; ')}</p></div>`}
-${heads.map((head) => tiles(base, head, heads.length > 1))}
-${overlays(sides, charts)}</section>`;
+${heads.map((head) => tiles(base, head, heads.length > 1, haveRequests ? leadingFigures : wholeOf))}
+${overlays(drawn, charts)}</section>`;
 }
 
-function tiles(base: Side, head: Side, isNamed: boolean): Markup {
-  const [before, after] = [wholeOf(base.scenario), wholeOf(head.scenario)];
+function tiles(base: Side, head: Side, isNamed: boolean, select: typeof wholeOf): Markup {
+  const [before, after] = [select(base.scenario), select(head.scenario)];
   return markup`<dl class="tiles">${KEY_FIGURES.map(({ name, value, text }) => {
     const [from = 0, to = 0] = [value(before), value(after)];
     const ratio = from > 0 && to > 0 && markup`<span class="ratio">${ratioText(to / from)}</span>`;
@@ -103,43 +96,11 @@ function tiles(base: Side, head: Side, isNamed: boolean): Markup {
   })}</dl>`;
 }
 
-function timesSection(comparison: Comparison, label: string): Markup {
-  const { measurements, differences } = comparison;
-  const columns = [
-    { head: '' },
-    ...numberColumns(['base', label, 'ratio', 'corrected']),
-    { head: `base above ${label}` },
-    { head: '' },
-  ];
-  const rows = byEffect(measurements).map((each) => ({
-    cells: [
-      `${each.name} ${each.metric}`,
-      quantityText(each, each.base?.value),
-      quantityText(each, each.head?.value),
-      ratioText(each.ratio),
-      ratioText(each.corrected),
-      bars(each),
-      verdictOf(each),
-    ],
-  }));
-  return markup`<section><h2>Times of ${label} <span class="note">the largest effect first</span></h2>
+function methodSection(comparison: Comparison, label: string): Markup {
+  const { differences, onlyInBase, onlyInHead, onTimes } = comparison;
+  const only = (side: string, names: readonly string[]) =>
+    names.length > 0 && markup`<p><strong>only in ${side}:</strong> ${names.join(', ')}</p>`;
+  return markup`<section class="card changes"><h2>Notes on ${label}</h2>${only('base', onlyInBase)}${only(label, onlyInHead)}
 ${figures(differences.map(({ what, base, head, matters }) => [what, `${base}, and ${head} (matters ${matters})`] as const))}
-<p class="note">${speedText(comparison) ?? ''} ${comparison.onTimes}</p>
-${dataTable(`Times of ${label}`, columns, rows)}</section>`;
-}
-
-function verdictOf({ verdict, reason }: Measurement): Part {
-  const isChange = verdict === 'slower' || verdict === 'faster';
-  return [
-    isChange ? markup`<strong class="${VERDICT_MARKS[verdict].mood}">${verdict}</strong>` : verdict,
-    reason !== undefined && markup`<span class="note">: ${reason}</span>`,
-  ];
-}
-
-/** Draws the base and head values as two bars that start at zero. The bar of the larger value has the full length. */
-function bars({ base, head }: Measurement): Part {
-  const most = Math.max(base?.value ?? 0, head?.value ?? 0);
-  if (base === undefined || head === undefined || most === 0) return undefined;
-  const length = (value: number): string => ((BAR_WIDTH * value) / most).toFixed(1);
-  return markup`<svg class="pair" width="${BAR_WIDTH}" height="14" aria-hidden="true"><rect class="base" width="${length(base.value)}" height="6"/><rect class="head" y="8" width="${length(head.value)}" height="6"/></svg>`;
+<p class="note">${speedText(comparison) ?? ''} ${onTimes}</p></section>`;
 }

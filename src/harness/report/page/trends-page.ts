@@ -3,6 +3,7 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { formatPercent } from '../../../runtime/numbers.ts';
 import { stepText } from '../text/comparison/comparison-format.ts';
+import { trendChanges, trendsOutcome } from '../text/comparison/trend-changes.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { orderWarning, trendName, trendValueText } from '../text/comparison/trend-format.ts';
 import type { Trend, TrendPoint, Trends } from '../../result/documents/trends.ts';
@@ -11,6 +12,7 @@ import type { ChartData } from './client/chart-data.ts';
 import { renderDocument } from './html/document.ts';
 import { type Markup, markup, type Part } from './html/markup.ts';
 import { dataTable, figures, numberColumns } from './html/tables.ts';
+import { changeSummary } from './parts/change-parts.ts';
 
 /** Maximum number of plots, because each takes milliseconds to draw. The table has all series. */
 const MAX_CHARTS = 60;
@@ -24,9 +26,11 @@ export function renderTrendsPage(original: Trends): string {
   const charts = new ChartPlaces();
   const warning = orderWarning(trends);
   const plotted = new Set(byInterest(trends.series).slice(0, MAX_CHARTS));
+  const changes = trendChanges(trends);
+  const facts = [['first', trends.results[0]?.id ?? '–'], ['latest', trends.results.at(-1)?.id ?? '–']] as const;
   const body = markup`<header class="page"><h1><span>Windtunnel</span> History</h1>
 <ul class="facts"><li>${trends.results.length} results</li><li>${trends.series.length} series</li></ul></header>
-<main id="history">
+<main id="history">${changeSummary({ ...trendsOutcome(trends, changes), changes, reasons: [], facts, sides: ['before', 'after'] })}
 <noscript><p class="alarm">The charts need scripts, which this browser does not run. The tables are here.</p></noscript>
 <section><h2>How to read it</h2><p class="note">The points are the results in the order of their commits. The dashed line is the median of each level, the thin lines are the noise band of the last one: three robust standard deviations. A level is suspected to have changed where a permutation test says so; among series without a real change, at most ${formatPercent(trends.falseRate)} show one, and a machine that was busy for a while causes more false alarms. Series of fewer than ${trends.leastPoints} points are not tested.</p>
 ${warning !== undefined && markup`<p class="note">${warning}</p>`}</section>
@@ -85,10 +89,10 @@ function chartOf(trend: Trend): ChartData {
   const marks = points.map(({ value, machineChanges }) => (machineChanges === undefined ? null : value));
   const edge = { colour: 'offered', style: 'thin' } as const;
   return {
-    title: trendName(trend),
+    title: `${trendName(trend)}${unit === 'percent' ? ', in percent' : ''}`,
     x: 'result',
     names: points.map(nameOf),
-    unit,
+    unit: unit === 'percent' ? 'value' : unit,
     scale: 'linear',
     height: HEIGHT,
     at: points.map((_, at) => at + 1),

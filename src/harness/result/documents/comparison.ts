@@ -1,6 +1,7 @@
 // Schema of the JSON of `windtunnel compare`, from which its text and markdown are made.
 
 import { z } from 'zod';
+import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { growth } from './growth.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
@@ -39,6 +40,7 @@ const measurement = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario']),
   name: z.string().describe('Name of the microbenchmark or the scenario'),
   metric: z.string().describe('Such as median, or registers read baseline p99'),
+  row: z.string().optional().describe("For a percentile of a scenario, the name of its row on the run's page, such as GET /orders"),
   unit: z.enum(['ns', 'ms', 'per second', 'per operation']),
   better: z.enum(['lower', 'higher']),
   base: quantity.optional().describe('Absent when it was not measured'),
@@ -60,6 +62,20 @@ const measurement = z.strictObject({
   reason: z.string().optional().describe('Why there is no clearer verdict'),
 });
 export type Measurement = z.infer<typeof measurement>;
+
+export const requestQuantity = z.enum(['failures', ...COUNTED_QUANTITIES]);
+export type RequestQuantity = z.infer<typeof requestQuantity>;
+
+const requestComparison = z.strictObject({
+  scenario: z.string(),
+  row: z.string().describe("The name of the row on the run's page"),
+  quantity: requestQuantity.describe('Failures are in percent. The others are for one successful request'),
+  base: z.number().min(0),
+  head: z.number().min(0),
+  verdict: z.enum(['more', 'fewer', 'changed', 'same']).describe('`changed` is within the limit that the gate has for the count'),
+  causes: z.array(cause).optional().describe('The statements or calls that account for the change, the largest first'),
+});
+export type RequestComparison = z.infer<typeof requestComparison>;
 
 const countedWork = z.strictObject({ counted: z.int().min(0), operations: z.int().min(1) });
 
@@ -112,11 +128,12 @@ export const comparisonSchema = z.strictObject({
     .array(correctnessComparison)
     .describe('Scenarios whose verdict changed, or is violated in both. Gated: one that is violated in HEAD'),
   measurements: z.array(measurement).describe('Reported, never gated'),
+  requests: z.array(requestComparison).optional().describe('Failures, response bytes and calls of each request. Not gated'),
   growth: z.array(growth).optional().describe('Where the time of slower scenarios went. Absent if none is, or without traces'),
   moreFailures: z
     .array(z.strictObject({ scenario: z.string(), base: z.number().min(0).max(1), head: z.number().min(0).max(1) }))
     .optional()
-    .describe('Scenarios in which many more operations failed, with the shares that did. Not gated. Absent without any'),
+    .describe('Scenarios in which many more requests or operations failed, with the shares that did. Not gated. Absent without any'),
   newFindings: z
     .array(z.strictObject({ scenario: z.string(), kind: z.string(), sentence: z.string() }))
     .optional()

@@ -1,6 +1,7 @@
 // Schema of gate.json, from which text and markdown are made.
 
 import { z } from 'zod';
+import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
 import { environment } from '../schema.ts';
@@ -70,9 +71,6 @@ const grownFunction = z.strictObject({
 });
 export type GrownFunction = z.infer<typeof grownFunction>;
 
-/** The quantities that the pass of single requests counts for each route. */
-export const COUNTED_QUANTITIES = ['statements', 'calls', 'rows', 'response bytes'] as const;
-
 const routeCount = z.strictObject({
   route: z.string().describe("The name of the request, such as 'GET /orders'"),
   quantity: z.enum(COUNTED_QUANTITIES),
@@ -80,18 +78,6 @@ const routeCount = z.strictObject({
   limit: z.number().min(0).describe('The highest value of HEAD that passes'),
 });
 export type RouteCount = z.infer<typeof routeCount>;
-
-const cause = z.strictObject({
-  kind: z.enum(['statement', 'call', 'function']),
-  name: z.string().describe('The statement or route without its values, or the function with its file'),
-  service: z.string().describe('The service that gets the statement or call, or that runs the function'),
-  unit: z
-    .enum(['calls', 'rows', 'ms'])
-    .describe('`calls` and `rows` are for one request. `ms` is the time of all such calls, or in the function, for one request'),
-  base: z.number().min(0),
-  head: z.number().min(0),
-});
-export type GateCause = z.infer<typeof cause>;
 
 const subject = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario', 'command']),

@@ -1,12 +1,17 @@
 // Schema of the JSON of `windtunnel history`, from which text and page are made.
 
 import { z } from 'zod';
+import { type RequestQuantity, requestQuantity } from './comparison.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const TRENDS_VERSION = 1;
 
-const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation'] as const;
+const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation', 'percent'] as const;
 export type TrendUnit = (typeof TREND_UNITS)[number];
+
+export function unitOfQuantity(quantity: RequestQuantity): TrendUnit {
+  return quantity === 'failures' ? 'percent' : quantity === 'response bytes' ? 'bytes' : 'per operation';
+}
 
 const point = z.strictObject({
   id: z.string().describe('Id of the result'),
@@ -28,6 +33,8 @@ const change = z.strictObject({
 
 const series = z.strictObject({
   metric: z.string().describe('Such as actor/ask median, or steady registers read baseline p99'),
+  label: z.string().optional().describe('The name that reports show, such as shop GET /orders p50. Absent: the metric'),
+  quantity: requestQuantity.optional().describe('Present for the failures and counts of a request'),
   unit: z.enum(TREND_UNITS),
   better: z.enum(['lower', 'higher']),
   machine: z.int().min(0).describe('Index into machines'),

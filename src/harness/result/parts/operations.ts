@@ -130,6 +130,7 @@ const statusCount = z.strictObject({
   status: count.optional().describe('HTTP status, after redirects. Absent for requests without an HTTP response'),
   ok: count,
   failed: count,
+  okBytes: count.optional().describe('Bytes received for the successes. Absent without any, and in older results'),
 });
 
 const partTimes = z

@@ -1,7 +1,8 @@
 // The table with the figures of each request, which readers can sort, and the table of failed requests.
 
-import { formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { meanResponseBytes } from '../../../benchmarks/compare/request-rows.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type FigureRow, rateHead, subjectNoun } from '../../text/figures/figure-row.ts';
 import { figureRows } from '../../text/figures/figure-rows.ts';
@@ -46,6 +47,7 @@ function columnsOf(scenario: ScenarioResult, rows: readonly FigureRow[]): Sortab
       (row) => row[name],
       (row) => formatLatency(row[name]),
     );
+  const size = (row: FigureRow) => (row.kind === 'request' ? meanResponseBytes(row, scenario) : undefined);
   const hasStatuses = scenario.network?.some(({ statuses }) => statuses !== undefined) === true;
   return [
     { head: 'name', value: ({ label }) => label, cell: ({ label }) => label },
@@ -78,6 +80,7 @@ function columnsOf(scenario: ScenarioResult, rows: readonly FigureRow[]): Sortab
       ),
     ),
     time('max'),
+    ...(rows.some(size) ? [number('size', size, (row) => size(row) && formatBytes(size(row) ?? 0))] : []),
     ...(hasStatuses ? [{ head: 'statuses', cell: (row: FigureRow) => statusCell(row, scenario) }] : []),
   ];
 }

@@ -130,10 +130,10 @@ export interface Column {
 export interface Row {
   /** One cell for each column. */
   readonly cells: readonly (Phrase | MarkedCell)[];
-  /** A note on the row. The terminal prints it below the table, after `name`. Markdown adds it to the last cell. */
+  /** A note on the row. The terminal prints it below the table, after `name`. Markdown adds it to the last cell, or makes a footnote if rows share it. */
   readonly note?: { readonly name: string; readonly text: string | undefined };
   /** Further text that Markdown adds to the last cell. The terminal has no room for it. */
-  readonly detail?: string | undefined;
+  readonly details?: readonly Phrase[] | undefined;
   /** Markdown moves the row into a closed section with this title. */
   readonly foldedUnder?: string | undefined;
 }

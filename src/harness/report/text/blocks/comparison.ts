@@ -8,6 +8,8 @@ import {
   correctnessTexts,
   countsText,
   effectOf,
+  looksMuchSlower,
+  measurementLabel,
   openingOf,
   quantityText,
   ratioIntervalText,
@@ -16,6 +18,8 @@ import {
   speedText,
   verdictCounts,
 } from '../comparison/comparison-format.ts';
+import { type Change, changeSentence, changesTable, findLargest } from '../comparison/change.ts';
+import { comparisonChanges, describeCount, isAboutCount } from '../comparison/comparison-changes.ts';
 import { plainDeep } from '../layout/text.ts';
 import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from './block.ts';
 import { countsTable } from './counts.ts';
@@ -40,12 +44,19 @@ const EMOJIS = { '✓': '✅', '✗': '❌', '!': '⚠️', '?': '⚠️' } as c
 /** Returns the report of a comparison. With `all`, it also lists the times and counts that did not change. */
 export function comparisonBlocks(original: Comparison, { all }: { readonly all: boolean }): Block[] {
   const comparison = plainDeep(original);
+  const changes = comparisonChanges(comparison);
+  const counts = comparison.counts.map(describeCount);
+  const largest = findLargest(comparison.exit.code === 0 ? [...changes, ...counts] : counts);
+  const ofRequests = changes.filter(({ quantity, isFolded }) => quantity !== undefined && (all || !isFolded));
+  const foldedUnder = plural(changes.filter(({ isFolded }) => isFolded).length, 'other figure');
   return [
     GAP,
     { kind: 'sides', base: sideText(comparison.base), head: sideText(comparison.head) },
     GAP,
-    ...summary(comparison),
-    ...times(comparison.measurements, all),
+    ...summary(comparison, largest, ofRequests),
+    { ...changesTable('compare', changes, foldedUnder, largest), only: 'markdown' },
+    { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
+    ...times(comparison.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
     { ...countsTable(comparison.counts, all), caption: 'deterministic, compared exactly: one that rose is a regression' },
     ...allocations(comparison.allocations),
     GAP,
@@ -54,16 +65,21 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
   ];
 }
 
-function summary(comparison: Comparison): Block[] {
+function summary(comparison: Comparison, largest: Change | undefined, ofRequests: readonly Change[]): Block[] {
   const { measurements, counts, exit, onTimes } = comparison;
   const { symbol, mood, words } = openingOf(comparison);
   const hasRisen = counts.some(({ verdict }) => verdict === 'more');
+  const explained = ofRequests.filter((each) => each !== largest && each.direction === 'worse' && each.causes !== undefined);
+  const { ofCounts = [], others = [] } = Object.groupBy(exit.reasons, (each) => (isAboutCount(each, counts) ? 'ofCounts' : 'others'));
+  const toItems = (texts: readonly Phrase[]) => texts.map((text) => ({ text }));
   return [
     { kind: 'outcome', symbol, emoji: EMOJIS[symbol], tone: mood, words, exitCode: exit.code },
-    { kind: 'list', marker: '-', items: [...exit.reasons.map(quote), ...causePhrases(comparison)].map((text) => ({ text })) },
+    paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', indent: 4, only: hasRisen ? 'markdown' : undefined }),
+    { kind: 'list', marker: '-', only: 'terminal', items: toItems([...ofCounts, ...explained.map(changeSentence)]) },
+    { kind: 'list', marker: '-', items: toItems([...others.map(quote), ...causePhrases(comparison)]) },
     ...correctnessTexts(comparison).map((text) => paragraph(quote(text))),
-    paragraph(`times: ${verdictCounts(measurements).join(', ') || 'no times in both'}`, { place: 'title' }),
-    paragraph(countsText(counts), { place: 'title', tone: hasRisen ? 'bad' : undefined }),
+    paragraph(`times: ${verdictCounts(measurements).join(', ') || 'no times in both'}`, { only: 'terminal' }),
+    paragraph(countsText(counts), { only: 'terminal', tone: hasRisen ? 'bad' : undefined }),
     paragraph(speedText(comparison) ?? '', { place: 'footer', tone: 'faint' }),
     ...environments(comparison),
     paragraph(onTimes, { place: 'footer', tone: 'faint' }),
@@ -90,22 +106,21 @@ function times(measurements: readonly Measurement[], all: boolean): Block[] {
 
 /** Returns a table for the microbenchmarks, and one for each scenario. */
 function allOtherTimes(others: readonly Measurement[]): Block[] {
-  const foldedUnder = `Other times (${others.length})`;
   const microbenchmarks = others.filter(({ kind }) => kind !== 'scenario');
   const scenarios = Map.groupBy(
     others.filter(({ kind }) => kind === 'scenario'),
     ({ name }) => name,
   );
   return [
-    timesTable('microbenchmarks', microbenchmarks, foldedUnder),
-    ...[...scenarios].map(([name, own]) => timesTable(quote(name), own, foldedUnder)),
+    timesTable('microbenchmarks', microbenchmarks),
+    ...[...scenarios].map(([name, own]) => timesTable(quote(name), own)),
   ];
 }
 
 function largestOtherTimes(others: readonly Measurement[]): Block[] {
-  const unclear = others.filter((each) => each.verdict === 'inconclusive' && effectOf(each) > MIN_UNCLEAR_EFFECT);
+  const unclear = others.filter((each) => each.verdict === 'incomparable' ? looksMuchSlower(each) : each.verdict === 'inconclusive' && effectOf(each) > MIN_UNCLEAR_EFFECT);
   const largest = byEffect(unclear).slice(0, MAX_UNCLEAR);
-  const incomparable = others.filter(({ verdict }) => verdict === 'incomparable').length;
+  const incomparable = others.filter((each) => each.verdict === 'incomparable' && !largest.includes(each)).length;
   const unchanged = others.length - largest.length - incomparable;
   const hidden = [
     ...(unchanged === 0 ? [] : [`${plural(unchanged, 'other time')} without a clear change`]),
@@ -118,9 +133,9 @@ function largestOtherTimes(others: readonly Measurement[]): Block[] {
   ];
 }
 
-function timesTable(title: Phrase, measurements: readonly Measurement[], foldedUnder?: string): Table {
+function timesTable(title: Phrase, measurements: readonly Measurement[]): Table {
   const isCorrected = measurements.some(({ corrected }) => corrected !== undefined);
-  const longestLabel = Math.max(0, ...measurements.map((each) => labelOf(each).length));
+  const longestLabel = Math.max(0, ...measurements.map((each) => measurementLabel(each).length));
   return {
     kind: 'table',
     title,
@@ -133,7 +148,7 @@ function timesTable(title: Phrase, measurements: readonly Measurement[], foldedU
     ],
     rows: measurements.map((each) => ({
       cells: [
-        quote(labelOf(each)),
+        quote(measurementLabel(each)),
         quantityText(each, each.base?.value),
         quantityText(each, each.head?.value),
         ratioText(each.ratio),
@@ -141,18 +156,13 @@ function timesTable(title: Phrase, measurements: readonly Measurement[], foldedU
         ratioIntervalText(each.ratioInterval),
         { text: each.verdict, tone: TONES[each.verdict] },
       ],
-      note: { name: labelOf(each), text: each.reason },
-      foldedUnder,
+      note: { name: measurementLabel(each), text: each.reason },
     })),
     nameRows(names) {
       if (names.length === measurements.length) return 'all';
       return names.length > 3 ? `${names.length} of them` : names.join(', ');
     },
   };
-}
-
-function labelOf({ kind, name, metric }: Measurement): string {
-  return kind !== 'scenario' && metric === 'median' ? name : `${name} ${metric}`;
 }
 
 /** The terminal lists only allocations that changed. Markdown lists all, in a folded table. */

@@ -1,24 +1,22 @@
 // The blocks of a gate's report.
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import { formatNanoseconds, formatShare } from '../../../../runtime/numbers.ts';
-import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
-import { countsText, quantityText } from '../comparison/comparison-format.ts';
+import { formatNanoseconds } from '../../../../runtime/numbers.ts';
+import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { showId, spellingsOf } from '../../../result/shown-names.ts';
+import { byImportance, causePhrase, type Change, changeSentence, changesTable, findLargest } from '../comparison/change.ts';
+import { describeCount } from '../comparison/comparison-changes.ts';
+import { ESTIMATE_LEGEND, type GateChange, gateChanges, isAboutSubject, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
+import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
 import {
   adviceText,
-  bySeriousness,
-  changeText,
-  experimentOf,
   gateCounts,
   injectionText,
-  intervalText,
   methodText,
   outcomeText,
-  remarkText,
   treeText,
   unaffectedTexts,
-  wordText,
 } from '../gate/gate-format.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
@@ -26,7 +24,7 @@ import {
   type Block,
   drawing,
   GAP,
-  type MarkedCell,
+  type Item,
   numberColumn,
   type Paragraph,
   paragraph,
@@ -35,88 +33,37 @@ import {
   textColumn,
 } from './block.ts';
 import { countsTable } from './counts.ts';
-import { type Phrase, phrase, quote, series } from './phrase.ts';
-
-const MARKS: Readonly<Record<GateSubject['verdict'], Omit<MarkedCell, 'text'>>> = {
-  slower: { tone: 'bad', emoji: '❌' },
-  accepted: { tone: 'doubtful', emoji: '☑️' },
-  faster: { tone: 'good' },
-  undecided: { tone: 'faint', emoji: '❔' },
-  failed: { tone: 'bad', emoji: '❌' },
-  same: { tone: 'faint' },
-};
-
-/** Whether a reviewer can ignore this benchmark or scenario: it is unchanged, or undecided but not much slower. */
-export function isQuiet({ verdict, harmless }: GateSubject): boolean {
-  return verdict === 'same' || (verdict === 'undecided' && harmless === true);
-}
+import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
 
 /** Returns the report of a gate. `path` is the path of gate.json, as the terminal shows it. */
 export function gateBlocks(original: Gate, path?: string): Block[] {
   const gate = plainDeep(original);
+  const changes = gateChanges(gate);
+  const largest = findLargest<Change>([...changes, ...gate.counts.map(describeCount)]);
   return [
     GAP,
     { kind: 'sides', base: treeText(gate.base), head: treeText(gate.head), place: 'top' },
-    subjectsTable(gate.subjects.filter(({ unaffected }) => unaffected !== true)),
+    changesTable('gate', changes, foldedText(changes), largest),
+    paragraph(changes.some(({ head }) => head.text.startsWith('≈')) ? ESTIMATE_LEGEND : '', { place: 'footer', tone: 'faint' }),
     grownFunctionsTable(gate.subjects),
     countsTable(gate.counts, false),
     GAP,
-    paragraph(series(unaffectedTexts(gate).map(quote)), { label: 'not affected', tone: 'faint' }),
-    ...unreadFiles(gate),
-    ...remarks(gate),
+    ...gateRemarks(gate),
     GAP,
-    ...verdict(gate, path),
+    paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', only: 'markdown' }),
+    ...verdict(gate, changes, path),
   ];
 }
 
-function subjectsTable(subjects: readonly GateSubject[]): Table {
-  const foldedUnder = quietText(subjects.filter(isQuiet));
-  return {
-    kind: 'table',
-    title: 'gate',
-    keepsNames: true,
-    columns: [textColumn(), textColumn(), ...['BASE', 'HEAD', 'change', 'interval', 'rounds'].map(numberColumn), textColumn()],
-    rows: bySeriousness(subjects).map((each) => ({
-      cells: [
-        // The metric has its own column, so that the figures of one benchmark are easy to tell apart.
-        quote(experimentOf(each)),
-        quote(each.id.slice(experimentOf(each).length).trim()),
-        valueText(each, each.base),
-        valueText(each, each.head),
-        // A share of failures often rises from 0, where a ratio says nothing.
-        ...(each.measure === 'failures' ? ['–', '–'] : [changeText(each.first.ratio), intervalText(each.first)]),
-        roundsText(each),
-        { text: wordText(each), ...MARKS[each.verdict] },
-      ],
-      note: { name: each.id, text: remarkText(each) },
-      detail: each.acceptance && acceptanceText(each.acceptance),
-      foldedUnder: isQuiet(each) ? foldedUnder : undefined,
-    })),
-  };
-}
-
-function valueText({ unit, id, measure }: GateSubject, value: number | undefined): string {
-  if (unit === 'percent') return value === undefined ? '–' : formatShare(value / 100);
-  return quantityText({ unit, id }, value !== undefined && measure === 'calls' ? Number(value.toFixed(1)) : value);
-}
-
 /** Returns the title of the folded rows, such as '2 same, 1 undecided, probably not slower by more than 20%'. */
-function quietText(quiet: readonly GateSubject[]): string {
-  const same = quiet.filter((each) => each.verdict === 'same').length;
-  const undecided = quiet.length - same;
+function foldedText(changes: readonly GateChange[]): string {
+  const folded = changes.flatMap(({ isFolded, subject }) => (isFolded ? subject : []));
+  const { same = [], undecided = [] } = Object.groupBy(folded, (each) => each.verdict);
+  const bound = undecided.every(isQuiet) ? ', probably not slower by more than 20%' : '';
   return [
-    ...(same === 0 ? [] : [`${same} same`]),
-    ...(undecided === 0 ? [] : [`${undecided} undecided, probably not slower by more than 20%`]),
+    ...(same.length === 0 ? [] : [`${same.length} same`]),
+    ...(undecided.length === 0 ? [] : [`${undecided.length} undecided${bound}`]),
   ].join(', ');
-}
-
-/** Formats the number of rounds, such as '10', or '20+10' with a rerun of 10 rounds. */
-function roundsText({ first, rerun }: GateSubject): string {
-  return `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
-}
-
-function acceptanceText({ ratio, commit, reason }: Acceptance): string {
-  return `up to ${changeText(ratio)}, by ${commit.slice(0, 7)}: ${reason}`;
 }
 
 /** Lists the functions whose time grew in the CPU profiles of the benchmarks and scenarios that became slower. */
@@ -139,7 +86,7 @@ function grownFunctionsTable(subjects: readonly GateSubject[]): Table {
 
 const MAX_UNREAD = 10;
 
-function unreadFiles({ unread = [] }: Gate): Block[] {
+function unreadFiles({ unread = [] }: Gate): Paragraph[] {
   if (unread.length === 0) return [];
   const more = unread.length > MAX_UNREAD ? `, and ${unread.length - MAX_UNREAD} more` : '';
   const advice = 'If a benchmark runs code that is built from these files, build both commits with --prepare.';
@@ -147,15 +94,17 @@ function unreadFiles({ unread = [] }: Gate): Block[] {
   return [paragraph(phrase`${files}${more}. ${advice}`, { label: 'changed, but not read', tone: 'doubtful' })];
 }
 
-function remarks({ subjects, unused, counting, lapsed = [], skipped = [], added, removed, broken }: Gate): Block[] {
+/** Returns the notes below the rows. A paragraph may be empty. */
+export function gateRemarks(gate: Gate): Paragraph[] {
+  const { subjects, unused, counting, lapsed = [], skipped = [], scenarios = [], added, removed, broken } = gate;
   const remark = (label: string, text: Phrase): Paragraph => paragraph(text, { label, tone: 'doubtful' });
   const timed = counting?.timed ?? [];
   const whyTimed = phrase`Timed, because only synchronous functions can be counted: ${series(timed.map(quote))}`;
   return [
-    // Accepted slowdowns are listed here only for the terminal. Markdown shows them in the table's rows.
-    ...subjects.flatMap(({ id, acceptance }): Block[] =>
-      acceptance === undefined ? [] : [{ ...remark('accepted', quote(`${id} ${acceptanceText(acceptance)}`)), only: 'terminal' }],
-    ),
+    paragraph(series(unaffectedTexts(gate).map(quote)), { label: 'not affected', tone: 'faint' }),
+    ...unreadFiles(gate),
+    paragraph(packagesPhrase(gate), { label: 'packages' }),
+    ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),
     ...unused.map(({ benchmark, commit }) =>
       remark('unused acceptance', phrase`${quote(benchmark)} (${quote(commit.slice(0, 7))}) ${whyUnused(benchmark, subjects)}`),
     ),
@@ -171,11 +120,51 @@ function remarks({ subjects, unused, counting, lapsed = [], skipped = [], added,
     remark('only in BASE', series(removed.map(quote))),
     remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
     ...broken.map(({ error }) => remark('not measured', quote(error))),
+    paragraph(acceptancePhrase(gate), { label: 'if intended', only: 'markdown' }),
   ];
 }
 
+const MAX_PACKAGES = 10;
+
+function packagesPhrase({ packages = [] }: Gate): Phrase {
+  const shown = packages.slice(0, MAX_PACKAGES).map(({ name, base = 'none', head = 'none' }) => quote(`${name} ${base} → ${head}`));
+  return series([...shown, ...(packages.length > MAX_PACKAGES ? [`and ${packages.length - MAX_PACKAGES} more`] : [])]);
+}
+
+/** Shows the entry of accepted.json for the largest regression. CI often measures a merge commit, so the user names the commit. */
+function acceptancePhrase(gate: Gate): Phrase {
+  const { subject, direction } = findLargest(gateChanges(gate)) ?? {};
+  if (direction !== 'worse' || subject?.first.ratio === undefined) return '';
+  const entry = `{ "benchmark": ${JSON.stringify(showId(subject.id))}, "ratio": ${Number(subject.first.ratio.toPrecision(3))}, "reason": "…", "commit": "…" }`;
+  return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
+}
+
+/** Returns the reasons, causes and warnings that no row shows. */
+export function gateFindings(gate: Gate): Item[] {
+  const growth = gate.subjects.flatMap((each) => each.growth ?? []).map(growthPhrase);
+  return [
+    ...[...reasonsBeyondRows(gate).map(quote), ...growth].map((text) => ({ text })),
+    ...(gate.warnings ?? []).map((text): Item => ({ text: quote(text), marker: '!', tone: 'doubtful' })),
+  ];
+}
+
+/** Repeats the rows that fail the gate below the verdict, with their causes, because a terminal shows its last lines. */
+function failingRows({ exit, counts }: Gate, changes: readonly GateChange[]): Item[] {
+  const failing = changes.filter(
+    ({ subject, isFolded, causes }) => !isFolded && (causes !== undefined || exit.reasons.some((each) => isAboutSubject(each, subject))),
+  );
+  const risen = counts.filter((each) => each.verdict === 'more').map(describeCount);
+  return byImportance<Change>([...failing, ...risen]).map((each) => {
+    const { direction, name, figure, word, note, causes = [] } = each;
+    if (direction !== 'open' && direction !== 'failed')
+      return { text: changeSentence(each), detail: series(causes.slice(1).map(causePhrase)) };
+    return { text: `${`${name} ${figure}`.trim()} ${direction === 'open' ? 'is ' : ''}${word}${note === undefined ? '' : `: ${note}`}` };
+  });
+}
+
 /** Advises removing an entry of accepted.json only if the gate showed that its benchmark is not slower. */
-function whyUnused(id: string, subjects: readonly GateSubject[]): string {
+function whyUnused(listed: string, subjects: readonly GateSubject[]): string {
+  const id = subjects.find((each) => spellingsOf(each.id).includes(listed))?.id ?? listed;
   // A mean or a memory metric is listed only if it seems to have changed. Otherwise its benchmark's verdict stands for it.
   const { verdict } = subjects.find((each) => each.id === id) ?? subjects.find((each) => id.startsWith(`${each.id} `)) ?? {};
   if (verdict === 'same' || verdict === 'faster') return 'is not slower: it can be removed';
@@ -184,21 +173,21 @@ function whyUnused(id: string, subjects: readonly GateSubject[]): string {
   return `${verdict === undefined ? 'was not measured' : 'has no verdict'}, so its entry may still be needed`;
 }
 
-function verdict(gate: Gate, path: string | undefined): Block[] {
-  const { subjects, counts, exit } = gate;
-  const growth = subjects.flatMap((each) => each.growth ?? []).map(growthPhrase);
+function verdict(gate: Gate, changes: readonly GateChange[], path: string | undefined): Block[] {
+  const { subjects, counts, scenarios } = gate;
   // Leave the advice out of the Markdown if all undecided benchmarks are folded away there.
-  const isAdviceFolded = subjects.length > 0 && subjects.every((each) => each.verdict !== 'undecided' || isQuiet(each));
+  const isAdviceFolded = subjects.length > 0 && changes.every(({ direction, isFolded }) => direction !== 'open' || isFolded);
   return [
     drawing((style, width) => [fixedLines([rule('verdict', style, width)])]),
-    paragraph(subjects.length === 0 ? 'nothing was measured' : series(gateCounts(gate)), { place: 'title' }),
-    paragraph(counts.length === 0 ? '' : countsText(counts), { place: 'title' }),
+    paragraph(subjects.length === 0 && scenarios === undefined ? 'nothing was measured' : series(gateCounts(gate)), { only: 'terminal' }),
+    paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal' }),
     paragraph(quote(injectionText(gate) ?? ''), { place: 'top', tone: 'doubtful' }),
     paragraph(methodText(gate), { place: 'footer', tone: 'faint' }),
-    // The path is not wrapped, so that it can be copied.
-    drawing((style) => [fixedLines(path === undefined ? [] : [`  ${style.faint(path)}`])]),
+    // The paths are not wrapped, so that they can be copied.
+    drawing((style) => [fixedLines(path === undefined ? [] : [path, path.replace(/json$/, 'html')].map((each) => `  ${style.faint(each)}`))]),
     outcome(gate),
-    { kind: 'list', marker: '-', place: 'top', items: [...exit.reasons.map(quote), ...growth].map((text) => ({ text })) },
+    { kind: 'list', marker: '-', only: 'terminal', items: failingRows(gate, changes) },
+    { kind: 'list', marker: '-', place: 'top', items: gateFindings(gate) },
     paragraph(quote(adviceText(gate) ?? ''), { only: isAdviceFolded ? 'terminal' : undefined }),
   ];
 }

@@ -2,8 +2,10 @@
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
+import { levelsAround } from '../../../benchmarks/compare/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
+import { QUANTITY_WORDS } from './change.ts';
 import { growthPhrase } from './growth-format.ts';
 import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
 import { trendValueText } from './trend-format.ts';
@@ -31,7 +33,13 @@ export function ratioText(ratio: number | undefined): string {
 }
 
 /** Formats a change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
-export function stepText({ exact }: Trend, { ratio, p }: { readonly ratio: number; readonly p: number }, where: string): string {
+export function stepText(trend: Trend, change: NonNullable<Trend['changes']>[number], where: string): string {
+  const { exact, quantity, unit, changes = [] } = trend;
+  const { ratio, p } = change;
+  if (quantity !== undefined) {
+    const levels = levelsAround(trend, changes.indexOf(change)).map((value) => trendValueText(unit, value));
+    return `${levels.join(' → ')} from ${where} on, p = ${p}`;
+  }
   return exact === true ? `x${ratio.toFixed(3)} from ${where} on` : `${ratioText(ratio)} from ${where} on, p = ${p}`;
 }
 
@@ -67,7 +75,7 @@ export function verdictCounts(measurements: Comparison['measurements']): string[
  * Returns the first line of a comparison. Times and failures never change the exit code. Still, the line gets no ✓ if there is a
  * large slowdown or many more failures.
  */
-export function openingOf({ exit, measurements, moreFailures = [] }: Comparison): {
+export function openingOf({ exit, measurements, moreFailures = [], requests = [] }: Comparison): {
   readonly symbol: '✓' | '!' | '?' | '✗';
   readonly mood: 'good' | 'doubtful' | 'bad';
   readonly words: string;
@@ -81,6 +89,9 @@ export function openingOf({ exit, measurements, moreFailures = [] }: Comparison)
     const and = slower === undefined ? 'failures are not gated' : `${timesSlower(slower)}; neither is gated`;
     return { symbol: '!', mood: 'bad', words: `many more operations fail; ${and}` };
   }
+  const risen = new Set(requests.flatMap(({ verdict, quantity }) => (verdict === 'more' ? QUANTITY_WORDS[quantity].worse : [])));
+  if (risen.size > 0)
+    return { symbol: '!', mood: 'bad', words: `${[...risen, ...(slower ? [timesSlower(slower)] : [])].join(', ')}; not gated` };
   if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are not gated` };
   if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
     return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but no time can be compared' };
@@ -95,8 +106,9 @@ export function openingOf({ exit, measurements, moreFailures = [] }: Comparison)
  * Whether a scenario's time cannot be compared, so that a slowdown would go unseen. This includes a missing median in HEAD, which
  * happens if too few operations succeeded.
  */
-function isUnjudged({ kind, metric, verdict, head }: Measurement): boolean {
-  return kind === 'scenario' && (verdict === 'incomparable' || (head === undefined && metric.endsWith(' p50')));
+function isUnjudged({ kind, metric, verdict, base, head }: Measurement): boolean {
+  const isLost = head === undefined || (base?.interval95 !== undefined && head.interval95 === undefined);
+  return kind === 'scenario' && (verdict === 'incomparable' || (isLost && metric.endsWith(' p50')));
 }
 
 function timesSlower(measurement: Measurement): string {
@@ -114,11 +126,11 @@ function worseningOf({ base, head, better }: Measurement): number {
  * Whether HEAD is at least twice as slow, for no harmless reason. Harmless reasons are a slower machine, the scatter of samples,
  * and one unlucky leader election.
  */
-function looksMuchSlower(measurement: Measurement): boolean {
-  const { ratio = 1, corrected = ratio, ratioInterval, base, better } = measurement;
+export function looksMuchSlower(measurement: Measurement): boolean {
+  const { ratio = 1, corrected = ratio, ratioInterval, base, better, metric } = measurement;
   const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
   if (worseningOf(measurement) / Math.max(1, machine) < 2) return false;
-  return better === 'higher' || (base?.interval95 !== undefined && (ratioInterval?.[0] ?? Infinity) >= 1.25);
+  return better === 'higher' || ((base?.interval95 !== undefined || metric.endsWith(' p50')) && (ratioInterval?.[0] ?? Infinity) >= 1.25);
 }
 
 const MAX_CAUSES = 6;
@@ -172,4 +184,10 @@ export function speedText({ machine, drift, measurements }: Comparison): string 
 /** Label of a result, such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */
 export function sideText({ id, commit, dirty }: Comparison['base']): string {
   return commit === undefined ? id : `${id} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
+}
+
+/** Names a time, such as 'shop GET /orders p50'. */
+export function measurementLabel({ name, metric, row }: Measurement): string {
+  if (row !== undefined) return `${name} ${row}${metric.slice(metric.lastIndexOf(' '))}`;
+  return metric === 'median' ? name : `${name} ${metric}`;
 }

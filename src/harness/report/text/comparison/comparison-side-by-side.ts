@@ -2,7 +2,10 @@
 
 import type { Comparison, Measurement } from '../../../result/documents/comparison.ts';
 import type { ComparisonTextOptions } from './comparison-text.ts';
-import { quantityText, ratioText, sideText } from './comparison-format.ts';
+import { measurementLabel, quantityText, ratioText, sideText } from './comparison-format.ts';
+import { plainText } from '../blocks/phrase.ts';
+import { changeSentence } from './change.ts';
+import { comparisonChanges } from './comparison-changes.ts';
 import { nameTable } from '../layout/name-table.ts';
 import { type Cell, hang, layoutOf, plainDeep, rule } from '../layout/text.ts';
 
@@ -35,6 +38,11 @@ export function renderSideBySide(comparisons: readonly Comparison[], options: Co
     rule('times, as ratios to 1, corrected for the machine', style, width),
     ...nameTable([heads, ...cells], { align: `lr${'r'.repeat(all.length)}`, indent: 2, width }).flat(),
     ...(folded === 0 ? [] : [style.faint(`  ${folded} within a factor of 1.25: --all lists them`)]),
+    ...all.flatMap((comparison, at) =>
+      comparisonChanges(comparison)
+        .filter(({ quantity, direction }) => quantity !== undefined && direction === 'worse')
+        .flatMap((change) => hang('  ! ', `${at + 2}: ${plainText(changeSentence(change))}`, width).map(style.bad)),
+    ),
     ...all.flatMap(({ exit }, at) =>
       exit.reasons.flatMap((reason) => hang('  ✗ ', `${at + 2}: ${reason}`, width).map(style.bad)),
     ),
@@ -49,8 +57,7 @@ interface Row {
 }
 
 function rowsOf(comparisons: readonly Comparison[]): Row[] {
-  const labelOf = ({ name, metric }: Measurement) => (metric === 'median' ? name : `${name} ${metric}`);
-  const byLabel = comparisons.map(({ measurements }) => new Map(measurements.map((each) => [labelOf(each), each])));
+  const byLabel = comparisons.map(({ measurements }) => new Map(measurements.map((each) => [measurementLabel(each), each])));
   const labels = [...new Set(byLabel.flatMap((each) => [...each.keys()]))];
   return labels
     .map((label) => {

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import type { Trend, Trends, TrendUnit } from '../../../result/documents/trends.ts';
-import { formatBytes, formatNanoseconds, formatRate, plural } from '../../../../runtime/numbers.ts';
+import { formatBytes, formatNanoseconds, formatRate, formatShare, plural } from '../../../../runtime/numbers.ts';
 
 /** @param metric the name of the quantity. A rate whose name has 'B/s' is shown in multiples of bytes. */
 export function trendValueText(unit: TrendUnit, value: number, metric = ''): string {
@@ -15,6 +15,8 @@ export function trendValueText(unit: TrendUnit, value: number, metric = ''): str
       return formatBytes(value);
     case 'per second':
       return /(^| )B\/s( |$)/.test(metric) ? byteRateText(value) : `${formatRate(value)}/s`;
+    case 'percent':
+      return formatShare(value / 100);
     case 'per operation':
       return String(Number(value.toPrecision(6)));
   }
@@ -27,9 +29,9 @@ function byteRateText(perSecond: number): string {
   return `${Number((rounded / 1_000 ** power).toPrecision(3))} ${['', 'k', 'M', 'G', 'T'][power]}B/s`;
 }
 
-export function trendName({ metric, variant, branch }: Trend): string {
+export function trendName({ metric, label = metric, variant, branch }: Trend): string {
   const details = [...(branch === undefined ? [] : [`branch ${branch}`]), ...(variant === 1 ? [] : [`configuration ${variant}`])];
-  return details.length === 0 ? metric : `${metric} (${details.join(', ')})`;
+  return details.length === 0 ? label : `${label} (${details.join(', ')})`;
 }
 
 /** Warns that some points may be in the wrong order. */

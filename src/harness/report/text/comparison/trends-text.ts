@@ -5,6 +5,7 @@ import { plural, formatPercent } from '../../../../runtime/numbers.ts';
 import type { Trend, Trends } from '../../../result/documents/trends.ts';
 import { bar } from '../layout/bars.ts';
 import { stepText } from './comparison-format.ts';
+import { findLatestJump } from './trend-changes.ts';
 import { nameTable } from '../layout/name-table.ts';
 import { type Cell, hang, joinSections, layoutOf, plainDeep, rule, type Style, type TextOptions } from '../layout/text.ts';
 import { orderWarning, trendName, trendValueText } from './trend-format.ts';
@@ -64,7 +65,7 @@ function ofMachine({ machines, results, series: all }: Trends, machine: number, 
     each.band === undefined
       ? '–'
       : `${trendValueText(each.unit, each.band.low, each.metric)} to ${trendValueText(each.unit, each.band.high, each.metric)}`,
-    standing(each, style),
+    findLatestJump(each).map(({ word }) => ({ text: word, paint: style.bad }))[0] ?? standing(each, style),
   ]);
   return [
     rule(`${plural(own.length, 'result')} ${counted.size > 0 ? 'with counted instructions' : 'of one machine'}`, style, width),

@@ -1,18 +1,10 @@
 // Formats the numbers and sentences of a gate.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { plural } from '../../../../runtime/numbers.ts';
+import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { type Gate, GATE_WORDS, type GatedScenario, type GateSubject } from '../../../result/documents/gate.ts';
-
-/** Formats a ratio as '+5.2%', or as 'x2.1' if it is 2 or more. */
-export function changeText(ratio: number | undefined): string {
-  if (ratio === undefined) return '–';
-  if (ratio >= 2) return `x${ratio.toFixed(ratio >= 9.95 ? 0 : 1)}`;
-  const percent = 100 * (ratio - 1);
-  const digits = Math.abs(percent) < 0.05 ? '0.0' : Math.abs(percent).toFixed(1);
-  return `${percent <= -0.05 ? '-' : '+'}${digits}%`;
-}
+import { changeText, QUANTITY_WORDS, SMALL_CHANGE } from '../comparison/change.ts';
 
 /** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */
 const MIN_CONFIDENCE = 0.85;
@@ -57,8 +49,13 @@ export function wordText({
   unit,
   measure,
   unaffected,
-}: Pick<GateSubject, 'verdict' | 'unit' | 'measure' | 'unaffected'>): string {
+  counted,
+}: Pick<GateSubject, 'verdict' | 'unit' | 'measure' | 'unaffected' | 'counted'>): string {
   if (unaffected === true) return 'not affected';
+  if (counted !== undefined) {
+    const words = QUANTITY_WORDS[counted.quantity];
+    return verdict === 'slower' ? words.worse : verdict === 'faster' ? words.better : verdict === 'same' ? SMALL_CHANGE : verdict;
+  }
   const [worse, better] = CHANGE_WORDS[measure] ?? [];
   if (worse !== undefined && better !== undefined) return verdict === 'slower' ? worse : verdict === 'faster' ? better : verdict;
   if (unit === 'instructions') return verdict === 'slower' ? 'more work' : verdict === 'faster' ? 'less work' : verdict;
@@ -66,7 +63,12 @@ export function wordText({
   return verdict === 'slower' ? 'more memory' : verdict === 'faster' ? 'less memory' : verdict;
 }
 
-export function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
+/** Whether the gate stopped measuring this figure because its scenario has a regression already. */
+export function isOvertaken({ verdict, reason = '' }: GateSubject): boolean {
+  return verdict === 'undecided' && reason.includes('by another regression');
+}
+
+function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
   return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
 }
 
@@ -78,24 +80,36 @@ export function gateCounts({ subjects }: Gate): string[] {
 export function outcomeText(gate: Gate): string {
   if (gate.status === 'interrupted') return 'interrupted';
   if (gate.exit.code === 94) return worseText(gate);
+  if (gate.exit.code === 96 && gate.unhonoured !== undefined) return 'undecided: both commits may have run the same packages';
   if (gate.exit.code === 96 && gate.subjects.length === 0) return 'nothing was compared';
   if (gate.exit.code === 96) return 'undecided: something may have got slower';
   if (gate.exit.code !== 0) return 'failed';
+  const has = (word: string) => gate.subjects.some(({ verdict, fewSamples }) => verdict === word && fewSamples !== true);
+  const except = has('accepted') ? ', except for accepted changes' : '';
+  if (gate.scenarios?.some(({ countsOnly }) => countsOnly) === true && gate.subjects.every(({ counted }) => counted)) {
+    const routes = sum(gate.scenarios, ({ countedRoutes = 0 }) => countedRoutes);
+    return `no count of ${plural(routes, 'route')} rose beyond its limit${except}; times were not compared`;
+  }
   if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
   if (gate.subjects.length === 0) return `nothing to compare: ${plural(gate.added.length, 'benchmark')} only in HEAD`;
   const lost = gate.removed.length === 0 ? '' : `; ${plural(gate.removed.length, 'benchmark')} of BASE not compared`;
   if (gate.subjects.every(({ unaffected }) => unaffected)) return `no benchmark is affected${lost}`;
-  const has = (word: string) => gate.subjects.some(({ verdict, fewSamples }) => verdict === word && fewSamples !== true);
   const few = gate.subjects.filter(({ fewSamples }) => fewSamples).length;
   const unjudged = few === 0 ? '' : `; too few samples for ${plural(few, 'figure')}`;
-  return `nothing got slower${has('undecided') ? ' by more than 20%' : ''}${has('accepted') ? ', except for accepted changes' : ''}${lost}${unjudged}`;
+  const margin = Math.max(gate.minChange ?? 0, has('undecided') ? 0.2 : 0);
+  return `nothing got slower${margin > 0 ? ` by more than ${formatPercent(margin)}` : ''}${except}${lost}${unjudged}`;
 }
 
 function worseText({ subjects }: Gate): string {
   const worse = subjects.filter(({ verdict }) => verdict === 'slower');
   if (worse.length === 0) return 'a count rose';
   const words = [...new Set(worse.map(wordText))];
-  return words.includes('slower') ? 'slower' : words.join(', ');
+  const ofCounts = new Set(worse.filter(({ counted }) => counted).map(wordText));
+  return (words.includes('slower') ? [...ofCounts, 'slower'] : words).join(', ');
+}
+
+function isTimed({ measure, unaffected, counted }: GateSubject): boolean {
+  return measure !== 'instructions' && unaffected !== true && counted === undefined;
 }
 
 const MINUTE_SECONDS = 60;
@@ -104,11 +118,11 @@ const MINUTE_SECONDS = 60;
 export function adviceText(gate: Gate): string | undefined {
   const { subjects, added, exit, command, budgetSeconds } = gate;
   const hasCommand = command.some((arg) => arg.startsWith('--command'));
-  if (subjects.length === 0 && !hasCommand && (added.length > 0 || exit.code === 96))
+  if (subjects.length === 0 && gate.scenarios === undefined && !hasCommand && (added.length > 0 || exit.code === 96))
     return "--suites head measures HEAD's benchmarks on the code of BASE.";
   // Count a command's time once, because all its figures come from the same rounds.
   const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : experimentOf(each));
-  const timed = subjects.filter(({ measure, fewSamples }) => measure !== 'instructions' && fewSamples !== true);
+  const timed = subjects.filter((each) => isTimed(each) && each.fewSamples !== true && !isOvertaken(each));
   const open = new Map(timed.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
   if (open.size === 0) return undefined;
   if (subjects.some(({ measure, verdict }) => measure === 'failures' && verdict === 'slower'))
@@ -143,7 +157,7 @@ export function unaffectedTexts({ subjects }: Gate): string[] {
 export function methodText(gate: Gate): string {
   const setUp = gate.setUpSeconds === undefined ? '' : `, after ${formatDuration(gate.setUpSeconds * 1_000)} of set-up`;
   const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
-  const timed = gate.subjects.filter(({ measure, unaffected }) => measure !== 'instructions' && unaffected !== true);
+  const timed = gate.subjects.filter(isTimed);
   const has = (kind: GateSubject['kind']) => timed.some((each) => each.kind === kind);
   return [
     ...(gate.counting === undefined
@@ -177,7 +191,9 @@ const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
   traffic: 'bytes sent to dependencies',
 };
 
-function scenarioText({ name, turnMs, slicedRounds, restartedBecause, measures, omitted }: GatedScenario): string {
+function scenarioText({ name, turnMs, slicedRounds, restartedBecause, measures, omitted, countedRoutes = 0, countsOnly }: GatedScenario): string {
+  const counted = `single requests to ${plural(countedRoutes, 'route')} were counted`;
+  if (countsOnly === true) return `Scenario ${name}: ${counted}.`;
   const how =
     turnMs === undefined
       ? `fresh systems of either side in every round, because ${restartedBecause}`
@@ -185,7 +201,7 @@ function scenarioText({ name, turnMs, slicedRounds, restartedBecause, measures, 
   const compared = measures.flatMap((measure) => MEASURE_NAMES[measure] ?? []).join(', ') || 'nothing';
   const rest = omitted === undefined ? '' : ` Not judged: ${plural(omitted, 'further figure')}; give requests fewer names.`;
   const untimed = measures.join() === 'failures' ? ' Times and costs are not compared while so many requests fail.' : '';
-  return `Scenario ${name}: ${how}. Compared: ${compared}.${untimed}${rest}`;
+  return `Scenario ${name}: ${countedRoutes > 0 ? `${counted}; ` : ''}${how}. Compared: ${compared}.${untimed}${rest}`;
 }
 
 function shardText({ index, of }: NonNullable<Gate['shard']>): string {

@@ -1,0 +1,60 @@
+// Selects the figures of each row that `compare` and `history` follow, with ids that are the same for results of all versions.
+
+import { sum } from '../../../runtime/sum.ts';
+import type { RequestQuantity } from '../../result/documents/comparison.ts';
+import type { Phase, ScenarioResult } from '../../result/schema.ts';
+import { type RequestRow, requestRows } from './request-rows.ts';
+
+export const COMPARED_PERCENTILES = ['p50', 'p95', 'p99'] as const;
+
+export interface IdentifiedRow extends RequestRow {
+  /** The start of the `metric` in JSON. Programs and `--metric` rely on it, so it keeps the words of earlier releases. */
+  readonly id: string;
+  /** Set for a row with the times of one phase of a run with faults. */
+  readonly phase?: Phase;
+}
+
+const PHASE_LABELS: Readonly<Record<Phase, string>> = {
+  warmup: 'in the warm-up',
+  baseline: 'before the fault',
+  fault: 'during the fault',
+  recovery: 'in the recovery',
+  after: 'after the recovery',
+};
+
+/** Returns the rows of the run's page. A run with faults also has a row for each phase of each operation. */
+export function identifyRows(scenario: ScenarioResult): IdentifiedRow[] {
+  const hasPhases = scenario.statistics.some(({ phase }) => phase !== 'warmup' && phase !== 'baseline');
+  return requestRows(scenario).flatMap((row): IdentifiedRow[] => {
+    const { kind, load, name, label, cells } = row;
+    if (load === undefined || name === undefined) return [{ ...row, id: label }];
+    const id = `${load} ${kind === 'step' ? 'step ' : ''}${name}`;
+    const operations = cells.filter((cell) => scenario.statistics.includes(cell));
+    if (!hasPhases) return [{ ...row, id: operations.length > 0 ? `${id} baseline` : id }];
+    const phases = operations
+      .filter(({ outcome, phase }) => outcome === 'ok' && phase !== 'warmup')
+      .map((cell): IdentifiedRow => {
+        const { phase, count: timed, responseTime } = cell;
+        return { ...row, id: `${id} ${phase}`, label: `${label} ${PHASE_LABELS[phase]}`, phase, cells: [cell], timed, responseTime };
+      });
+    return [{ ...row, id }, ...phases];
+  });
+}
+
+/** Returns the percentage of a row that failed, and what one of its requests costs, as far as the result has that. */
+export function countsOfRow({ phase, count, failed, route, responseBytes }: IdentifiedRow): Map<RequestQuantity, number> {
+  const counts = new Map<RequestQuantity, number>();
+  if (phase !== undefined || count === 0) return counts;
+  counts.set('failures', (100 * failed) / count);
+  if (responseBytes !== undefined) counts.set('response bytes', responseBytes);
+  if (route === undefined) return counts;
+  const { statement = [], call = [] } = Object.groupBy(
+    route.byName.filter(({ role }) => role !== 'control'),
+    ({ kind }) => kind,
+  );
+  const calls = statement.length === 0 ? route.calls.median : sum(call, (each) => each.calls.median);
+  counts.set('statements', Math.max(0, route.calls.median - calls));
+  counts.set('calls', calls);
+  counts.set('rows', sum(statement, ({ rows }) => rows?.median ?? 0));
+  return counts;
+}

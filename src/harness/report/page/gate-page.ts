@@ -1,0 +1,53 @@
+// gate.html: the verdict and the changes as the page of a comparison shows them, and how they were measured.
+
+import { EXIT } from '../../../runtime/exit-code.ts';
+import type { Gate } from '../../result/documents/gate.ts';
+import { gateFindings, gateRemarks } from '../text/blocks/gate.ts';
+import { plainText } from '../text/blocks/phrase.ts';
+import type { Change } from '../text/comparison/change.ts';
+import { describeCount } from '../text/comparison/comparison-changes.ts';
+import { ESTIMATE_LEGEND, type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
+import { adviceText, injectionText, methodText, outcomeText, treeText } from '../text/gate/gate-format.ts';
+import { plainDeep } from '../text/layout/text.ts';
+import { ChartPlaces } from './charts/chart-places.ts';
+import { renderDocument } from './html/document.ts';
+import { markup } from './html/markup.ts';
+import { changeSummary, phraseMarkup } from './parts/change-parts.ts';
+
+/** Text from the result cannot become markup or script. */
+export function renderGatePage(original: Gate): string {
+  const gate = plainDeep(original);
+  const { code } = gate.exit;
+  const changes = [...gateChanges(gate).map(withGrownFunctions), ...gate.counts.map(describeCount)];
+  const summary = changeSummary({
+    mood: code === EXIT.passed ? 'good' : code === EXIT.invalid ? 'doubtful' : 'bad',
+    words: outcomeText(gate),
+    exitCode: code,
+    changes,
+    reasons: [injectionText(gate), ...gateFindings(gate).map(({ text }) => text)].filter((each) => each !== undefined),
+    facts: [
+      ['base', treeText(gate.base)],
+      ['head', treeText(gate.head)],
+    ],
+    sides: ['base', 'head'],
+  });
+  const remarks = gateRemarks(gate)
+    .filter(({ text }) => plainText(text) !== '')
+    .map(({ label, text }) => markup`<p>${label !== undefined && markup`<strong>${label}:</strong> `}${phraseMarkup(text)}</p>`);
+  const hasEstimate = changes.some(({ head }) => head.text.startsWith('≈'));
+  const body = markup`<header class="page"><h1><span>Windtunnel</span> Gate</h1><ul class="facts"><li>${gate.id}</li></ul></header>
+<main id="comparison">${summary}
+<section class="card changes"><h2>Notes</h2>${remarks}
+<p class="note">${methodText(gate)} ${hasEstimate && ESTIMATE_LEGEND} ${adviceText(gate)}</p></section></main>`.text;
+  return renderDocument(
+    { title: 'Gate · Windtunnel', body, data: new ChartPlaces().data },
+    { skipTo: { id: 'comparison', name: 'the comparison' } },
+  );
+}
+
+function withGrownFunctions({ subject: { grown = [] }, causes = [], ...change }: GateChange): Change {
+  const functions = grown.map(
+    ({ name, base, head }) => ({ kind: 'function', name, service: '', unit: 'ms', base: base / 1e6, head: head / 1e6 }) as const,
+  );
+  return { ...change, causes: [...causes, ...functions] };
+}

@@ -1,0 +1,152 @@
+// One figure of BASE and HEAD as reports show it. `compare`, `history` and the gate describe their rows in this way, so that they
+// share their sentences, their tables and their page.
+
+import { formatNanoseconds, formatValue } from '../../../../runtime/numbers.ts';
+import { fit } from '../../../../runtime/plain-text.ts';
+import type { GateCause } from '../../../result/documents/causes.ts';
+import type { RequestQuantity } from '../../../result/documents/comparison.ts';
+import { showFigure } from '../../../result/shown-names.ts';
+import { type MarkedCell, numberColumn, type Row, type Table, textColumn } from '../blocks/block.ts';
+import { type Phrase, phrase, quote, quoteName } from '../blocks/phrase.ts';
+
+/** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
+const DIRECTIONS = ['worse', 'failed', 'accepted', 'better', 'small', 'open', 'none'] as const;
+
+export interface Change {
+  /** The request or the benchmark. */
+  readonly name: string;
+  /** The figure, such as 'p50' or 'queries'. Empty for the time of a benchmark. */
+  readonly figure: string;
+  readonly quantity?: RequestQuantity | undefined;
+  readonly base: ShownValue;
+  readonly head: ShownValue;
+  /** HEAD / BASE. */
+  readonly ratio: number | undefined;
+  readonly direction: (typeof DIRECTIONS)[number];
+  /** The verdict, such as 'more queries'. */
+  readonly word: string;
+  /** The columns that only one command has, by their headings. */
+  readonly statistics?: Readonly<Record<string, string>>;
+  readonly causes?: readonly GateCause[] | undefined;
+  readonly note?: string | undefined;
+  /** Whether a reviewer can skip the row. */
+  readonly isFolded: boolean;
+}
+
+export interface ShownValue {
+  readonly value: number | undefined;
+  readonly text: string;
+}
+
+export const CHANGE_MARKS: Readonly<Record<Change['direction'], Omit<MarkedCell, 'text'>>> = {
+  worse: { tone: 'bad', emoji: '❌' },
+  failed: { tone: 'bad', emoji: '❌' },
+  accepted: { tone: 'doubtful', emoji: '☑️' },
+  better: { tone: 'good' },
+  small: { tone: 'doubtful' },
+  open: { tone: 'faint', emoji: '❔' },
+  none: { tone: 'faint' },
+};
+
+/** The words for each quantity. Their order is that of a report: a count explains a time, and queries explain rows. */
+export const QUANTITY_WORDS: Readonly<Record<RequestQuantity, { readonly figure: string; readonly worse: string; readonly better: string }>> = {
+  failures: { figure: 'failures', worse: 'more failures', better: 'fewer failures' },
+  statements: { figure: showFigure('statements'), worse: 'more queries', better: 'fewer queries' },
+  calls: { figure: 'calls', worse: 'more calls', better: 'fewer calls' },
+  'response bytes': { figure: 'response bytes', worse: 'larger response', better: 'smaller response' },
+  rows: { figure: 'rows', worse: 'more rows', better: 'fewer rows' },
+};
+
+export const SMALL_CHANGE = 'within its limit';
+
+/** Formats a ratio as '+5.2%', or as 'x2.1' if it is 2 or more. */
+export function changeText(ratio: number | undefined): string {
+  if (ratio === undefined) return '–';
+  if (ratio >= 2) return `x${ratio.toFixed(ratio >= 9.95 ? 0 : 1)}`;
+  const percent = 100 * (ratio - 1);
+  const digits = Math.abs(percent) < 0.05 ? '0.0' : Math.abs(percent).toFixed(1);
+  return `${percent <= -0.05 ? '-' : '+'}${digits}%`;
+}
+
+/** Formats the size of a change. Failures often rise from 0, where a ratio says nothing. */
+export function sizeText({ quantity, base, ratio }: Change): string {
+  return changeText(quantity === 'failures' || base.value === 0 ? undefined : ratio);
+}
+
+/** Sorts the worst first. Rows without a change keep their order. */
+export function byImportance<Each extends Change>(changes: readonly Each[]): Each[] {
+  const order = [...Object.keys(QUANTITY_WORDS), undefined];
+  const sizeOf = ({ quantity, base, head, ratio = head.value || 1 }: Change): number =>
+    Math.abs(quantity === 'failures' ? (head.value ?? 0) - (base.value ?? 0) : Math.log(ratio));
+  return changes.toSorted(
+    (a, b) =>
+      DIRECTIONS.indexOf(a.direction) - DIRECTIONS.indexOf(b.direction) ||
+      (a.direction === 'none' ? 0 : order.indexOf(a.quantity) - order.indexOf(b.quantity) || sizeOf(b) - sizeOf(a)),
+  );
+}
+
+/** Returns the change that a report begins with. An improvement leads only if nothing is open or has failed. */
+export function findLargest<Each extends Change>(changes: readonly Each[]): Each | undefined {
+  const shown = byImportance(changes.filter(({ isFolded }) => !isFolded));
+  const isSettled = shown.every(({ direction }) => direction !== 'open' && direction !== 'failed');
+  return shown[0]?.direction === 'worse' || isSettled ? shown[0] : undefined;
+}
+
+/** Describes a change with its main cause, as in '`GET /orders`: 1 → 21 queries, of which 20 are `SELECT ...`'. */
+export function changeSentence(change: Change): Phrase {
+  const { name, figure, quantity, base, head, causes: [cause] = [] } = change;
+  const size = sizeText(change) === '–' ? '' : ` (${sizeText(change)})`;
+  const isCount = quantity === 'statements' || quantity === 'calls' || quantity === 'rows';
+  const values = `${base.text} → ${head.text}`;
+  const start = phrase`${quoteName(name)}${isCount ? `: ${values} ${figure}` : [figure && ' ', figure, `: ${values}${size}`]}`;
+  if (cause === undefined) return start;
+  if (!isCount || cause.unit !== 'calls' || cause.head < cause.base) return phrase`${start}; ${causePhrase(cause)}`;
+  const before = cause.base === 0 ? '' : ` (${formatValue(cause.base)} before)`;
+  return phrase`${start}, of which ${formatValue(cause.head)} ${cause.head === 1 ? 'is' : 'are'} ${nameCause(cause)}${before}`;
+}
+
+/** Describes a cause for one request, as in '`SELECT ...` 200us → 31ms'. */
+export function causePhrase(cause: GateCause): Phrase {
+  const { unit, base, head } = cause;
+  const values = [base, head].map((value) => (unit === 'ms' && value > 0 ? formatNanoseconds(value * 1e6) : formatValue(value))).join(' → ');
+  return phrase`${nameCause(cause)} ${values}${{ ms: '', calls: ' times', rows: ' rows' }[unit]}`;
+}
+
+const MAX_CAUSE_LENGTH = 160;
+
+function nameCause({ kind, name, service }: GateCause): Phrase {
+  // The columns that an ORM lists would push the table and the condition out of sight.
+  const shown = quoteName(fit(name.replace(/^(select) (?:(?! from ).){60,}? (from) /is, '$1 … $2 '), MAX_CAUSE_LENGTH));
+  return kind === 'statement' || service === '' ? shown : phrase`${shown} ${kind === 'call' ? 'to' : 'in'} ${quoteName(service)}`;
+}
+
+export function listStatistics(changes: readonly Change[]): string[] {
+  return [...new Set(changes.flatMap(({ statistics = {} }) => Object.keys(statistics)))];
+}
+
+/** @param headline the change whose main cause the report has named already */
+export function changesTable(title: string, changes: readonly Change[], foldedUnder: string, headline?: Change): Table {
+  const statistics = listStatistics(changes);
+  const toRow = (each: Change): Row => ({
+    cells: [
+      quote(each.name),
+      each.figure,
+      each.base.text,
+      each.head.text,
+      sizeText(each),
+      ...statistics.map((head) => each.statistics?.[head] ?? ''),
+      { text: each.word, ...CHANGE_MARKS[each.direction] },
+    ],
+    note: { name: `${each.name} ${each.figure}`.trim(), text: each.note },
+    details: each.causes?.slice(each === headline ? 1 : 0).map(causePhrase),
+    foldedUnder: each.isFolded ? foldedUnder : undefined,
+  });
+  return {
+    kind: 'table',
+    title,
+    keepsNames: true,
+    columns: [textColumn(), textColumn(), ...['BASE', 'HEAD', 'change', ...statistics].map(numberColumn), textColumn()],
+    rows: byImportance(changes).map(toRow),
+    nameRows: (names) => (names.length > 3 ? `${names.slice(0, 2).join(', ')} and ${names.length - 2} more` : names.join(', ')),
+  };
+}

@@ -1,0 +1,95 @@
+// Describes the rows of a comparison as changes.
+
+import {
+  type Comparison,
+  type CountComparison,
+  type Measurement,
+  perOperation,
+  type RequestComparison,
+} from '../../../result/documents/comparison.ts';
+import { unitOfQuantity } from '../../../result/documents/trends.ts';
+import { type Change, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
+import { looksMuchSlower, quantityText, ratioIntervalText, ratioText } from './comparison-format.ts';
+import { trendValueText } from './trend-format.ts';
+
+const DIRECTIONS = {
+  slower: 'worse',
+  more: 'worse',
+  faster: 'better',
+  fewer: 'better',
+  changed: 'small',
+  same: 'none',
+  inconclusive: 'open',
+  incomparable: 'open',
+  undecided: 'open',
+} as const;
+
+/** Returns the counts and the times of requests and benchmarks. A request has its scenario's name only if there are several. */
+export function comparisonChanges({ measurements, requests = [] }: Comparison): Change[] {
+  const isAlone = new Set([...measurements.map(({ name }) => name), ...requests.map(({ scenario }) => scenario)]).size === 1;
+  const nameRow = (scenario: string, row?: string): string => (row === undefined ? scenario : isAlone ? row : `${scenario} ${row}`);
+  const times = measurements.map((each) => describeTime(each, nameRow(each.name, each.row)));
+  // The tail of a request is no news if a lower percentile has the same verdict.
+  const isRepeated = ({ name, word }: Change, at: number): boolean =>
+    measurements[at]?.row !== undefined && times.findIndex((each) => !each.isFolded && each.name === name && each.word === word) < at;
+  return [
+    ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.row))),
+    ...times.map((each, at) => ({ ...each, isFolded: each.isFolded || isRepeated(each, at) })),
+  ];
+}
+
+function describeTime(measurement: Measurement, name: string): Change {
+  const { row, metric, base, head, ratio, corrected, ratioInterval, verdict, reason } = measurement;
+  const show = (value: number | undefined) => ({ value, text: quantityText(measurement, value) });
+  const isShown = verdict === 'slower' || verdict === 'faster' || (verdict !== 'same' && looksMuchSlower(measurement));
+  return {
+    name,
+    figure: row === undefined ? metric.replace(/^median$/, '') : metric.slice(metric.lastIndexOf(' ') + 1),
+    base: show(base?.value),
+    head: show(head?.value),
+    ratio,
+    direction: isShown ? DIRECTIONS[verdict] : 'none',
+    word: verdict,
+    statistics: { ...(corrected !== undefined && { corrected: ratioText(corrected) }), interval: ratioIntervalText(ratioInterval) },
+    note: reason,
+    isFolded: !isShown,
+  };
+}
+
+function describeRequestCount({ quantity, base, head, verdict, causes }: RequestComparison, name: string): Change {
+  const { figure, worse, better } = QUANTITY_WORDS[quantity];
+  const show = (value: number) => ({ value, text: trendValueText(unitOfQuantity(quantity), value) });
+  return {
+    name,
+    figure,
+    quantity,
+    base: show(base),
+    head: show(head),
+    ratio: base === 0 ? undefined : head / base,
+    direction: DIRECTIONS[verdict],
+    word: { more: worse, fewer: better, changed: SMALL_CHANGE, same: 'same' }[verdict],
+    causes,
+    isFolded: verdict === 'same',
+  };
+}
+
+/** Describes a deterministic count of a benchmark. */
+export function describeCount({ benchmark, count, base, head, verdict, reason }: CountComparison): Change {
+  const show = (work: CountComparison['base']) => ({ value: work.counted / work.operations, text: perOperation(work) });
+  return {
+    name: benchmark,
+    figure: count,
+    base: show(base),
+    head: show(head),
+    ratio: base.counted === 0 ? undefined : show(head).value / show(base).value,
+    direction: DIRECTIONS[verdict],
+    word: verdict,
+    note: reason,
+    isFolded: verdict === 'same',
+  };
+}
+
+/** Whether a reason for the exit code only repeats a row of the counts. */
+export function isAboutCount(reason: string, counts: readonly CountComparison[]): boolean {
+  return counts.some(({ benchmark, verdict }) => verdict === 'more' && reason.startsWith(`${benchmark}: `));
+}

@@ -1,0 +1,19 @@
+// The counts of a request and the causes of a change, which gates and comparisons share.
+
+import { z } from 'zod';
+
+/** The quantities that the pass of single requests counts for each route. */
+export const COUNTED_QUANTITIES = ['statements', 'calls', 'rows', 'response bytes'] as const;
+
+export const cause = z.strictObject({
+  kind: z.enum(['statement', 'call', 'function']),
+  name: z.string().describe('The statement or route without its values, or the function with its file'),
+  service: z.string().describe('The service that gets the statement or call, or that runs the function'),
+  unit: z
+    .enum(['calls', 'rows', 'ms'])
+    .describe('`calls` and `rows` are for one request. `ms` is the time of all such calls, or in the function, for one request'),
+  base: z.number().min(0),
+  head: z.number().min(0),
+});
+export type GateCause = z.infer<typeof cause>;
+
