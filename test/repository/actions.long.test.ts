@@ -287,14 +287,14 @@ test('the branch of the history keeps every night, also a failed one, and the ch
 });
 
 test(
-  'the recipe for git bisect skips an undecided commit, and finds the slow one',
+  'the recipe for git bisect skips an undecided commit, passes over a small step, and finds the slow one',
   { tags: 'nightly', timeout: 400_000 },
   async () => {
     installWindtunnel();
     git('tag', 'v1.0', commit(taking(10)));
-    // Takes anything from 3 to 19 ms.
-    const wavering = taking('$(echo >> runs; echo $((3 + $(wc -l < runs) * 7 % 17)))');
-    const commits = [taking(10), wavering, wavering, taking(10), taking(20), taking(20)].map(commit);
+    // Takes anything from 6 to 38 ms.
+    const wavering = taking('$(echo >> runs; echo $((6 + $(wc -l < runs) * 14 % 34)))');
+    const commits = [taking(10), wavering, wavering, taking(12), taking(30), taking(30)].map(commit);
     const [recipe = ''] =
       /^git bisect start[^]*?(?=^git bisect reset)/m.exec(readFileSync(join(ROOT, 'docs/guides/gate.md'), 'utf8')) ?? [];
     const { out } = await bash(`${recipe.trim()} --command 'sh bench.sh'`);

@@ -44,6 +44,7 @@ export const compare: CommandDefinition<typeof OPTIONS> = {
   notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'. They may also be files of other benchmark runners,
 in the formats of gate --command.
 
+Each request has the row of the run's page: its times, failures, response bytes and calls. None of these changes the exit code.
 Times of two recordings are reported, never gated. Every run times a yardstick, a few fixed pieces of work, beside what it measures: "corrected" is
 the ratio after allowing for the speed of the machine. For a scenario that may only weaken a change, and a fixed rate is not corrected. The verdicts:
   slower, faster  the whole interval of the ratio lies beyond a factor of 2.5, with and without correction; the factor is 3 without a yardstick or on another CPU

@@ -53,7 +53,8 @@ export const history: CommandDefinition<typeof OPTIONS> = {
 different machines, branches and configurations of a scenario are different series. A patch of the kernel or of Node is only marked.
 Points follow the ancestry of their commits in the repository of the current folder. Change points are found by E-divisive with a permutation
 test: at most 1 % of series that are pure noise show one. The exit code is 0, unless --since finds a time, rate or size that got more than
-10 % worse, or a count that rose. That takes 10 results, of which 3 come after the change.
+10 % worse, a benchmark's count that rose, or a large rise in the failures or counts of a request.
+That takes 10 results, of which 3 come after the change.
 With FILEs, it shows those instead: results, or files of other benchmark runners in the formats of gate --command. Such a file has the date that it
 states, else the one in its name (20261122T160259Z-eb14d2c.txt, 2026-11-22.txt), else that of its last change.
 The schema of the JSON is results/history.schema.json.

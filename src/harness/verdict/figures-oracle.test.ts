@@ -5,6 +5,11 @@ import { expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { isNightly } from '../../runtime/testing/nightly.ts';
+import { compareRuns } from '../benchmarks/compare/compare.ts';
+import { trendsOf } from '../benchmarks/compare/trends.ts';
+import { failureShares, requestTimes } from '../gate/subjects/scenarios/request-figures.ts';
+import { figureRows } from '../report/text/figures/figure-rows.ts';
+import { sampleRun } from '../result/testing/sample-run.ts';
 import { type Logged, type SimulatedLoad, type SimulatedRun, simulate, type Simulation } from './testing/simulated-run.ts';
 
 const SEED = Number(process.env['VERDICT_SEED'] ?? (isNightly ? Math.floor(systemClock.wallTime()) % 1e9 : 1));
@@ -165,6 +170,31 @@ const exactly = (value: number) => expect.closeTo(value, 6) as number;
 /** Histograms keep three digits of a time. */
 const time = (ms: number | undefined) => (ms === undefined ? undefined : (expect.closeTo(ms, -Math.log10(ms / 400)) as number));
 
+const SAMPLE = { ...sampleRun(), microbenchmarks: [] };
+
+/** Checks the rows of `compare`, `history` and the gate. The requests of flows wait in no client, so the log has their times. */
+function expectSharedRows({ result, requests }: SimulatedRun, oracle: ReturnType<typeof oracleOf>): void {
+  const run = { ...SAMPLE, scenarios: [result] };
+  const compared = compareRuns(run, run);
+  const { series } = trendsOf([run], { refused: [] });
+  const gated = [...requestTimes(result), ...failureShares(result)];
+  for (const { kind, label, name } of figureRows(result).filter((row) => row.kind === 'request' && row.name !== 'function')) {
+    const { p50, failed, count } = oracle.row({ name });
+    const median = compared.measurements.find(({ row, metric }) => row === label && metric.endsWith('p50'));
+    const failures = compared.requests?.find(({ row, quantity }) => row === label && quantity === 'failures');
+    expect([median?.head?.value, failures?.head], `${kind} ${label}`).toEqual([time(p50), exactly((100 * failed) / count)]);
+    const latest = (figure: string) => series.find((each) => each.label === `${result.name} ${label} ${figure}`)?.points[0]?.value;
+    expect(latest('failures') ?? 0).toBe(failures?.head);
+    if (failed === 0 && median?.head?.interval95 !== undefined && median.verdict !== 'incomparable')
+      expect(latest('p50')).toEqual(time(p50));
+    for (const load of new Set(select(requests, { name }).map((each) => each.load))) {
+      const own = oracle.row({ load, name });
+      const values = ['p50', 'failures'].map((figure) => gated.find((each) => each.name === `${load}: ${name} ${figure}`)?.value);
+      expect(values).toEqual([time(own.p50), exactly((100 * own.failed) / own.count)]);
+    }
+  }
+}
+
 const trials = Array.from({ length: ROUNDS }, () => Object.entries(KINDS))
   .flat()
   .map(([kind, draw], at) => ({ kind, at, simulation: draw(new Random(SEED).fork(String(at))) }));
@@ -196,6 +226,8 @@ test.for(trials)(`the figures agree with the server's log: $kind (VERDICT_SEED=$
     for (const [metric, aggregation, field] of JUDGED)
       expect(observed(keyOf(metric, selection), aggregation), `${keyOf(metric, selection)} ${aggregation}`).toBe(row?.[field]);
   }
+
+  expectSharedRows(run, oracle);
 
   const loads = Object.keys(simulation.loads);
   const flows = loads.filter((load) => simulation.loads[load]?.pauseMs !== undefined);

@@ -1,9 +1,11 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { renderGateJunit } from '../../formats/gate-junit.ts';
+import { renderGatePage } from '../../page/gate-page.ts';
 import { renderGateMarkdown } from '../../formats/gate-markdown.ts';
 import { renderGate } from './gate-text.ts';
-import { sampleGate } from '../testing/sample-gate.ts';
+import { sampleGate, sampleServiceGate } from '../testing/sample-gate.ts';
 
 const TERMINAL = { colour: false, width: 100, path: 'results/1/gate.json' };
 
@@ -35,9 +37,10 @@ test('a gate that passes says how many benchmarks of BASE it could not compare',
   expect(renderGate({ ...gate, removed: [] }, TERMINAL)).not.toMatch(/renamed\.json|of BASE not compared/);
 });
 
-test('no text of a gate becomes markup or controls the terminal', () => {
-  const gate = sampleGate(' <b> @team #1 [a](http://b) `c` | \u001b[2J\n# d');
+test.each([sampleGate, sampleServiceGate])('no text of a gate becomes markup or controls the terminal', (sample) => {
+  const gate = sample(' <b> @team #1 [a](http://b) `c` | \u001b[2J\n# d');
   expect(renderGate(gate, TERMINAL)).not.toContain('\u001b');
+  expect(renderGatePage(gate) + renderGateJunit(gate)).not.toContain('<b> @');
   // The action that posts the comment applies the same rule.
   const outsideCode = renderGateMarkdown(gate)
     .replace(/^<!--.*-->/, '')
@@ -107,9 +110,35 @@ test('a gate of a service names the kind of each change, what it compared, and w
     exit: { code: 94, reasons: [] },
   };
   const textOf = (each: Gate) => renderGate(each, { colour: false, width: 200 }).replaceAll(/\s+/g, ' ');
-  expect(textOf(gate)).toMatch(/web: a failures \S+ 12\.5% – – .* more failures .* statements 2 6\.3 x3\.0 .* more calls/);
+  expect(textOf(gate)).toMatch(/ a failures \S+ 12\.5% – – .* more failures .* statements 2 6\.3 x3\.0 .* more calls/);
   expect(textOf(gate)).toContain('in every round, because it has faults. Compared: times, statements and calls.');
   expect(textOf(gate)).toContain('✗ more failures, more calls');
   const passed = { ...gate, subjects: [rare], exit: { code: 0, reasons: [] } };
   expect(textOf(passed)).toMatch(/✓ nothing got slower;.* too few samples for 1 figure/);
+});
+
+test('every report of a service leads with the count and its statement, and names no load', () => {
+  const gate = sampleServiceGate();
+  const comment = renderGateMarkdown(gate).replaceAll(/&#(\d+);/g, (_, code) => String.fromCodePoint(Number(code)));
+  const page = /<main[^]*<\/main>/.exec(renderGatePage(gate))?.[0] ?? '';
+  for (const report of [renderGate(gate, TERMINAL), comment.split('\n')[2] ?? '', page, renderGateJunit(gate)]) {
+    expect(report.replaceAll(/<\/?code>|`/g, '')).toContain('GET /orders: 1 → 21 queries, of which 20 are SELECT * FROM items');
+    expect(report).not.toContain('default');
+  }
+  expect(renderGateJunit(gate)).toContain('tests="6" failures="3" errors="0" skipped="2"');
+});
+
+test('the comment has each changed row and each remark once, and its figures agree with its changes', () => {
+  const [shown = '', folded = ''] = renderGateMarkdown(sampleServiceGate()).split('<details>');
+  const rows = [...shown.matchAll(/^[|-] <code>(.*?)<\/code>\W*(\w*)/gm)].map(([, name, figure]) => `${name} ${figure}`);
+  expect(rows).toEqual(['GET /orders queries', 'GET /orders p50', 'GET /cart queries']);
+  expect((shown + folded).match(/cut short/g)).toHaveLength(1);
+  expect(folded).toContain('| 37.2ms | ≈42.0ms | +13.0% |');
+});
+
+test('a gate that only counts says so, and a warning is news', () => {
+  const scenarios = [{ name: 'shop', measures: [], countedRoutes: 3, countsOnly: true as const }];
+  const gate = { ...sampleServiceGate(), scenarios, subjects: [], exit: { code: 0, reasons: [] } };
+  expect(renderGateMarkdown(gate)).toMatch(/: unchanged[^]*no count of 3 routes rose beyond its limit; times were not compared/);
+  expect(renderGateMarkdown({ ...gate, warnings: ['a shared database'] })).toMatch(/: changed[^]*a shared database/);
 });

@@ -73,3 +73,30 @@ export function sampleGate(name = ''): Gate {
     exit: { code: 94, reasons: [`pricing/total is slower: x3${name}`] },
   };
 }
+
+/** A gate of a script that found an N+1 query. @param name is added to the route and the statement */
+export function sampleServiceGate(name = ''): Gate {
+  const time = { kind: 'scenario', unit: 'ms' } as const;
+  const statement = { kind: 'statement', name: `SELECT * FROM items WHERE order_id = ?${name}`, service: 'db' } as const;
+  const count = (route: string, verdict: GateSubject['verdict'], head: number): GateSubject =>
+    subject(`shop default: ${route} statements`, verdict, head, {
+      kind: 'scenario',
+      measure: 'calls',
+      unit: 'per operation',
+      base: 1,
+      head,
+      counted: { route, quantity: 'statements', requests: 5, limit: 4 },
+      causes: [{ ...statement, unit: 'calls', base: 0, head: head - 1 }],
+    });
+  const subjects = [
+    subject(`shop default: GET /orders${name} p50`, 'slower', 30, { ...time, causes: [{ ...statement, unit: 'ms', base: 0, head: 2_800 }] }),
+    count(`GET /orders${name}`, 'slower', 21),
+    count('GET /cart', 'same', 2),
+    subject('shop default: GET /cart p50', 'undecided', 1.13, { ...time, base: 37.2, head: 28.3, reason: 'cut short' }),
+    subject('shop default: GET / p50', 'undecided', 1.05, { ...time, reason: 'cut short' }),
+  ];
+  const reasons = subjects.filter(({ verdict }) => verdict !== 'same').map(({ id, verdict }) => `${id} is ${verdict}`);
+  const empty = { injected: undefined, counting: undefined, counts: [], added: [], removed: [], broken: [], skipped: [], lapsed: [], unused: [] };
+  const scenarios = [{ name: 'shop', turnMs: 2_000, measures: ['time' as const], countedRoutes: 3 }];
+  return { ...sampleGate(), ...empty, scenarios, subjects, exit: { code: 94, reasons } };
+}

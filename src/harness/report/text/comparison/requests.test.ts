@@ -1,0 +1,108 @@
+// `compare` and `history` on the requests of a script, whose iterations succeed whatever its requests do.
+
+import { expect, test } from 'vitest';
+import { compareRuns } from '../../../benchmarks/compare/compare.ts';
+import { findRegressions } from '../../../benchmarks/compare/regressions.ts';
+import { trendsOf } from '../../../benchmarks/compare/trends.ts';
+import { comparisonSchema } from '../../../result/documents/comparison.ts';
+import { trendsSchema } from '../../../result/documents/trends.ts';
+import type { RouteCalls } from '../../../result/parts/calls.ts';
+import { latencyOf } from '../../../result/parts/latency.ts';
+import type { Run, ScenarioResult, Statistic } from '../../../result/schema.ts';
+import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
+import { sampleRun } from '../../../result/testing/sample-run.ts';
+import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
+import { renderComparisonPage } from '../../page/comparison-page.ts';
+import { renderTrendsPage } from '../../page/trends-page.ts';
+import { renderComparison } from './comparison-text.ts';
+import { renderTrends } from './trends-text.ts';
+
+const SAMPLE = sampleRun();
+const TERMINAL = { colour: false, width: 160 };
+const load = 'default';
+
+function measured(name: string, ms: number, failed = 0, count = 400) {
+  const times = new LatencyHistogram();
+  for (let at = failed; at < count; at++) times.record(ms * 1_000);
+  const [latency, timed] = [latencyOf(times), count - failed];
+  const cell: Statistic = { load, operation: name, outcome: 'ok', phase: 'baseline', count: timed, responseTime: latency, serviceTime: latency };
+  const responseTime = { mean: ms, p50: ms, p95: ms, p99: ms, max: ms };
+  return { cell, row: { load, name, count, failed, timed, inWarmUp: 0, perSecond: 40, okPerSecond: 40, responseTime } };
+}
+
+function routeWith(queries: number): RouteCalls {
+  const each = (median: number) => ({ min: median, median, max: median });
+  const statement = { from: 'api', to: 'db', protocol: 'postgresql', kind: 'statement', responseBytes: each(9) } as const;
+  const byName = [
+    { ...statement, name: 'SELECT orders', calls: each(1) },
+    { ...statement, name: 'SELECT items', calls: each(queries - 1) },
+  ];
+  return { load, name: 'GET /orders', requests: 9, calls: each(queries), byName, example: { durationMs: 1, calls: [] } };
+}
+
+function runWith({ ms = 10, failed = 0, queries = 1, bytes = 2_048, day = 10 } = {}): Run {
+  const parts = [measured('GET /report', 90), measured('GET /orders', ms, failed)];
+  const iteration = measured('function', failed > 0 ? 20 : 90 + ms);
+  const statuses = [{ name: 'GET /orders', status: 200, ok: 400 - failed, failed: 0, okBytes: bytes * (400 - failed) }];
+  const scenario: ScenarioResult = {
+    ...(SAMPLE.scenarios[0] as ScenarioResult),
+    name: 'shop',
+    thresholds: [{ metric: 'requests_failed', threshold: 'rate<0.2', passed: failed < 160, observed: failed / 800, aborted: false }],
+    statistics: [iteration.cell],
+    steps: parts.map(({ cell }) => ({ ...cell, isRequest: true })),
+    requests: [{ ...measured('', 90, failed, 800).row, load: undefined, name: undefined }, ...parts.map(({ row }) => row)],
+    flows: [{ ...iteration.row, kind: 'iteration' }],
+    network: [{ load, connections: 1, resent: 0, bytesSent: 0, bytesReceived: 0, statuses }],
+    calls: { dependencies: [], byName: [], routes: [routeWith(queries)] },
+  };
+  return { ...SAMPLE, id: `run-${day}`, startedAt: `2026-01-${day}T00:00:00.000Z`, microbenchmarks: [], scenarios: [scenario] };
+}
+
+test.each([
+  [{}, '✓ nothing gated got worse'],
+  [{ ms: 150 }, '`GET /orders` p50: 10.0ms → 150ms (x15)'],
+  [{ ms: 150, queries: 21 }, '`GET /orders`: 1 → 21 queries, of which 20 are `SELECT items`'],
+  [{ queries: 2 }, '✓ nothing gated got worse (exit code 0)\n    `GET /orders`: 1 → 2 queries'],
+  [{ bytes: 20_480 }, '! larger response; not gated'],
+  [{ failed: 100 }, '`GET /orders` failures: 0% → 25.0%'],
+])('compare begins with the change %j', (change, words) => {
+  const comparison = comparisonSchema.parse(compareRuns(runWith(), runWith(change)));
+  const text = renderComparison(comparison, { ...TERMINAL, all: true });
+  expect(text.split('\n\n')[1]).toContain(words);
+  expect(text).not.toMatch(/default|function|baseline| faster$/m);
+  expect(comparison.exit.code).toBe(0);
+});
+
+test('the comment has one row for a slower request, and the page counts failed requests', () => {
+  const [shown = ''] = renderComparisonMarkdown(compareRuns(runWith(), runWith({ ms: 150 }))).split('<details>');
+  expect(shown.match(/^\|.*GET.*/gm)).toHaveLength(1);
+  const runs = [runWith(), runWith({ failed: 200 })] as const;
+  expect(renderComparisonPage([compareRuns(...runs)], runs)).toContain('<dt>errors</dt><dd><strong>25.0%');
+});
+
+test('a result without rows is compared by its histograms, under the ids of earlier releases', () => {
+  const older = runWith();
+  Object.assign(older.scenarios[0] as object, { requests: undefined, flows: undefined, calls: undefined, network: undefined });
+  const { measurements, onlyInBase, onlyInHead } = compareRuns(older, runWith({ ms: 150 }));
+  expect([...onlyInBase, ...onlyInHead]).toEqual([]);
+  expect(measurements.find(({ metric }) => metric === 'default GET /orders p50')?.verdict).toBe('slower');
+  expect(measurements.find(({ metric }) => metric === 'default function baseline p50')?.row).toBe('iterations');
+});
+
+test('history shows the failures of the latest run, and not its shorter iterations', () => {
+  const trends = trendsSchema.parse(trendsOf([runWith(), runWith({ failed: 200, day: 11 })], { refused: [] }));
+  const valuesOf = (name: string) => trends.series.find(({ label }) => label === `shop ${name}`)?.points.map(({ value }) => value);
+  expect(['GET /orders failures', 'iterations p50', 'GET /report p50'].map(valuesOf)).toEqual([[0, 50], [100], [90, 90]]);
+  expect(renderTrends(trends, TERMINAL)).toMatch(/shop GET \/orders failures .* 50\.0% .* more failures/);
+  expect(renderTrendsPage(trends)).toContain('<code>shop GET /orders</code> failures: 0% → 50.0%');
+});
+
+test.each([
+  [2, 0],
+  [21, 1],
+])('history --since finds in a step to %i queries %i regressions', (queries, count) => {
+  const runs = Array.from({ length: 14 }, (_, at) => runWith({ day: 10 + at, queries: at < 7 ? 1 : queries }));
+  const { series } = trendsOf(runs, { refused: [], metric: 'GET /orders queries' });
+  expect(series[0]?.changes).toHaveLength(1);
+  expect(findRegressions(series, () => true)).toHaveLength(count);
+});
