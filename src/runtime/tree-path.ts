@@ -45,7 +45,11 @@ export function findSitePackages(tree: string): string | undefined {
  * @param checkout root of the user's checkout; undefined outside a gate, which changes nothing
  * @param cwd the folder in which the program starts
  */
-export function environmentForTree(folder: string, checkout: string | undefined, cwd = folder): Record<string, string | undefined> {
+export function environmentForTree(
+  folder: string,
+  checkout: string | undefined,
+  cwd = folder,
+): Record<string, string | undefined> {
   const path = pathForTree(folder, checkout);
   if (checkout === undefined) return { PATH: path };
   const tree = findRepositoryRoot(folder) ?? folder;

@@ -70,9 +70,9 @@ test('json fits the schema of comparisons, and has the exit code in it', async (
 test('markdown is one summary line, what changed, and the rest folded', async () => {
   const { code, out } = await windtunnelHere('compare', base, await result('md', withMessages(41)), '--format=markdown');
   expect(code).toBe(94);
-  expect(out).toMatch(/^\*\*Windtunnel ❌ regression\*\* · times: .* · 1 deterministic count: 1 rose, 0 fell, 0 the same\n/);
+  expect(out).toMatch(/^\*\*Windtunnel ❌ regression\*\* · <code>actor\/ask<\/code> messages: 4 → 4\.1 \(\+2\.5%\)\n/);
   expect(out).toContain('| <code>actor/ask messages</code> | 4 | 4.1 | ❌ more |');
-  expect(out).toMatch(/<details><summary>Other times \(\d+\)<\/summary>/);
+  expect(out).toMatch(/<details><summary>\d+ other figures<\/summary>/);
 });
 
 test('baseline, latest, a commit and a ref are found as everywhere', async () => {

@@ -81,7 +81,10 @@ export const GATE_OPTIONS = {
     defaultText: 'text',
   },
   strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
-  'min-change': { placeholder: 'SHARE', description: 'count smaller changes as the same, as for git bisect: 100% is a factor of 2' },
+  'min-change': {
+    placeholder: 'SHARE',
+    description: 'count smaller changes as the same, as for git bisect: 100% is a factor of 2',
+  },
   seed: {
     placeholder: 'N',
     description: 'seed for the order of rounds and samples',

@@ -174,7 +174,7 @@ const SAMPLE = { ...sampleRun(), microbenchmarks: [] };
 
 /** Checks the rows of `compare`, `history` and the gate. The requests of flows wait in no client, so the log has their times. */
 function expectSharedRows({ result, requests }: SimulatedRun, oracle: ReturnType<typeof oracleOf>): void {
-  const run = { ...SAMPLE, scenarios: [result] };
+  const run = { ...SAMPLE, scenarios: [{ ...result, status: 'complete' as const }] };
   const compared = compareRuns(run, run);
   const { series } = trendsOf([run], { refused: [] });
   const gated = [...requestTimes(result), ...failureShares(result)];
@@ -183,7 +183,8 @@ function expectSharedRows({ result, requests }: SimulatedRun, oracle: ReturnType
     const median = compared.measurements.find(({ row, metric }) => row === label && metric.endsWith('p50'));
     const failures = compared.requests?.find(({ row, quantity }) => row === label && quantity === 'failures');
     expect([median?.head?.value, failures?.head], `${kind} ${label}`).toEqual([time(p50), exactly((100 * failed) / count)]);
-    const latest = (figure: string) => series.find((each) => each.label === `${result.name} ${label} ${figure}`)?.points[0]?.value;
+    const latest = (figure: string) =>
+      series.find((each) => each.label === `${result.name} ${label} ${figure}`)?.points[0]?.value;
     expect(latest('failures') ?? 0).toBe(failures?.head);
     if (failed === 0 && median?.head?.interval95 !== undefined && median.verdict !== 'incomparable')
       expect(latest('p50')).toEqual(time(p50));

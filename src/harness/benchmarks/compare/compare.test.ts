@@ -108,7 +108,12 @@ describe('times', () => {
     });
     const comparison = compare(emptyRun({ scenarios: [scenario(4, 4)] }), emptyRun({ scenarios: [scenario(4.1, 16)] }));
     expect(words(comparison)).toEqual({
+      'steady all p50': 'inconclusive',
+      'steady all p95': 'slower',
+      'steady all p99': 'slower',
       'steady registers read baseline p50': 'same',
+      'steady registers read baseline p95': 'same',
+      'steady registers write baseline p95': 'slower',
       'steady registers read baseline p99': 'same',
       'steady registers write baseline p50': 'slower',
       'steady registers write baseline p99': 'slower',
@@ -275,9 +280,9 @@ describe('what one side lacks is listed', () => {
     const [base, head] = [sample(), sample()];
     base.microbenchmarks.shift();
     head.scenarios.pop();
-    head.scenarios[0]?.statistics.splice(4, 1);
+    for (const each of head.scenarios) each.statistics = each.statistics.filter(({ operation }) => operation !== 'write');
     const { onlyInBase, onlyInHead } = compare(base, head);
-    expect(onlyInBase).toEqual(['leader-crash', 'steady registers write baseline']);
+    expect(onlyInBase).toEqual(['leader-crash', 'steady write']);
     expect(onlyInHead).toEqual(['actor/ask']);
   });
 

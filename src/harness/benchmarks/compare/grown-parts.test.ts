@@ -88,13 +88,13 @@ test('a scenario that cannot be compared is named, also beside one that can', ()
     ...each,
     responseTime: { ...each.responseTime, histogram: few.encode() },
   }));
-  for (const [more, reason] of [
-    [{ invalid: ['late'] }, 'INVALID in HEAD: late'],
-    [{ statistics }, 'too few samples in HEAD'],
-  ] satisfies [Partial<ScenarioResult>, string][]) {
+  for (const [more, reason, opening] of [
+    [{ invalid: ['late'] }, 'INVALID in HEAD: late', 'nothing gated got worse, but not every scenario can be compared'],
+    [{ statistics }, 'too few samples in HEAD', 'up to 200 times slower, which two recordings cannot prove'],
+  ] satisfies [Partial<ScenarioResult>, string, string][]) {
     const comparison = compareRuns(beside(BASE), beside(runOf({ 'shop: SELECT ?': [10] }, more)));
     expect(renderComparison(comparison, { colour: false, width: 140 })).toContain(
-      `? nothing gated got worse, but not every scenario can be compared (exit code 0)\n    - \`steady\` cannot be compared: ${reason}\n`,
+      `? ${opening} (exit code 0)\n    - \`steady\` cannot be compared: ${reason}\n`,
     );
   }
 });

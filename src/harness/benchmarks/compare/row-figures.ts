@@ -35,7 +35,15 @@ export function identifyRows(scenario: ScenarioResult): IdentifiedRow[] {
       .filter(({ outcome, phase }) => outcome === 'ok' && phase !== 'warmup')
       .map((cell): IdentifiedRow => {
         const { phase, count: timed, responseTime } = cell;
-        return { ...row, id: `${id} ${phase}`, label: `${label} ${PHASE_LABELS[phase]}`, phase, cells: [cell], timed, responseTime };
+        return {
+          ...row,
+          id: `${id} ${phase}`,
+          label: `${label} ${PHASE_LABELS[phase]}`,
+          phase,
+          cells: [cell],
+          timed,
+          responseTime,
+        };
       });
     return [{ ...row, id }, ...phases];
   });
@@ -55,6 +63,9 @@ export function countsOfRow({ phase, count, failed, route, responseBytes }: Iden
   const calls = statement.length === 0 ? route.calls.median : sum(call, (each) => each.calls.median);
   counts.set('statements', Math.max(0, route.calls.median - calls));
   counts.set('calls', calls);
-  counts.set('rows', sum(statement, ({ rows }) => rows?.median ?? 0));
+  counts.set(
+    'rows',
+    sum(statement, ({ rows }) => rows?.median ?? 0),
+  );
   return counts;
 }

@@ -69,7 +69,8 @@ describe('a series', () => {
 
   test('comes from each request of a flow, where it has enough samples', () => {
     const [steady] = sample().scenarios as [ScenarioResult];
-    const row = { count: 50, failed: 0, perSecond: 5, okPerSecond: 5, timed: 50, inWarmUp: 0, p50: 20, p99: 90 };
+    const responseTime = { mean: 30, p50: 20, p95: 80, p99: 90, max: 90 };
+    const row = { count: 50, failed: 0, perSecond: 5, okPerSecond: 5, timed: 50, inWarmUp: 0, responseTime };
     steady.requests = [row, { ...row, load: 'buyers', name: 'POST /checkout', fewSamples: ['p99'] }];
     const { series } = trendsOf([emptyRun({ scenarios: [steady] })], { refused: [], metric: 'buyers' });
     expect(series).toMatchObject([{ metric: 'steady buyers POST /checkout p50', unit: 'ms', points: [{ value: 20 }] }]);

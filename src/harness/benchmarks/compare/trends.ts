@@ -8,7 +8,14 @@ import type { Gate } from '../../result/documents/gate.ts';
 import { unexcusedMemberFailures } from '../../result/evidence.ts';
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
-import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION, unitOfQuantity } from '../../result/documents/trends.ts';
+import {
+  type Trend,
+  type TrendPoint,
+  type Trends,
+  type TrendUnit,
+  TRENDS_VERSION,
+  unitOfQuantity,
+} from '../../result/documents/trends.ts';
 import { showFigure, showId } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
@@ -86,7 +93,8 @@ export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Tren
     const readings = readingsOf(run.schema === 'foreign' ? { ...run, figures: run.figures.map(rename) } : run, speeds.get(own));
     for (const { value, condition = '', counts, ...what } of readings) {
       const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
-      if (![what.metric, formerMetric, what.label ?? ''].some((each) => each.toLowerCase().includes(metric.toLowerCase()))) continue;
+      if (![what.metric, formerMetric, what.label ?? ''].some((each) => each.toLowerCase().includes(metric.toLowerCase())))
+        continue;
       const machine =
         counts === undefined || run.schema === 'foreign' ? own : machines.addCounting(countingFingerprintOf(run.environment));
       const name = JSON.stringify([machine, what.metric, branch]);

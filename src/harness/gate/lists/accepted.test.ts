@@ -191,7 +191,7 @@ describe('the report', () => {
     const text = renderGate(gate, { colour: false, width: 110, path: 'results/x/gate.json' });
     expect(text).toContain('BASE  main (89abcde)\nHEAD  the working tree (0123456 with changes)\n');
     expect(text).toMatch(/a\/<b>@x +100ns +115ns +\+15\.0% +\+10\.0% to \+20\.0% +1 +slower\n.*accepted\n.*same\n/);
-    expect(text).toContain('accepted  a/b up to +20.0%, by 0123456: checksums');
+    expect(text).toContain('a/b: up to +20.0%, by 0123456: checksums');
     expect(text).toContain('unused acceptance  a/fast (0123456)');
     expect(text).toContain('only in HEAD  a/new\nonly in BASE  a/old');
     expect(text).toContain('HEAD was made slower on purpose: work, 20 %.');
@@ -213,7 +213,7 @@ describe('the report', () => {
 
   test('in markdown has what changed above what is folded, and no markup of anybody else', () => {
     const markdown = renderGateMarkdown(gate);
-    expect(markdown).toMatch(/^<!-- windtunnel: changed -->\n\n\*\*Windtunnel ❌ slower\*\* · 1 slower, 1 accepted, 1 same\n/);
+    expect(markdown).toMatch(/^<!-- windtunnel: changed -->\n\n\*\*Windtunnel ❌ slower\*\* · .*: 100ns → 115ns \(\+15\.0%\)\n/);
     expect(markdown).not.toContain('<b>');
     expect(markdown).not.toContain('@x');
     expect(markdown.indexOf('❌ slower |')).toBeLessThan(markdown.indexOf('<details>'));

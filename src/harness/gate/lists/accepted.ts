@@ -77,8 +77,9 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   const slowdown = slowdownOf(first.ratio, better);
   const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   const acceptance =
-    acceptances.find(({ benchmark, ratio }) => spellingsOf(id).includes(benchmark) && slowdown <= slowdownOf(ratio, better) + margin) ??
-    acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
+    acceptances.find(
+      ({ benchmark, ratio }) => spellingsOf(id).includes(benchmark) && slowdown <= slowdownOf(ratio, better) + margin,
+    ) ?? acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }
 

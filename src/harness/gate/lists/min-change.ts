@@ -11,11 +11,15 @@ const MIN_CONFIDENCE = 0.85;
  * Gives the verdict 'same' to all that got worse by less than `share`. Failures keep their verdicts.
  * @param share 1 for 100 %; undefined changes nothing
  */
-export function ignoreSmallChanges<Result extends Pick<Gate, 'subjects' | 'counts'>>(gate: Result, share: number | undefined): Result {
+export function ignoreSmallChanges<Result extends Pick<Gate, 'subjects' | 'counts'>>(
+  gate: Result,
+  share: number | undefined,
+): Result {
   if (share === undefined) return gate;
   const ignored = { verdict: 'same', reason: `below the --min-change of ${formatPercent(share)}` } as const;
   const isSmall = ({ verdict, measure, better, first: { ratio, interval, confidence = 0 } }: GateSubject): boolean => {
-    const ratios = verdict === 'slower' ? [ratio] : verdict === 'undecided' && confidence >= MIN_CONFIDENCE ? interval : undefined;
+    const ratios =
+      verdict === 'slower' ? [ratio] : verdict === 'undecided' && confidence >= MIN_CONFIDENCE ? interval : undefined;
     const isBelow = (each = NaN): boolean => (better === 'lower' ? each : 1 / each) < 1 + share;
     return measure !== 'failures' && ratios?.every((each) => isBelow(each)) === true;
   };

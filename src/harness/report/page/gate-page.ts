@@ -35,7 +35,8 @@ export function renderGatePage(original: Gate): string {
     .filter(({ text }) => plainText(text) !== '')
     .map(({ label, text }) => markup`<p>${label !== undefined && markup`<strong>${label}:</strong> `}${phraseMarkup(text)}</p>`);
   const hasEstimate = changes.some(({ head }) => head.text.startsWith('≈'));
-  const body = markup`<header class="page"><h1><span>Windtunnel</span> Gate</h1><ul class="facts"><li>${gate.id}</li></ul></header>
+  const body =
+    markup`<header class="page"><h1><span>Windtunnel</span> Gate</h1><ul class="facts"><li>${gate.id}</li></ul></header>
 <main id="comparison">${summary}
 <section class="card changes"><h2>Notes</h2>${remarks}
 <p class="note">${methodText(gate)} ${hasEstimate && ESTIMATE_LEGEND} ${adviceText(gate)}</p></section></main>`.text;

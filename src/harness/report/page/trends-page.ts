@@ -27,7 +27,10 @@ export function renderTrendsPage(original: Trends): string {
   const warning = orderWarning(trends);
   const plotted = new Set(byInterest(trends.series).slice(0, MAX_CHARTS));
   const changes = trendChanges(trends);
-  const facts = [['first', trends.results[0]?.id ?? '–'], ['latest', trends.results.at(-1)?.id ?? '–']] as const;
+  const facts = [
+    ['first', trends.results[0]?.id ?? '–'],
+    ['latest', trends.results.at(-1)?.id ?? '–'],
+  ] as const;
   const body = markup`<header class="page"><h1><span>Windtunnel</span> History</h1>
 <ul class="facts"><li>${trends.results.length} results</li><li>${trends.series.length} series</li></ul></header>
 <main id="history">${changeSummary({ ...trendsOutcome(trends, changes), changes, reasons: [], facts, sides: ['before', 'after'] })}

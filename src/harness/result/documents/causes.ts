@@ -16,4 +16,3 @@ export const cause = z.strictObject({
   head: z.number().min(0),
 });
 export type GateCause = z.infer<typeof cause>;
-

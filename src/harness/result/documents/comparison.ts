@@ -40,7 +40,10 @@ const measurement = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario']),
   name: z.string().describe('Name of the microbenchmark or the scenario'),
   metric: z.string().describe('Such as median, or registers read baseline p99'),
-  row: z.string().optional().describe("For a percentile of a scenario, the name of its row on the run's page, such as GET /orders"),
+  row: z
+    .string()
+    .optional()
+    .describe("For a percentile of a scenario, the name of its row on the run's page, such as GET /orders"),
   unit: z.enum(['ns', 'ms', 'per second', 'per operation']),
   better: z.enum(['lower', 'higher']),
   base: quantity.optional().describe('Absent when it was not measured'),
@@ -133,7 +136,9 @@ export const comparisonSchema = z.strictObject({
   moreFailures: z
     .array(z.strictObject({ scenario: z.string(), base: z.number().min(0).max(1), head: z.number().min(0).max(1) }))
     .optional()
-    .describe('Scenarios in which many more requests or operations failed, with the shares that did. Not gated. Absent without any'),
+    .describe(
+      'Scenarios in which many more requests or operations failed, with the shares that did. Not gated. Absent without any',
+    ),
   newFindings: z
     .array(z.strictObject({ scenario: z.string(), kind: z.string(), sentence: z.string() }))
     .optional()

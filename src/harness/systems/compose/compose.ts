@@ -72,7 +72,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
   describePrograms(system, folder) {
     const project = attempt(() => readOnce(system, folder));
     if (project === undefined) return undefined;
-    const services = Object.values(project.model.services);
+    const services = Object.values(project.model.services ?? {});
     const commands = services.map(({ image, entrypoint, command }) => [image?.replace(/[:@][^/]*$/, ''), entrypoint, command]);
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };

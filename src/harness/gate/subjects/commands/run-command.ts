@@ -64,7 +64,11 @@ export async function runCommand(command: string, options: CommandOptions): Prom
   try {
     const line = command.replaceAll(/(["']?)\{output\}\1/g, '"$WINDTUNNEL_OUTPUT"');
     const merge = options.withStderr ? 'exec 2>&1; ' : '';
-    const env = { ...process.env, ...environmentForTree(options.tree.project, options.checkout ?? folder), WINDTUNNEL_OUTPUT: path };
+    const env = {
+      ...process.env,
+      ...environmentForTree(options.tree.project, options.checkout ?? folder),
+      WINDTUNNEL_OUTPUT: path,
+    };
     const printed = await execute(merge + line, env, options);
     const failure = findPrintedFailure(printed);
     if (failure !== undefined) throw new ExperimentError(anywhere(failure));

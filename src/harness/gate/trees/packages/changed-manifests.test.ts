@@ -71,7 +71,10 @@ test.each([
   ['pyproject.toml', '[project]\nversion = "OWN"\ndependencies = [\n  "shop-tax==DEP",\n]\n[tool.ruff]\nx = "OWN"'],
   ['setup.py', 'setup(version="OWN", install_requires=["shop.tax==DEP"])'],
   ['poetry.lock', '[[package]]\nname = "shop-tax"\nversion = "DEP"\n[metadata]\ncontent-hash = "OWN"'],
-  ['uv.lock', '[[package]]\nname = "shop"\nversion = "OWN"\nsource = { editable = "." }\n[[package]]\nname = "shop-tax"\nversion = "DEP"'],
+  [
+    'uv.lock',
+    '[[package]]\nname = "shop"\nversion = "OWN"\nsource = { editable = "." }\n[[package]]\nname = "shop-tax"\nversion = "DEP"',
+  ],
   ['Pipfile.lock', '{ "_meta": { "hash": "OWN" }, "default": { "shop-tax": { "version": "==DEP" } } }'],
 ])('only the packages of %s count', (file, template) => {
   const read = (own: string, used: string) => readPythonManifest(file, template.replaceAll('OWN', own).replace('DEP', used));

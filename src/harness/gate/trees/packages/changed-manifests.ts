@@ -82,7 +82,12 @@ function isInScope(file: string, manifests: readonly string[], { commands, folde
   return !namesAnother && folders.some((folder) => isWithin(folder, file) && !AUXILIARY.test(relative(folder, file)));
 }
 
-function resolvesItself({ commands, runsIn }: MeasuredPrograms, file: string, ecosystem: Ecosystem, files: TrackedFiles): boolean {
+function resolvesItself(
+  { commands, runsIn }: MeasuredPrograms,
+  file: string,
+  ecosystem: Ecosystem,
+  files: TrackedFiles,
+): boolean {
   if (runsIn === 'build' || BUILDS_FROM_SOURCE.test(commands) || ecosystem.resolves.test(commands)) return true;
   // A changed compose file may name another image for each side.
   if (runsIn === 'image')

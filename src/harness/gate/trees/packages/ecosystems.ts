@@ -56,7 +56,12 @@ export const ECOSYSTEMS: readonly Ecosystem[] = [
   ecosystem('Ruby', raw`Gemfile(?:\.lock)?|gems\.locked`, 'bundle|rails|bundler/setup', 'ruby|gem|puma|rackup|rake'),
   { ...ecosystem('PHP', raw`composer\.(?:json|lock)`, 'composer install', raw`php[\w.-]*|composer`), vendorFolder: 'vendor' },
   ecosystem('Elixir or Erlang', raw`(?:mix|rebar)\.lock`, 'mix|rebar3', 'elixir|erl'),
-  ecosystem('C or C++', raw`conanfile\.(?:txt|py)|conan\.lock|vcpkg\.json`, raw`conan|vcpkg(?:\.cmake)?`, 'cmake|meson|gcc|clang'),
+  ecosystem(
+    'C or C++',
+    raw`conanfile\.(?:txt|py)|conan\.lock|vcpkg\.json`,
+    raw`conan|vcpkg(?:\.cmake)?`,
+    'cmake|meson|gcc|clang',
+  ),
   ecosystem('Swift', raw`Package\.(?:swift|resolved)`, 'swift'),
   ecosystem('Dart', raw`pubspec\.(?:yaml|lock)`, 'dart|flutter'),
   ecosystem('Haskell', raw`cabal\.project\.freeze|stack\.yaml(?:\.lock)?`, 'cabal|stack'),

@@ -69,7 +69,13 @@ export async function providePackages(options: PackageOptions): Promise<PackageR
 }
 
 /** Makes a virtual environment that --prepare has created the active one of its side. */
-export async function adoptPreparedPython({ folder, project }: { readonly folder: string; readonly project: string }): Promise<void> {
+export async function adoptPreparedPython({
+  folder,
+  project,
+}: {
+  readonly folder: string;
+  readonly project: string;
+}): Promise<void> {
   const made = ['.venv', 'venv'].map((name) => join(project, name)).find((path) => existsSync(join(path, 'pyvenv.cfg')));
   if (made !== undefined && !existsSync(pythonFolder(folder))) await symlink(made, pythonFolder(folder));
 }
@@ -78,6 +84,8 @@ async function readChangedPython({ base, head, files }: PackageOptions) {
   const read = async (tree: string, file: string): Promise<PythonManifest> =>
     readPythonManifest(file, (await readOptionalFile(join(tree, file))) ?? '');
   const paths = files.changed.filter((path) => PYTHON.files.test(path));
-  const all = await Promise.all(paths.map(async (file) => ({ file, base: await read(base, file), head: await read(head, file) })));
+  const all = await Promise.all(
+    paths.map(async (file) => ({ file, base: await read(base, file), head: await read(head, file) })),
+  );
   return all.filter((each) => !isDeepStrictEqual(each.base.entries, each.head.entries));
 }

@@ -31,7 +31,13 @@ const POETRY: LockTool = {
   install: ['install', '--no-root', '--no-interaction'],
   extras: ['--all-extras', '--all-groups'],
 };
-const PIPENV: LockTool = { name: 'pipenv', manifest: 'Pipfile', lockFile: 'Pipfile.lock', install: ['sync', '--dev'], extras: [] };
+const PIPENV: LockTool = {
+  name: 'pipenv',
+  manifest: 'Pipfile',
+  lockFile: 'Pipfile.lock',
+  install: ['sync', '--dev'],
+  extras: [],
+};
 const LOCK_TOOLS: readonly LockTool[] = [
   {
     name: 'uv',
@@ -113,7 +119,9 @@ async function choosePipArguments(path: string, { own, other }: SideManifest, en
   if (!name.includes('constraints')) return ['--requirement', path];
   // Constraints install nothing by themselves, so they are applied to the packages that are present.
   const present = await environment.listVersions();
-  const names = own.entries.flatMap((entry) => /^\w[\w.-]*/.exec(entry)?.[0] ?? []).filter((each) => present.has(normaliseName(each)));
+  const names = own.entries
+    .flatMap((entry) => /^\w[\w.-]*/.exec(entry)?.[0] ?? [])
+    .filter((each) => present.has(normaliseName(each)));
   return names.length === 0 ? [] : ['--constraint', path, ...names];
 }
 
@@ -123,7 +131,11 @@ function findWrongVersion(manifests: readonly SideManifest[], versions: Readonly
   for (const { own, other } of manifests)
     for (const [name, allowed] of own.pins) {
       const found = versions.get(name);
-      if (found !== undefined && allowed.join() !== other.pins.get(name)?.join() && !allowed.map(release).includes(release(found)))
+      if (
+        found !== undefined &&
+        allowed.join() !== other.pins.get(name)?.join() &&
+        !allowed.map(release).includes(release(found))
+      )
         return `${name} has version ${found} after the install, and not ${allowed.join(' or ')}`;
     }
   return undefined;

@@ -21,10 +21,14 @@ export function readPythonManifest(file: string, text: string): PythonManifest {
     .filter((line) => line !== '');
   if (name === 'Pipfile.lock') return readPipfileLock(text);
   if (/^(uv|poetry|pdm)\.lock$|^pylock\./.test(name)) return readTomlLock(lines);
-  const entries = name === 'pyproject.toml' ? selectFromPyproject(lines) : name.startsWith('setup.') ? selectFromSetup(lines) : lines;
+  const entries =
+    name === 'pyproject.toml' ? selectFromPyproject(lines) : name.startsWith('setup.') ? selectFromSetup(lines) : lines;
   // A requirement with a marker may not apply to this machine.
   const exact = entries.flatMap((entry) => (entry.includes(';') ? [] : [...entry.matchAll(EXACT)]));
-  return toManifest(entries, exact.map(([, each = '', version = '']) => [each, version]));
+  return toManifest(
+    entries,
+    exact.map(([, each = '', version = '']) => [each, version]),
+  );
 }
 
 const EXACT = /(?:^|["'])(\w[\w.-]*)(?:\[[^\]]*\])?\s*==\s*(\d[\w.!+]*)(?![\w.!+*])/g;
@@ -36,7 +40,10 @@ export function normaliseName(name: string): string {
 
 function toManifest(entries: readonly string[], pins: readonly Pin[]): PythonManifest {
   const byName = Map.groupBy(pins, ([name]) => normaliseName(name));
-  return { entries: entries.toSorted(), pins: new Map([...byName].map(([name, all]) => [name, all.map(([, version]) => version)])) };
+  return {
+    entries: entries.toSorted(),
+    pins: new Map([...byName].map(([name, all]) => [name, all.map(([, version]) => version)])),
+  };
 }
 
 function readPipfileLock(text: string): PythonManifest {
@@ -46,7 +53,9 @@ function readPipfileLock(text: string): PythonManifest {
   );
   return toManifest(
     packages.map(([name, each]) => JSON.stringify([name, each?.version, each?.ref])),
-    packages.flatMap(([name, each]): Pin[] => (typeof each?.version === 'string' ? [[name, each.version.replace('==', '')]] : [])),
+    packages.flatMap(([name, each]): Pin[] =>
+      typeof each?.version === 'string' ? [[name, each.version.replace('==', '')]] : [],
+    ),
   );
 }
 
@@ -67,7 +76,10 @@ function selectFromPyproject(lines: readonly string[]): string[] {
     const header = /^\[+([^\],]+)\]+$/.exec(line)?.[1];
     if (header !== undefined) [table, key] = [header, ''];
     key = /^([\w.-]+)\s*=/.exec(line)?.[1] ?? key;
-    return header === undefined && /^(project|tool\.(poetry|uv|pdm))\..*(dependencies|sources)|^dependency-groups/.test(`${table}.${key}`);
+    return (
+      header === undefined &&
+      /^(project|tool\.(poetry|uv|pdm))\..*(dependencies|sources)|^dependency-groups/.test(`${table}.${key}`)
+    );
   });
 }
 

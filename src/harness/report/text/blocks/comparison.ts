@@ -70,11 +70,17 @@ function summary(comparison: Comparison, largest: Change | undefined, ofRequests
   const { symbol, mood, words } = openingOf(comparison);
   const hasRisen = counts.some(({ verdict }) => verdict === 'more');
   const explained = ofRequests.filter((each) => each !== largest && each.direction === 'worse' && each.causes !== undefined);
-  const { ofCounts = [], others = [] } = Object.groupBy(exit.reasons, (each) => (isAboutCount(each, counts) ? 'ofCounts' : 'others'));
+  const { ofCounts = [], others = [] } = Object.groupBy(exit.reasons, (each) =>
+    isAboutCount(each, counts) ? 'ofCounts' : 'others',
+  );
   const toItems = (texts: readonly Phrase[]) => texts.map((text) => ({ text }));
   return [
     { kind: 'outcome', symbol, emoji: EMOJIS[symbol], tone: mood, words, exitCode: exit.code },
-    paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', indent: 4, only: hasRisen ? 'markdown' : undefined }),
+    paragraph(largest === undefined ? '' : changeSentence(largest), {
+      place: 'title',
+      indent: 4,
+      only: hasRisen ? 'markdown' : undefined,
+    }),
     { kind: 'list', marker: '-', only: 'terminal', items: toItems([...ofCounts, ...explained.map(changeSentence)]) },
     { kind: 'list', marker: '-', items: toItems([...others.map(quote), ...causePhrases(comparison)]) },
     ...correctnessTexts(comparison).map((text) => paragraph(quote(text))),
@@ -111,14 +117,15 @@ function allOtherTimes(others: readonly Measurement[]): Block[] {
     others.filter(({ kind }) => kind === 'scenario'),
     ({ name }) => name,
   );
-  return [
-    timesTable('microbenchmarks', microbenchmarks),
-    ...[...scenarios].map(([name, own]) => timesTable(quote(name), own)),
-  ];
+  return [timesTable('microbenchmarks', microbenchmarks), ...[...scenarios].map(([name, own]) => timesTable(quote(name), own))];
 }
 
 function largestOtherTimes(others: readonly Measurement[]): Block[] {
-  const unclear = others.filter((each) => each.verdict === 'incomparable' ? looksMuchSlower(each) : each.verdict === 'inconclusive' && effectOf(each) > MIN_UNCLEAR_EFFECT);
+  const unclear = others.filter((each) =>
+    each.verdict === 'incomparable'
+      ? looksMuchSlower(each)
+      : each.verdict === 'inconclusive' && effectOf(each) > MIN_UNCLEAR_EFFECT,
+  );
   const largest = byEffect(unclear).slice(0, MAX_UNCLEAR);
   const incomparable = others.filter((each) => each.verdict === 'incomparable' && !largest.includes(each)).length;
   const unchanged = others.length - largest.length - incomparable;

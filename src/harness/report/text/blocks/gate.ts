@@ -5,8 +5,15 @@ import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { showId, spellingsOf } from '../../../result/shown-names.ts';
 import { byImportance, causePhrase, type Change, changeSentence, changesTable, findLargest } from '../comparison/change.ts';
-import { describeCount } from '../comparison/comparison-changes.ts';
-import { ESTIMATE_LEGEND, type GateChange, gateChanges, isAboutSubject, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
+import { describeCount, isAboutCount } from '../comparison/comparison-changes.ts';
+import {
+  ESTIMATE_LEGEND,
+  type GateChange,
+  gateChanges,
+  isAboutSubject,
+  isQuiet,
+  reasonsBeyondRows,
+} from '../gate/gate-changes.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
 import {
@@ -127,7 +134,9 @@ export function gateRemarks(gate: Gate): Paragraph[] {
 const MAX_PACKAGES = 10;
 
 function packagesPhrase({ packages = [] }: Gate): Phrase {
-  const shown = packages.slice(0, MAX_PACKAGES).map(({ name, base = 'none', head = 'none' }) => quote(`${name} ${base} → ${head}`));
+  const shown = packages
+    .slice(0, MAX_PACKAGES)
+    .map(({ name, base = 'none', head = 'none' }) => quote(`${name} ${base} → ${head}`));
   return series([...shown, ...(packages.length > MAX_PACKAGES ? [`and ${packages.length - MAX_PACKAGES} more`] : [])]);
 }
 
@@ -150,16 +159,18 @@ export function gateFindings(gate: Gate): Item[] {
 
 /** Repeats the rows that fail the gate below the verdict, with their causes, because a terminal shows its last lines. */
 function failingRows({ exit, counts }: Gate, changes: readonly GateChange[]): Item[] {
-  const failing = changes.filter(
-    ({ subject, isFolded, causes }) => !isFolded && (causes !== undefined || exit.reasons.some((each) => isAboutSubject(each, subject))),
-  );
-  const risen = counts.filter((each) => each.verdict === 'more').map(describeCount);
-  return byImportance<Change>([...failing, ...risen]).map((each) => {
+  const reasonFor = (subject: GateSubject) => exit.reasons.find((each) => isAboutSubject(each, subject));
+  const failing = changes.filter(({ subject, isFolded, causes }) => !isFolded && (causes ?? reasonFor(subject)) !== undefined);
+  const items = byImportance(failing).map((each): Item => {
+    if (each.subject.kind !== 'scenario') return { text: reasonFor(each.subject) ?? '' };
     const { direction, name, figure, word, note, causes = [] } = each;
     if (direction !== 'open' && direction !== 'failed')
       return { text: changeSentence(each), detail: series(causes.slice(1).map(causePhrase)) };
-    return { text: `${`${name} ${figure}`.trim()} ${direction === 'open' ? 'is ' : ''}${word}${note === undefined ? '' : `: ${note}`}` };
+    return {
+      text: `${`${name} ${figure}`.trim()} ${direction === 'open' ? 'is ' : ''}${word}${note === undefined ? '' : `: ${note}`}`,
+    };
   });
+  return [...items, ...exit.reasons.filter((each) => isAboutCount(each, counts)).map((text) => ({ text }))];
 }
 
 /** Advises removing an entry of accepted.json only if the gate showed that its benchmark is not slower. */
@@ -179,12 +190,16 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
   const isAdviceFolded = subjects.length > 0 && changes.every(({ direction, isFolded }) => direction !== 'open' || isFolded);
   return [
     drawing((style, width) => [fixedLines([rule('verdict', style, width)])]),
-    paragraph(subjects.length === 0 && scenarios === undefined ? 'nothing was measured' : series(gateCounts(gate)), { only: 'terminal' }),
+    paragraph(subjects.length === 0 && scenarios === undefined ? 'nothing was measured' : series(gateCounts(gate)), {
+      only: 'terminal',
+    }),
     paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal' }),
     paragraph(quote(injectionText(gate) ?? ''), { place: 'top', tone: 'doubtful' }),
     paragraph(methodText(gate), { place: 'footer', tone: 'faint' }),
     // The paths are not wrapped, so that they can be copied.
-    drawing((style) => [fixedLines(path === undefined ? [] : [path, path.replace(/json$/, 'html')].map((each) => `  ${style.faint(each)}`))]),
+    drawing((style) => [
+      fixedLines(path === undefined ? [] : [path, path.replace(/json$/, 'html')].map((each) => `  ${style.faint(each)}`)),
+    ]),
     outcome(gate),
     { kind: 'list', marker: '-', only: 'terminal', items: failingRows(gate, changes) },
     { kind: 'list', marker: '-', place: 'top', items: gateFindings(gate) },

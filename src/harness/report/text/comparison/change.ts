@@ -18,6 +18,8 @@ export interface Change {
   /** The figure, such as 'p50' or 'queries'. Empty for the time of a benchmark. */
   readonly figure: string;
   readonly quantity?: RequestQuantity | undefined;
+  /** Whether the row sums up other rows, which say more exactly what changed. */
+  readonly isTotal?: boolean;
   readonly base: ShownValue;
   readonly head: ShownValue;
   /** HEAD / BASE. */
@@ -49,7 +51,9 @@ export const CHANGE_MARKS: Readonly<Record<Change['direction'], Omit<MarkedCell,
 };
 
 /** The words for each quantity. Their order is that of a report: a count explains a time, and queries explain rows. */
-export const QUANTITY_WORDS: Readonly<Record<RequestQuantity, { readonly figure: string; readonly worse: string; readonly better: string }>> = {
+export const QUANTITY_WORDS: Readonly<
+  Record<RequestQuantity, { readonly figure: string; readonly worse: string; readonly better: string }>
+> = {
   failures: { figure: 'failures', worse: 'more failures', better: 'fewer failures' },
   statements: { figure: showFigure('statements'), worse: 'more queries', better: 'fewer queries' },
   calls: { figure: 'calls', worse: 'more calls', better: 'fewer calls' },
@@ -76,12 +80,13 @@ export function sizeText({ quantity, base, ratio }: Change): string {
 /** Sorts the worst first. Rows without a change keep their order. */
 export function byImportance<Each extends Change>(changes: readonly Each[]): Each[] {
   const order = [...Object.keys(QUANTITY_WORDS), undefined];
+  const rankOf = ({ quantity, isTotal }: Change): number => 2 * order.indexOf(quantity) + Number(isTotal === true);
   const sizeOf = ({ quantity, base, head, ratio = head.value || 1 }: Change): number =>
     Math.abs(quantity === 'failures' ? (head.value ?? 0) - (base.value ?? 0) : Math.log(ratio));
   return changes.toSorted(
     (a, b) =>
       DIRECTIONS.indexOf(a.direction) - DIRECTIONS.indexOf(b.direction) ||
-      (a.direction === 'none' ? 0 : order.indexOf(a.quantity) - order.indexOf(b.quantity) || sizeOf(b) - sizeOf(a)),
+      (a.direction === 'none' ? 0 : rankOf(a) - rankOf(b) || sizeOf(b) - sizeOf(a)),
   );
 }
 
@@ -108,7 +113,9 @@ export function changeSentence(change: Change): Phrase {
 /** Describes a cause for one request, as in '`SELECT ...` 200us → 31ms'. */
 export function causePhrase(cause: GateCause): Phrase {
   const { unit, base, head } = cause;
-  const values = [base, head].map((value) => (unit === 'ms' && value > 0 ? formatNanoseconds(value * 1e6) : formatValue(value))).join(' → ');
+  const values = [base, head]
+    .map((value) => (unit === 'ms' && value > 0 ? formatNanoseconds(value * 1e6) : formatValue(value)))
+    .join(' → ');
   return phrase`${nameCause(cause)} ${values}${{ ms: '', calls: ' times', rows: ' rows' }[unit]}`;
 }
 

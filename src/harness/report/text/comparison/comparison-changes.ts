@@ -24,14 +24,18 @@ const DIRECTIONS = {
   undecided: 'open',
 } as const;
 
+const TOTAL = /^(all$|requests$|iterations|load |step )/;
+
 /** Returns the counts and the times of requests and benchmarks. A request has its scenario's name only if there are several. */
 export function comparisonChanges({ measurements, requests = [] }: Comparison): Change[] {
   const isAlone = new Set([...measurements.map(({ name }) => name), ...requests.map(({ scenario }) => scenario)]).size === 1;
-  const nameRow = (scenario: string, row?: string): string => (row === undefined ? scenario : isAlone ? row : `${scenario} ${row}`);
+  const nameRow = (scenario: string, row?: string): string =>
+    row === undefined ? scenario : isAlone ? row : `${scenario} ${row}`;
   const times = measurements.map((each) => describeTime(each, nameRow(each.name, each.row)));
   // The tail of a request is no news if a lower percentile has the same verdict.
   const isRepeated = ({ name, word }: Change, at: number): boolean =>
-    measurements[at]?.row !== undefined && times.findIndex((each) => !each.isFolded && each.name === name && each.word === word) < at;
+    measurements[at]?.row !== undefined &&
+    times.findIndex((each) => !each.isFolded && each.name === name && each.word === word) < at;
   return [
     ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.row))),
     ...times.map((each, at) => ({ ...each, isFolded: each.isFolded || isRepeated(each, at) })),
@@ -45,24 +49,29 @@ function describeTime(measurement: Measurement, name: string): Change {
   return {
     name,
     figure: row === undefined ? metric.replace(/^median$/, '') : metric.slice(metric.lastIndexOf(' ') + 1),
+    isTotal: TOTAL.test(row ?? ''),
     base: show(base?.value),
     head: show(head?.value),
     ratio,
     direction: isShown ? DIRECTIONS[verdict] : 'none',
     word: verdict,
-    statistics: { ...(corrected !== undefined && { corrected: ratioText(corrected) }), interval: ratioIntervalText(ratioInterval) },
+    statistics: {
+      ...(corrected !== undefined && { corrected: ratioText(corrected) }),
+      interval: ratioIntervalText(ratioInterval),
+    },
     note: reason,
     isFolded: !isShown,
   };
 }
 
-function describeRequestCount({ quantity, base, head, verdict, causes }: RequestComparison, name: string): Change {
+function describeRequestCount({ row, quantity, base, head, verdict, causes }: RequestComparison, name: string): Change {
   const { figure, worse, better } = QUANTITY_WORDS[quantity];
   const show = (value: number) => ({ value, text: trendValueText(unitOfQuantity(quantity), value) });
   return {
     name,
     figure,
     quantity,
+    isTotal: TOTAL.test(row),
     base: show(base),
     head: show(head),
     ratio: base === 0 ? undefined : head / base,

@@ -130,7 +130,10 @@ export function looksMuchSlower(measurement: Measurement): boolean {
   const { ratio = 1, corrected = ratio, ratioInterval, base, better, metric } = measurement;
   const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
   if (worseningOf(measurement) / Math.max(1, machine) < 2) return false;
-  return better === 'higher' || ((base?.interval95 !== undefined || metric.endsWith(' p50')) && (ratioInterval?.[0] ?? Infinity) >= 1.25);
+  return (
+    better === 'higher' ||
+    ((base?.interval95 !== undefined || metric.endsWith(' p50')) && (ratioInterval?.[0] ?? Infinity) >= 1.25)
+  );
 }
 
 const MAX_CAUSES = 6;

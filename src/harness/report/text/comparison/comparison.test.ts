@@ -130,7 +130,7 @@ describe('the text', () => {
   });
 
   test('a time that cannot be compared is not counted as unchanged', () => {
-    const measurements = [time('actor/ask', 'same', 1.01), time('raft/new', 'incomparable', 10)];
+    const measurements = [time('actor/ask', 'same', 1.01), time('raft/new', 'incomparable', 1.5)];
     expect(renderComparison(comparison({ measurements }), { colour: false, width: 100 })).toContain(
       '1 other time without a clear change, and 1 time that cannot be compared: --all lists them',
     );

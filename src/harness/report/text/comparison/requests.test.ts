@@ -25,7 +25,15 @@ function measured(name: string, ms: number, failed = 0, count = 400) {
   const times = new LatencyHistogram();
   for (let at = failed; at < count; at++) times.record(ms * 1_000);
   const [latency, timed] = [latencyOf(times), count - failed];
-  const cell: Statistic = { load, operation: name, outcome: 'ok', phase: 'baseline', count: timed, responseTime: latency, serviceTime: latency };
+  const cell: Statistic = {
+    load,
+    operation: name,
+    outcome: 'ok',
+    phase: 'baseline',
+    count: timed,
+    responseTime: latency,
+    serviceTime: latency,
+  };
   const responseTime = { mean: ms, p50: ms, p95: ms, p99: ms, max: ms };
   return { cell, row: { load, name, count, failed, timed, inWarmUp: 0, perSecond: 40, okPerSecond: 40, responseTime } };
 }
@@ -47,7 +55,9 @@ function runWith({ ms = 10, failed = 0, queries = 1, bytes = 2_048, day = 10 } =
   const scenario: ScenarioResult = {
     ...(SAMPLE.scenarios[0] as ScenarioResult),
     name: 'shop',
-    thresholds: [{ metric: 'requests_failed', threshold: 'rate<0.2', passed: failed < 160, observed: failed / 800, aborted: false }],
+    thresholds: [
+      { metric: 'requests_failed', threshold: 'rate<0.2', passed: failed < 160, observed: failed / 800, aborted: false },
+    ],
     statistics: [iteration.cell],
     steps: parts.map(({ cell }) => ({ ...cell, isRequest: true })),
     requests: [{ ...measured('', 90, failed, 800).row, load: undefined, name: undefined }, ...parts.map(({ row }) => row)],
@@ -91,7 +101,8 @@ test('a result without rows is compared by its histograms, under the ids of earl
 
 test('history shows the failures of the latest run, and not its shorter iterations', () => {
   const trends = trendsSchema.parse(trendsOf([runWith(), runWith({ failed: 200, day: 11 })], { refused: [] }));
-  const valuesOf = (name: string) => trends.series.find(({ label }) => label === `shop ${name}`)?.points.map(({ value }) => value);
+  const valuesOf = (name: string) =>
+    trends.series.find(({ label }) => label === `shop ${name}`)?.points.map(({ value }) => value);
   expect(['GET /orders failures', 'iterations p50', 'GET /report p50'].map(valuesOf)).toEqual([[0, 50], [100], [90, 90]]);
   expect(renderTrends(trends, TERMINAL)).toMatch(/shop GET \/orders failures .* 50\.0% .* more failures/);
   expect(renderTrendsPage(trends)).toContain('<code>shop GET /orders</code> failures: 0% → 50.0%');

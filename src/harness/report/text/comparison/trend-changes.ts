@@ -32,7 +32,9 @@ export function findLatestJump(trend: Trend): Change[] {
   const [before, after] = points.slice(-2).map(({ value }) => value);
   if (quantity === undefined || before === undefined || after === undefined || !isMuchMore(quantity, before, after)) return [];
   const verdict = { direction: 'worse', word: QUANTITY_WORDS[quantity].worse, note: 'only the latest result shows it' } as const;
-  return [{ ...describeStep(trend, points.length - 1, [before, after]), ...verdict, ratio: after / (before || 1), isFolded: false }];
+  return [
+    { ...describeStep(trend, points.length - 1, [before, after]), ...verdict, ratio: after / (before || 1), isFolded: false },
+  ];
 }
 
 function describeStep(trend: Trend, at: number, [before, after]: readonly [number, number]) {
@@ -59,7 +61,8 @@ export function trendsOutcome(
   const worse = changes.filter(({ direction, isFolded }) => direction === 'worse' && !isFolded).length;
   const exitCode = EXIT.passed;
   if (worse > 0) return { mood: 'doubtful', words: `${plural(worse, 'change')} for the worse`, exitCode };
-  const isTested = since === undefined ? series.some((each) => each.changes !== undefined) : since.results > (since.unjudged ?? 0);
+  const isTested =
+    since === undefined ? series.some((each) => each.changes !== undefined) : since.results > (since.unjudged ?? 0);
   if (!isTested) return { mood: 'doubtful', words: `too few results to find a change${period}`, exitCode };
   return { mood: 'good', words: `no change for the worse${period}`, exitCode };
 }

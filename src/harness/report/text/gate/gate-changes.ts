@@ -12,7 +12,14 @@ export interface GateChange extends Change {
   readonly subject: GateSubject;
 }
 
-const DIRECTIONS = { slower: 'worse', failed: 'failed', accepted: 'accepted', faster: 'better', undecided: 'open', same: 'none' } as const;
+const DIRECTIONS = {
+  slower: 'worse',
+  failed: 'failed',
+  accepted: 'accepted',
+  faster: 'better',
+  undecided: 'open',
+  same: 'none',
+} as const;
 
 export const ESTIMATE_LEGEND = '≈ marks BASE times the change within rounds, where the speed varied too much to compare medians.';
 
@@ -41,7 +48,11 @@ export function gateChanges(gate: Gate): GateChange[] {
       ratio: counted !== undefined && head === 0 ? 0 : first.ratio,
       direction: counted !== undefined && verdict === 'same' ? 'small' : DIRECTIONS[verdict],
       word: wordText(subject),
-      ...(counted === undefined && { statistics: { interval: measure === 'failures' ? '–' : intervalText(first), rounds } }),
+      isTotal:
+        subject.kind === 'scenario' && !/: (?!iteration |step ).+ (p\d+|failures)$/s.test(subject.id) && counted === undefined,
+      statistics: counted
+        ? { limit: valueText(subject, Math.floor(counted.limit)) }
+        : { interval: measure === 'failures' ? '–' : intervalText(first), rounds },
       causes,
       note: [acceptance && acceptanceText(acceptance), remarkText(subject)].filter(Boolean).join('; ') || undefined,
       isFolded: (isQuiet(subject) && !failsGate) || isOvertaken(subject) || isBesideThePoint,
@@ -104,5 +115,5 @@ function valueText({ unit, id, measure }: GateSubject, value: number | undefined
 }
 
 function acceptanceText({ ratio, commit, reason }: Acceptance): string {
-  return `accepted up to ${changeText(ratio)}, by ${commit.slice(0, 7)}: ${reason}`;
+  return `up to ${changeText(ratio)}, by ${commit.slice(0, 7)}: ${reason}`;
 }

@@ -191,7 +191,16 @@ const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
   traffic: 'bytes sent to dependencies',
 };
 
-function scenarioText({ name, turnMs, slicedRounds, restartedBecause, measures, omitted, countedRoutes = 0, countsOnly }: GatedScenario): string {
+function scenarioText({
+  name,
+  turnMs,
+  slicedRounds,
+  restartedBecause,
+  measures,
+  omitted,
+  countedRoutes = 0,
+  countsOnly,
+}: GatedScenario): string {
   const counted = `single requests to ${plural(countedRoutes, 'route')} were counted`;
   if (countsOnly === true) return `Scenario ${name}: ${counted}.`;
   const how =

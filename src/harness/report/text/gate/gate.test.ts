@@ -64,7 +64,7 @@ function tableOf(width: number, ...ids: string[]): string[] {
   const gate = sampleGate();
   const same = gate.subjects.find(({ verdict }) => verdict === 'same') as GateSubject;
   const subjects = ids.map((id): GateSubject => {
-    const rate = { unit: 'per second', base: 2_858_805_000, head: 999_700 } as const;
+    const rate = { unit: 'per second', base: 2_858_805_000, head: 999_700, first: { ...same.first, ratio: 0.00035 } } as const;
     return { ...same, kind: 'command', id, ...(id.endsWith('/s') && rate) };
   });
   const [, table = ''] = renderGate({ ...gate, subjects }, { ...TERMINAL, width }).split('\n\n');

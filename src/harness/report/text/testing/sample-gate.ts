@@ -89,14 +89,27 @@ export function sampleServiceGate(name = ''): Gate {
       causes: [{ ...statement, unit: 'calls', base: 0, head: head - 1 }],
     });
   const subjects = [
-    subject(`shop default: GET /orders${name} p50`, 'slower', 30, { ...time, causes: [{ ...statement, unit: 'ms', base: 0, head: 2_800 }] }),
+    subject(`shop default: GET /orders${name} p50`, 'slower', 30, {
+      ...time,
+      causes: [{ ...statement, unit: 'ms', base: 0, head: 2_800 }],
+    }),
     count(`GET /orders${name}`, 'slower', 21),
     count('GET /cart', 'same', 2),
     subject('shop default: GET /cart p50', 'undecided', 1.13, { ...time, base: 37.2, head: 28.3, reason: 'cut short' }),
     subject('shop default: GET / p50', 'undecided', 1.05, { ...time, reason: 'cut short' }),
   ];
   const reasons = subjects.filter(({ verdict }) => verdict !== 'same').map(({ id, verdict }) => `${id} is ${verdict}`);
-  const empty = { injected: undefined, counting: undefined, counts: [], added: [], removed: [], broken: [], skipped: [], lapsed: [], unused: [] };
+  const empty = {
+    injected: undefined,
+    counting: undefined,
+    counts: [],
+    added: [],
+    removed: [],
+    broken: [],
+    skipped: [],
+    lapsed: [],
+    unused: [],
+  };
   const scenarios = [{ name: 'shop', turnMs: 2_000, measures: ['time' as const], countedRoutes: 3 }];
   return { ...sampleGate(), ...empty, scenarios, subjects, exit: { code: 94, reasons } };
 }
