@@ -65,6 +65,7 @@ export function compareRuns(base: Run, head: Run): Comparison {
   const reasons = [...lost, ...counts.filter(({ verdict }) => verdict === 'more').map(riseOf)];
   const growth = scenarios.both.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
   const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
+  const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));
   const newFindings = scenarios.both.flatMap(newFindingsOf);
   return {
     schema: 'windtunnel-comparison',
@@ -78,6 +79,7 @@ export function compareRuns(base: Run, head: Run): Comparison {
     correctness,
     measurements: [...ofBenchmarks, ...compared.flatMap(({ measurements }) => measurements)],
     ...(compared.length > 0 && { requests: compared.flatMap(({ requests }) => requests) }),
+    ...(uncounted.length > 0 && { uncounted }),
     ...(growth.length > 0 && { growth }),
     ...(moreFailures.length > 0 && { moreFailures }),
     ...(newFindings.length > 0 && { newFindings }),

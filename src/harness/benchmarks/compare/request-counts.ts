@@ -10,6 +10,8 @@ const MUCH_MORE = 10;
 
 /** Sizes that differ by less than this share count as the same, because ids and dates vary in length. */
 const SIZE_NOISE = 0.1;
+/** A mean over all requests varies with their mix. */
+const CALL_NOISE = 0.5;
 
 /** Failures are in percent. The other quantities have the limits of the gate. */
 export function isMuchMore(quantity: RequestQuantity, base: number, head: number): boolean {
@@ -34,6 +36,6 @@ export function compareRequestCounts(scenario: string, before: IdentifiedRow, af
 function judgeCount(quantity: RequestQuantity, base: number, head: number): RequestComparison['verdict'] {
   if (isMuchMore(quantity, base, head)) return 'more';
   if (isMuchMore(quantity, head, base)) return 'fewer';
-  const noise = quantity === 'statements' || quantity === 'calls' ? 0 : SIZE_NOISE * base;
+  const noise = quantity === 'statements' || quantity === 'calls' ? CALL_NOISE : Math.max(CALL_NOISE, SIZE_NOISE * base);
   return quantity !== 'failures' && Math.abs(head - base) > noise ? 'changed' : 'same';
 }

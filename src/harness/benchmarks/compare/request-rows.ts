@@ -2,7 +2,7 @@
 // own page, so that the three commands differ only in their statistics.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { RouteCalls } from '../../result/parts/calls.ts';
+import type { PerRequest, RouteCalls } from '../../result/parts/calls.ts';
 import { percentilesMs } from '../../result/parts/latency.ts';
 import type { RequestFigures, RequestTimes } from '../../result/parts/requests.ts';
 import type { ScenarioResult, Statistic } from '../../result/schema.ts';
@@ -21,7 +21,7 @@ export interface RequestRow extends RowFigures {
   readonly label: string;
   /** The stored histograms that the row covers. */
   readonly cells: readonly Statistic[];
-  /** The calls of one such request, if links counted them. */
+  /** The calls of one such request, if links counted them. With `requests: 0`, they are means over the whole load. */
   readonly route: RouteCalls | undefined;
   /** Bytes of one successful response. */
   readonly responseBytes: number | undefined;
@@ -29,7 +29,7 @@ export interface RequestRow extends RowFigures {
 
 /** Returns the rows of a result of any version. A total is left out if it would repeat another row. */
 export function requestRows(scenario: ScenarioResult): RequestRow[] {
-  const { requests, flows = [], calls } = scenario;
+  const { requests, flows = [] } = scenario;
   const cells = groupCells(scenario);
   const all: RowFigures[] =
     requests === undefined ? computeRows(cells) : [...requests.map((row) => ({ ...row, kind: 'request' as const })), ...flows];
@@ -41,7 +41,7 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
     .map((row) => {
       const { kind, load, name, count, failed, timed, responseTime } = row;
       const isShared = load !== undefined && name !== undefined && countParts({ ...row, load: undefined }) > 1;
-      const route = kind === 'request' ? calls?.routes.find((each) => each.load === load && each.name === name) : undefined;
+      const route = kind === 'request' ? findCalls(row, scenario) : undefined;
       return {
         kind,
         load,
@@ -74,6 +74,30 @@ export function meanResponseBytes({ load, name }: RowName, { network = [] }: Sce
     .filter((each) => each.name === name);
   const bytes = sum(own, ({ okBytes = 0 }) => okBytes);
   return bytes === 0 ? undefined : Math.round(bytes / sum(own, ({ ok }) => ok));
+}
+
+/** A request has calls of its own only if it was alone at times. A row that covers all requests has the mean of all calls. */
+function findCalls({ load, name, count }: RowFigures, { calls, requests }: ScenarioResult): RouteCalls | undefined {
+  const own = calls?.routes.find((each) => each.load === load && each.name === name);
+  if (own !== undefined || calls === undefined || count === 0 || count !== requests?.[0]?.count) return own;
+  const perRequest = (total: number): PerRequest => {
+    const mean = Number((total / count).toFixed(1));
+    return { min: mean, median: mean, max: mean };
+  };
+  const counted = calls.byName.filter(({ role }) => role === undefined);
+  return {
+    load: load ?? '',
+    name: name ?? '',
+    requests: 0,
+    calls: perRequest(sum(counted, (each) => each.calls)),
+    byName: counted.map((each) => ({
+      ...each,
+      calls: perRequest(each.calls),
+      rows: perRequest(each.rows ?? 0),
+      responseBytes: perRequest(each.responseBytes),
+    })),
+    example: { durationMs: 0, calls: [] },
+  };
 }
 
 type RowName = Pick<RowFigures, 'load' | 'name'>;

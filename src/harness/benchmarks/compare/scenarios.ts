@@ -20,6 +20,8 @@ const SUCCESSES = 'successes';
 export interface ScenarioComparison {
   readonly measurements: readonly Measurement[];
   readonly requests: readonly RequestComparison[];
+  /** Whether calls changed, and a request that may have made them has no count of its own in both results. */
+  readonly hasUncounted: boolean;
   /** Rows that only one result has, such as 'shop GET /cart'. */
   readonly onlyInBase: readonly string[];
   readonly onlyInHead: readonly string[];
@@ -56,6 +58,11 @@ export function compareScenario(
   return {
     measurements: [...times, ...singles(base, head).map(judgeOne)],
     requests,
+    hasUncounted:
+      requests.some(({ causes }) => causes !== undefined) &&
+      rows.some(
+        ({ row: { id, kind, load, name, route } }) => kind === 'request' && load && name && !(route && after.get(id)?.route),
+      ),
     onlyInBase: onlyIn(before, after),
     onlyInHead: onlyIn(after, before),
   };

@@ -132,6 +132,7 @@ export const comparisonSchema = z.strictObject({
     .describe('Scenarios whose verdict changed, or is violated in both. Gated: one that is violated in HEAD'),
   measurements: z.array(measurement).describe('Reported, never gated'),
   requests: z.array(requestComparison).optional().describe('Failures, response bytes and calls of each request. Not gated'),
+  uncounted: z.array(z.string()).optional().describe('Scenarios whose calls changed, but were not counted for every request'),
   growth: z.array(growth).optional().describe('Where the time of slower scenarios went. Absent if none is, or without traces'),
   moreFailures: z
     .array(z.strictObject({ scenario: z.string(), base: z.number().min(0).max(1), head: z.number().min(0).max(1) }))

@@ -4,7 +4,15 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { showId, spellingsOf } from '../../../result/shown-names.ts';
-import { byImportance, causePhrase, type Change, changeSentence, changesTable, findLargest } from '../comparison/change.ts';
+import {
+  byImportance,
+  causePhrase,
+  type Change,
+  changeSentence,
+  changesTable,
+  findLargest,
+  listNames,
+} from '../comparison/change.ts';
 import { describeCount, isAboutCount } from '../comparison/comparison-changes.ts';
 import {
   ESTIMATE_LEGEND,
@@ -161,16 +169,19 @@ export function gateFindings(gate: Gate): Item[] {
 function failingRows({ exit, counts }: Gate, changes: readonly GateChange[]): Item[] {
   const reasonFor = (subject: GateSubject) => exit.reasons.find((each) => isAboutSubject(each, subject));
   const failing = changes.filter(({ subject, isFolded, causes }) => !isFolded && (causes ?? reasonFor(subject)) !== undefined);
-  const items = byImportance(failing).map((each): Item => {
-    if (each.subject.kind !== 'scenario') return { text: reasonFor(each.subject) ?? '' };
-    const { direction, name, figure, word, note, causes = [] } = each;
-    if (direction !== 'open' && direction !== 'failed')
-      return { text: changeSentence(each), detail: series(causes.slice(1).map(causePhrase)) };
-    return {
-      text: `${`${name} ${figure}`.trim()} ${direction === 'open' ? 'is ' : ''}${word}${note === undefined ? '' : `: ${note}`}`,
-    };
-  });
-  return [...items, ...exit.reasons.filter((each) => isAboutCount(each, counts)).map((text) => ({ text }))];
+  const { ofScenarios = [], others = [] } = Object.groupBy(byImportance(failing), ({ subject }) =>
+    subject.kind === 'scenario' ? 'ofScenarios' : 'others',
+  );
+  const hasNoVerdict = ({ direction }: Change): boolean => direction === 'open' || direction === 'failed';
+  const alike = Map.groupBy(ofScenarios.filter(hasNoVerdict), ({ word, note }) => [word, note].filter(Boolean).join(': '));
+  return [
+    ...ofScenarios
+      .filter((each) => !hasNoVerdict(each))
+      .map((each) => ({ text: changeSentence(each), detail: series(each.causes?.slice(1).map(causePhrase) ?? []) })),
+    ...others.map(({ subject }) => ({ text: reasonFor(subject) ?? '' })),
+    ...exit.reasons.filter((each) => isAboutCount(each, counts)).map((text) => ({ text })),
+    ...[...alike].map(([why, all]) => ({ text: `${listNames(all.map(({ name, figure }) => `${name} ${figure}`))}: ${why}` })),
+  ];
 }
 
 /** Advises removing an entry of accepted.json only if the gate showed that its benchmark is not slower. */

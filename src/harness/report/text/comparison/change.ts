@@ -81,8 +81,8 @@ export function sizeText({ quantity, base, ratio }: Change): string {
 export function byImportance<Each extends Change>(changes: readonly Each[]): Each[] {
   const order = [...Object.keys(QUANTITY_WORDS), undefined];
   const rankOf = ({ quantity, isTotal }: Change): number => 2 * order.indexOf(quantity) + Number(isTotal === true);
-  const sizeOf = ({ quantity, base, head, ratio = head.value || 1 }: Change): number =>
-    Math.abs(quantity === 'failures' ? (head.value ?? 0) - (base.value ?? 0) : Math.log(ratio));
+  const sizeOf = ({ quantity, base, head, direction, ratio = head.value || 1 }: Change): number =>
+    direction === 'open' ? ratio : Math.abs(quantity === 'failures' ? (head.value ?? 0) - (base.value ?? 0) : Math.log(ratio));
   return changes.toSorted(
     (a, b) =>
       DIRECTIONS.indexOf(a.direction) - DIRECTIONS.indexOf(b.direction) ||
@@ -103,7 +103,7 @@ export function changeSentence(change: Change): Phrase {
   const size = sizeText(change) === '–' ? '' : ` (${sizeText(change)})`;
   const isCount = quantity === 'statements' || quantity === 'calls' || quantity === 'rows';
   const values = `${base.text} → ${head.text}`;
-  const start = phrase`${quoteName(name)}${isCount ? `: ${values} ${figure}` : [figure && ' ', figure, `: ${values}${size}`]}`;
+  const start = phrase`${quoteName(name)}${isCount ? `: ${values} ${figure}${change.isTotal === true ? ' on average' : ''}` : [figure && ' ', figure, `: ${values}${size}`]}`;
   if (cause === undefined) return start;
   if (!isCount || cause.unit !== 'calls' || cause.head < cause.base) return phrase`${start}; ${causePhrase(cause)}`;
   const before = cause.base === 0 ? '' : ` (${formatValue(cause.base)} before)`;
@@ -154,6 +154,10 @@ export function changesTable(title: string, changes: readonly Change[], foldedUn
     keepsNames: true,
     columns: [textColumn(), textColumn(), ...['BASE', 'HEAD', 'change', ...statistics].map(numberColumn), textColumn()],
     rows: byImportance(changes).map(toRow),
-    nameRows: (names) => (names.length > 3 ? `${names.slice(0, 2).join(', ')} and ${names.length - 2} more` : names.join(', ')),
+    nameRows: listNames,
   };
+}
+
+export function listNames(names: readonly string[]): string {
+  return names.length > 3 ? `${names.slice(0, 2).join(', ')} and ${names.length - 2} more` : names.join(', ');
 }

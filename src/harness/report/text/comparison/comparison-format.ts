@@ -139,7 +139,13 @@ export function looksMuchSlower(measurement: Measurement): boolean {
 const MAX_CAUSES = 6;
 
 /** Says which scenarios fail more or cannot be compared, where the time went, and which findings only HEAD has. */
-export function causePhrases({ measurements, moreFailures = [], growth = [], newFindings = [] }: Comparison): Phrase[] {
+export function causePhrases({
+  measurements,
+  moreFailures = [],
+  growth = [],
+  newFindings = [],
+  uncounted = [],
+}: Comparison): Phrase[] {
   const failures = moreFailures.map(
     ({ scenario, base, head }) =>
       phrase`${quoteName(scenario)}: ${formatShare(head)} of operations failed, ${formatShare(base)} before`,
@@ -149,7 +155,11 @@ export function causePhrases({ measurements, moreFailures = [], growth = [], new
     .map(({ name, reason = '' }) => phrase`${quoteName(name)} cannot be compared: ${quote(reason)}`);
   const distinctObstacles = [...new Map(obstacles.map((each) => [plainText(each), each])).values()];
   const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quote(sentence)}`);
-  return [failures, distinctObstacles, growth.map(growthPhrase), findings].flatMap((all) => all.slice(0, MAX_CAUSES));
+  const gaps = uncounted.map(
+    (name) =>
+      phrase`${quoteName(name)}: the calls of some requests were not counted, because they were never alone; the gate and the option countCalls count them`,
+  );
+  return [failures, distinctObstacles, growth.map(growthPhrase), findings, gaps].flatMap((all) => all.slice(0, MAX_CAUSES));
 }
 
 /**

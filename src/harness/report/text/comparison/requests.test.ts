@@ -83,6 +83,18 @@ test.each([
   expect(comparison.exit.code).toBe(0);
 });
 
+test('requests that were never alone are compared by the mean of all calls', () => {
+  const overlapping = (calls: number): Run => {
+    const run = runWith();
+    const byName = [{ ...routeWith(1).byName[1], calls, responseBytes: 9 }];
+    Object.assign(run.scenarios[0]?.calls as object, { routes: [], byName });
+    return run;
+  };
+  expect(renderComparison(compareRuns(overlapping(400), overlapping(8_400)), TERMINAL)).toMatch(
+    /`requests`: 0.5 → 10.5 queries on average, of which 10.5 are `SELECT items`.*\n.*never alone/,
+  );
+});
+
 test('the comment has one row for a slower request, and the page counts failed requests', () => {
   const [shown = ''] = renderComparisonMarkdown(compareRuns(runWith(), runWith({ ms: 150 }))).split('<details>');
   expect(shown.match(/^\|.*GET.*/gm)).toHaveLength(1);
