@@ -5,15 +5,11 @@ import { Random } from '../../runtime/random.ts';
 import { abortable } from '../../runtime/wait.ts';
 import { connectDrivers, type Drivers, type RunAddresses } from '../load/generators/connect.ts';
 import { followMovedPorts, refuseEarlyConnections } from '../load/generators/moved-ports.ts';
-import { planOf } from '../load/users/plan.ts';
+import { planRounds, SingleRequests } from '../load/generators/single-requests.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
-import { isChecked, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { WHOLE } from '../workloads/executors/share.ts';
-import type { PlannedOperation } from '../workloads/operation.ts';
-import { workloadKind } from '../workloads/registry.ts';
+import { isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { frozen } from '../workloads/users/frozen.ts';
 import type { RunCalls } from './run-calls.ts';
-import { SingleRequests } from './single-requests.ts';
 
 const MAX_ROUNDS = 10;
 /** No round begins after this time, once each load has run `MIN_REQUESTS` times. */
@@ -34,7 +30,7 @@ export interface CountCallsOptions {
 export async function countCalls(given: ValidScenario, options: CountCallsOptions): Promise<void> {
   const { calls, addresses, clock, signal } = options;
   const loads = Object.fromEntries(Object.entries(given.loads).filter(([, { workload }]) => !isChecked(workload)));
-  const single = new SingleRequests(calls, clock);
+  const single = new SingleRequests((request) => calls.addRequest(request), clock);
   const random = new Random(options.seed).fork('count-calls');
   await using cleanup = new AsyncDisposableStack();
   cleanup.use(followMovedPorts(addresses.movedPorts));
@@ -50,24 +46,14 @@ export async function countCalls(given: ValidScenario, options: CountCallsOption
     awaitTurn: single.awaitTurn,
   });
   cleanup.defer(() => drivers.close());
-  const rounds = Object.entries(drivers.loads ?? loads).map(([name, load]) => planRounds(name, load, random, options));
-  await single.begin();
-  cleanup.defer(() => single.end(signal));
+  const rounds = Object.entries(drivers.loads ?? loads).map(([name, load]) =>
+    planRounds(name, load, random, options.firstIteration),
+  );
+  single.begin(await calls.beginPass());
+  cleanup.defer(() => calls.watchIdle(signal));
+  cleanup.defer(() => single.end());
   const deadlineMs = clock.now() + TIME_LIMIT_MS;
   for (let round = 0; round < MAX_ROUNDS && (round < MIN_REQUESTS || clock.now() < deadlineMs); round++)
     for (const operation of rounds.flatMap((next) => next()))
       await single.run(operation, () => abortable(drivers.invoke(operation, signal), signal));
-}
-
-/** Returns a function that plans a load's operations of the next round: one, or one for each choice of a mix. */
-function planRounds(
-  name: string,
-  { workload, rows = Infinity }: ValidLoad,
-  random: Random,
-  { firstIteration }: CountCallsOptions,
-): () => PlannedOperation[] {
-  const unique = { index: 0, of: 1, above: firstIteration };
-  const plan = planOf(name, workload, random.fork(name), unique, WHOLE, (at) => (firstIteration + at) % rows);
-  const choices = workloadKind(workload.kind).choices?.(workload);
-  return () => choices?.map((operation) => ({ ...plan.next(), operation })) ?? [plan.next()];
 }

@@ -25,7 +25,7 @@ import type { SetupResult } from '../workloads/users/load-users.ts';
 import { RunCalls } from './run-calls.ts';
 import { RunMembers } from './run-members.ts';
 import { type RunScenarioOptions, startSystem } from './run.ts';
-import { SingleRequests } from './single-requests.ts';
+import { SingleRequests } from '../load/generators/single-requests.ts';
 import { countSuccesses, toChecks, verifyRules } from './verification.ts';
 import type { CheckResult } from '../result/schema.ts';
 import type { HookOutcome } from '../scenario/hooks.ts';
@@ -53,7 +53,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   cleanup.defer(() => members.close());
   const { addresses, system } = await startSystem(scenario, folder, ofRun, { traces: undefined, members }, cleanup);
   const calls = system.calls && cleanup.use(new RunCalls(factsOf(scenario.system).members, scenario.loads, system.calls, clock));
-  const single = calls && new SingleRequests(calls, clock);
+  const single = calls && new SingleRequests((request) => calls.addRequest(request), clock);
   let isGood = true;
   let failedChecks = 0;
   const ended: Parameters<typeof countSuccesses>[0][number][] = [];
@@ -106,7 +106,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
       isGood = false;
       printFailure(`load ${load} failed outside its operation`, failure, print);
     });
-  await single?.begin();
+  if (calls !== undefined) single?.begin(await calls.beginPass());
   for (const [at, [name, load]] of loads.entries())
     for (const operation of operationsOf(name, load, random, { index: at, of: loads.length })) {
       if (signal.aborted) break;
@@ -114,7 +114,8 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
       ended.push({ operation: operation.operation, outcome: isOk ? 'ok' : 'fail', count: 1 });
       isGood &&= isOk;
     }
-  await single?.end(signal);
+  single?.end();
+  await calls?.watchIdle(signal);
   if (calls !== undefined) routeLines(calls.analyse(1).result?.routes ?? [], calls.notes).forEach(print);
   if (all.some(({ runsUserCode }) => runsUserCode === true)) await sleep(clock, LATE_FAILURE_WAIT_MS);
   for (const driver of all) driver.loadEnded?.();

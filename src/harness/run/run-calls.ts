@@ -3,6 +3,7 @@
 import { type Cancel, type Clock, every, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { formatPercent } from '../../runtime/numbers.ts';
+import type { EndedRequest } from '../load/generators/single-requests.ts';
 import type { Ended } from '../load/statistics/ended.ts';
 import type { Listener } from '../load/statistics/recorder.ts';
 import { RequestFilter } from '../load/statistics/request-filter.ts';
@@ -22,9 +23,6 @@ const IDLE_MS = 300;
 /** Links that use this share of a core delay the traffic. */
 const MAX_BUSY_SHARE = 0.8;
 const MIN_BUSY_REPORTS = 2;
-
-/** A request that has ended. Its times are relative to the start of the scenario. */
-export type EndedRequest = Pick<Ended, 'load' | 'operation' | 'outcome' | 'sentMs' | 'atMs' | 'exchange' | 'pausedMs'>;
 
 export class RunCalls implements Listener {
   readonly #source: CallSource;
@@ -79,9 +77,14 @@ export class RunCalls implements Listener {
   /** Watches the system for a moment without requests, and ends the log of the load or the pass. */
   async watchIdle(signal: AbortSignal): Promise<void> {
     this.#cancel();
+    await this.readAfterIdle(signal);
+    this.#active = undefined;
+  }
+
+  /** Like `watchIdle`, but the log goes on. */
+  async readAfterIdle(signal: AbortSignal): Promise<void> {
     if (this.#pass !== undefined || this.totals().length > 0) await sleep(this.#clock, IDLE_MS, signal).catch(() => {});
     await this.read();
-    this.#active = undefined;
   }
 
   /** Begins a pass of single requests. Returns the reading of the clock to which their times must be relative. */

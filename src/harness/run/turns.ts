@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Random } from '../../runtime/random.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
+import { givenNames } from '../scenario/k6/given-variables.ts';
 import { lasting, secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
@@ -13,6 +14,7 @@ import { measure } from './measurement.ts';
 import { RunMembers } from './run-members.ts';
 import { type RunScenarioOptions, startGenerators, startSystem } from './run.ts';
 import { resultOf } from './scenario-result.ts';
+import { beginSinglePass, type SinglePass } from './single-pass.ts';
 
 export interface Turns extends AsyncDisposable {
   readonly system: Pick<RunningSystem, 'network'>;
@@ -22,23 +24,35 @@ export interface Turns extends AsyncDisposable {
    * @throws LaunchError if a member has ended; GeneratorError if a generator has failed
    */
   play(slices?: Slices): Promise<ScenarioResult>;
+  /** Begins a pass of single requests, between two turns. */
+  readonly beginPass: () => Promise<SinglePass>;
 }
 
 /**
- * Starts the system and runs `setup`. Disposing stops the system.
- * @param scenario has the length of one turn. Its faults, checkers and `teardown` are not supported
+ * Starts the system and runs `setup`. Disposing runs `teardown`, and stops the system.
+ * @param scenario has the length of one turn. Its faults and checkers are not supported
  * @throws LaunchError, GeneratorError or SetupError; everything is then stopped
  */
 export async function startTurns(scenario: ValidScenario, options: RunScenarioOptions): Promise<Turns> {
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario));
+  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using starting = new AsyncDisposableStack();
   const atStart = starting.adopt(new RunMembers(scenario, options), (members) => members.close());
   const launched = await startSystem(scenario, folder, options, { traces: undefined, members: atStart }, starting);
   const { system, metrics, watch } = launched;
-  const generators = await startGenerators(scenario, folder, { ...options, traces: undefined }, [], launched);
+  const generators = await startGenerators(
+    { ...scenario, countCalls: true },
+    folder,
+    { ...options, traces: undefined },
+    [],
+    launched,
+  );
   starting.defer(() => generators.terminate());
+  starting.defer(async () => {
+    const { problem } = await generators.hooks.tearDown();
+    if (problem !== undefined) options.onNote?.(problem);
+  });
   await generators.hooks.setUp();
   await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
@@ -69,5 +83,6 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     return { ...result, memberResources: seen.resources };
   }
 
-  return { system, play, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
+  const beginPass = () => beginSinglePass(scenario, generators, system.calls, options);
+  return { system, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
 }

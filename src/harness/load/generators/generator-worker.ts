@@ -41,6 +41,7 @@ import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
 import { followMovedPorts } from './moved-ports.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
+import { SingleRounds } from './single-rounds.ts';
 
 /**
  * Interval between event batches. In short runs at 5,000 requests/s, the p99 was lower than with 100 ms. The cause is unknown.
@@ -56,6 +57,7 @@ type Post = (message: FromGenerator, transfer?: ArrayBuffer[]) => void;
 interface Links {
   readonly writer: EventBatchWriter;
   readonly setup: SetupResult;
+  readonly single: SingleRounds | undefined;
 }
 
 class GeneratorHost {
@@ -71,6 +73,7 @@ class GeneratorHost {
   readonly #alarms: Alarms | undefined;
   readonly #writer: EventBatchWriter;
   readonly #setup: SetupResult;
+  readonly #single: SingleRounds | undefined;
   readonly #stop = new AbortController();
   /** Reading of this thread's clock at the start of the scenario. */
   #originMs: number | undefined;
@@ -94,10 +97,11 @@ class GeneratorHost {
     metrics: DistributedMetrics,
     tracing: Tracing | undefined,
     alarms: Alarms | undefined,
-    { writer, setup }: Links,
+    { writer, setup, single }: Links,
   ) {
     this.#writer = writer;
     this.#setup = setup;
+    this.#single = single;
     this.#data = data;
     this.#post = post;
     this.#random = random;
@@ -134,7 +138,8 @@ class GeneratorHost {
     if (tracer && data.tracing?.hasUserSpans === true)
       await (await import('../../../telemetry/user-sdk.ts')).takeUserSpans(tracer);
     const metrics = generatorMetrics(tracing);
-    const links = { writer: new EventBatchWriter(new TagFilters(scenario)), setup: { value: undefined } };
+    const single = scenario.countCalls === true ? new SingleRounds(systemClock) : undefined;
+    const links = { single, writer: new EventBatchWriter(new TagFilters(scenario)), setup: { value: undefined } };
     const connected = await connect({
       ...addresses,
       scenario,
@@ -145,6 +150,7 @@ class GeneratorHost {
       tracer,
       metrics,
       measures: links.writer,
+      ...single?.intercept(links.writer),
       setup: links.setup,
     });
     const history = await HistorySink.open(folder, scenario, seed, systemClock, historyPart);
@@ -193,6 +199,11 @@ class GeneratorHost {
         this.#nextSampleMs = SAMPLE_EVERY_MS;
         this.#writer.reset();
         return this.#post({ type: 'was-reset' });
+      case 'send-single': {
+        const single = known(this.#single, 'the scenario counts calls');
+        const requests = await single.send(this.#drivers, this.#started, this.#data.share.of, this.#random);
+        return this.#post({ type: 'sent-single', requests });
+      }
       case 'stop':
         return this.#stop.abort(new Error('the load was stopped because the run is ending'));
       case 'take-spans':

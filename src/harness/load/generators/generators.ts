@@ -38,6 +38,7 @@ import { generatorThread } from './generator-thread.ts';
 import { GeneratorWatch } from './generator-watch.ts';
 import type { GeneratorBatch, GeneratorTracing, DriversModule } from './protocol.ts';
 import { RunHooks } from './run-hooks.ts';
+import type { EndedRequest } from './single-requests.ts';
 import { joinWarmUps } from './warm-up.ts';
 
 export interface GeneratorsOptions {
@@ -245,6 +246,12 @@ export class Generators {
   /** Prepares another `run`. Users keep their state, and the numbers of iterations continue. @throws GeneratorError */
   async reset(slices?: Slices): Promise<void> {
     await Promise.all(this.#threads.map((thread) => thread.ask({ type: 'reset', slices }, 'was-reset')));
+  }
+
+  /** Runs each load once, with one request at a time. Times are on the clock that threads share. @throws GeneratorError */
+  async sendSingle(): Promise<readonly EndedRequest[]> {
+    await this.reset();
+    return (await known(this.#threads[0], 'there is a generator').ask({ type: 'send-single' }, 'sent-single')).requests;
   }
 
   /** The trace ids of each generator. Empty if nothing is traced. */
