@@ -210,7 +210,7 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   /** Carries out `--links off`, for kinds that have links but no option `links`. */
   withoutLinks?(system: Valid): Valid;
   /** Returns true if two such systems can run side by side, or else why not. Default: they may not. */
-  canRunTwice?(system: Valid): true | string;
+  canRunTwice?(system: Valid, folder?: string): true | string;
   /**
    * Returns what two runs of the system would share although each has its own process, as a clause for a sentence. Default:
    * nothing.

@@ -42,8 +42,8 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const shared = findSharedResource(project.model, system.ports !== 'free');
     return { ...system, found: { ...found, ...(shared !== undefined && { shared }) } };
   },
-  sharedBetweenRuns: (system, folder) =>
-    system.found?.shared ?? (folder === undefined ? undefined : inspectSettings(system, folder, findKeptPort)),
+  canRunTwice: (system, folder) => sharedBetweenRuns(system, folder) ?? true,
+  sharedBetweenRuns,
   describeRisks: (system, folder) => inspectSettings(system, folder, describeOutsideSettings) ?? [],
   facts(system) {
     const named = Object.keys(system.services);
@@ -77,6 +77,16 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     return addressed(await launchComposeFile({ ...context, system }), system, context.askedFor);
   },
 };
+
+function sharedBetweenRuns(system: ValidComposeFile, folder?: string): string | undefined {
+  if (system.found?.shared !== undefined || folder === undefined) return system.found?.shared;
+  const keepsPorts = system.ports !== 'free';
+  return inspectSettings(
+    system,
+    folder,
+    (model, settings) => findSharedResource(model, keepsPorts) ?? findKeptPort(model, settings),
+  );
+}
 
 /** Cache of parsed compose files, because `windtunnel hunt` validates its scenario many times. A launch does not use it. */
 const projects = new Map<string, ReadProject>();

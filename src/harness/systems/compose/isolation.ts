@@ -1,6 +1,7 @@
 // Rewrites the model of a compose file, so that a run neither changes nor removes existing resources. A unique project name is
 // not enough: fixed names, external resources and mounts do not depend on the project name.
 
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { LaunchError } from '../running-system.ts';
 import { escaped, partsOf, unescaped, withSource } from '../docker/mount-parts.ts';
@@ -155,9 +156,11 @@ function renameBuiltImages(
 ): Map<string, string> {
   const builders = new Map<string, string>();
   const renamed = new Map<string, string>();
+  // The two sides of a gate build from different folders, and must not get each other's images.
+  const source = hash('sha256', JSON.stringify(services.map(([, { build }]) => build))).slice(0, 12);
   for (const [at, [name, service]] of services.entries()) {
     if (service.build === undefined) continue;
-    const image = `${shared?.name ?? project}:${at}`;
+    const image = shared === undefined ? `${project}:${at}` : `${shared.name}:${source}-${at}`;
     if (service.image !== undefined) renamed.set(withTag(service.image), image);
     for (const tag of [service.image ?? [], service.build.tags ?? []].flat()) builders.set(withTag(tag), name);
     service.image = image;

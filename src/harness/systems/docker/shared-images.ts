@@ -28,7 +28,7 @@ export function sharedImages(): SharedImages | undefined {
   return text ? (JSON.parse(text) as SharedImages) : undefined;
 }
 
-/** Makes the runs that this process starts share their images, until the result is disposed. They must run one system. */
+/** Makes the runs that this process starts share their images, until the result is disposed. */
 export async function shareImages(): Promise<SharedBuilds> {
   const name = `windtunnel-shared-${randomBytes(4).toString('hex')}`;
   const guard = new Guard();
