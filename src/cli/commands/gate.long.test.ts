@@ -208,43 +208,6 @@ describe('scenarios', () => {
     },
   );
 
-  test('of a project start its own service from both commits', { timeout: 300_000 }, async () => {
-    using repository = new GatedRepository();
-    const starts = join(repository.folder, '.git', 'starts');
-    const write = (delayMs: number) => {
-      writeFileSync(
-        join(repository.folder, 'server.cjs'),
-        `require('node:fs').appendFileSync(${JSON.stringify(starts)}, '.');
-         const answer = (_, response) => AbortSignal.timeout(${delayMs}).addEventListener('abort', () => response.end());
-         require('node:http').createServer(answer).listen(process.env.PORT, '127.0.0.1');`,
-      );
-      return repository.commit(before);
-    };
-    const load = { executor: 'constant-arrival-rate', rate: 20, duration: '4s', workload: { kind: 'http', url: '/' } };
-    const system = { kind: 'processes', services: { api: { command: ['node', 'server.cjs'] } } };
-    const loads = { shop: { ...load, preAllocatedVUs: 200, gracefulStop: '1m' } };
-    // With this timeout, no generator counts as late.
-    const scenario = { name: 'shop', description: 'x', system, operationTimeout: '10m', loads };
-    writeFileSync(join(repository.folder, 'shop.cjs'), `module.exports = ${JSON.stringify(scenario)};`);
-    write(1);
-    // Far more than a busy machine adds to both sides.
-    write(500);
-    const args = ['--base', 'HEAD~1', '--benchmarks', 'off', '--scenarios', './shop.cjs', '--budget', '10m', '--window', '1s'];
-    const running = start(['gate', '--format', 'json', ...args], { cwd: repository.folder });
-    // Each side starts once for all rounds. The third start is for the rounds that confirm the slowdown.
-    await vi
-      .waitUntil(() => existsSync(starts) && readFileSync(starts).length >= 3, { timeout: 240_000, interval: 100 })
-      .finally(() => running.child.kill('SIGINT'));
-    expect((await running.ended).code, running.err()).toBe(105);
-    const { subjects, scenarios } = gateSchema.parse(JSON.parse(running.out()));
-    expect(scenarios).toMatchObject([{ name: 'shop', turnMs: 1_000 }]);
-    expect(subjects.slice(0, 2).map(({ id }) => id)).toEqual(['shop p50', expect.stringMatching(/^shop shop: .* p50$/)]);
-    for (const { base, head, first } of subjects.slice(0, 2)) {
-      expect(first.rounds.length).toBeGreaterThanOrEqual(4);
-      expect(known(head, 'of a round')).toBeGreaterThan(2 * known(base, 'of a round'));
-    }
-  });
-
   test('a HEAD whose answers are wrong fails, however fast: exit 95', { tags: 'nightly', timeout: 300_000 }, async () => {
     const running = here(['--scenarios', 'steady', '--budget', '3m'], { WINDTUNNEL_CANARY_NODE: '*=stale-reads' });
     expect((await running.ended).code).toBe(95);

@@ -12,6 +12,7 @@ import type { Shard } from '../../harness/gate/shard.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
+import { systemKind } from '../../harness/systems/registry.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
 import { choice, type CommandDefinition, firstGiven, flag, list, text, UsageError, wholeNumber } from '../command.ts';
@@ -47,7 +48,7 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
     'command',
     'scenarios',
     'window',
-    'restart',
+    'counts-only',
     'budget',
     'format',
     'strict',
@@ -74,9 +75,10 @@ The gate also judges the mean time and the memory of each benchmark, and lists t
 With --instructions, a synchronous benchmark has more work if three counts of each side agree on more than 0.5%. Its time and memory are not judged.
 Counting does not see caches, the kernel, other threads or waiting. Everything else is timed, and the gate names it.
 
-A round of a scenario gives each side a short turn of the same load. With faults, ramps or fixed ports, and with --restart, it starts a fresh system
-for each side and runs the whole scenario. The gate judges the time and the failures of each request, the CPU time and memory of each service,
-its statements and calls, the response time or throughput of all loads together, and the time from each fault to the next write.
+A scenario begins with single requests. Their statements and calls may rise by half or by 3, their rows may double or rise by 100, and their response
+bytes may double or rise by 1 KiB. A round then gives each side a short turn of the same load. With faults or fixed ports, and with --restart, it starts
+a fresh system for each side and runs the whole scenario. The gate judges the time and the failures of each request, the CPU time and memory of
+each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
 results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason", "commit" }]. An entry applies while its commit is in
@@ -126,8 +128,10 @@ Examples:
     const inputs = await readGateInputs(invocation);
     const { patterns, commands } = subjectsOf(invocation, inputs);
     // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
-    await using loaded = await loadInputs(inputs, { leavesOut: 'refused', sharesBuilds: false });
+    await using loaded = await loadInputs(inputs, { leavesOut: 'refused' });
     for (const scenario of loaded.scenarios) await checkMachineFor(scenario);
+    const builder = loaded.scenarios.map(({ system }) => systemKind(system)).find((kind) => kind.shareBuilds !== undefined);
+    await using _builds = loaded.builds === undefined ? await builder?.shareBuilds?.() : undefined;
     const size = findSizeOverrides(inputs);
     const overrides = { ...size, durationMs: windowMs(invocation) ?? size.durationMs };
     const scenarios = loaded.scenarios.map((scenario) => withOverrides(scenario, overrides));
@@ -147,6 +151,9 @@ Examples:
         scenarios,
         turnMs: windowMs(invocation),
         restart: flag(invocation, 'restart'),
+        countsOnly: flag(invocation, 'counts-only'),
+        planWithout: async (requests) =>
+          loaded.planWithout?.(requests).then((scenario) => scenario && withOverrides(scenario, overrides)),
         commands,
         headEnvironment: canaryEnvironment,
         injection,
@@ -201,7 +208,7 @@ function subjectsOf(invocation: GateInvocation, inputs: Inputs) {
     throw new UsageError('--benchmarks off needs --scenarios or --command: without them, the gate has nothing to measure');
   // A system as the argument is all that is measured, unless a flag asks for benchmarks.
   const isAlone =
-    invocation.positionals.length > 0 &&
+    (invocation.positionals.length > 0 || flag(invocation, 'counts-only')) &&
     firstGiven(invocation, ['benchmarks', 'filter', 'inject', 'instructions', 'all']) === undefined;
   return { patterns: isOff || isAlone ? [] : patterns, commands };
 }
@@ -216,8 +223,11 @@ async function readGateInputs(invocation: GateInvocation): Promise<Inputs> {
   refuseRunningSystem(inputs, 'gate starts the system of each commit');
   const stray = hasScenario(inputs)
     ? undefined
-    : firstGiven(invocation, ['window', 'restart', 'rate', 'vus', 'duration', 'warmup']);
+    : firstGiven(invocation, ['counts-only', 'window', 'restart', 'rate', 'vus', 'duration', 'warmup']);
   if (stray !== undefined) throw new UsageError(`--${stray} requires a scenario or a compose file`);
+  const timing = firstGiven(invocation, ['cpu-profile', 'window']);
+  if (flag(invocation, 'counts-only') && timing !== undefined)
+    throw new UsageError(`--counts-only measures no times, so it cannot be used with --${timing}`);
   return inputs;
 }
 

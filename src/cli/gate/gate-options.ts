@@ -36,7 +36,7 @@ export const GATE_OPTIONS = {
   },
   'cpu-profile': {
     aliases: ['profile'],
-    description: 'profile the benchmarks that got slower, and name the functions that take more time',
+    description: 'profile the benchmarks and services that got slower, and name the functions that take more time',
   },
   instructions: {
     description:
@@ -69,6 +69,7 @@ export const GATE_OPTIONS = {
     defaultText: "a turn of 1.6s to 5s, or the scenario's duration where systems restart",
   },
   restart: { description: 'start the systems of a scenario anew in every round, and run its whole load' },
+  'counts-only': { description: 'compare only the statements, rows, calls and response bytes of single requests, and no times' },
   budget: {
     placeholder: 'DURATION',
     description: 'time limit for measuring, without the set-up; the gate ends earlier when everything is decided',

@@ -1,7 +1,7 @@
 // Chooses the exit code of a gate, and words its reasons.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { formatShare } from '../../runtime/numbers.ts';
+import { formatCount, formatShare } from '../../runtime/numbers.ts';
 import { perOperation } from '../result/documents/comparison.ts';
 import type { Gate, GateSubject } from '../result/documents/gate.ts';
 
@@ -32,7 +32,7 @@ export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean, isUnpaired =
       reasons.push({ code: EXIT.invalid, text: `not compared, because BASE cannot run it: ${error}` });
   }
   if (gate.status === 'interrupted') reasons.push({ code: EXIT.interrupted, text: 'interrupted before the end' });
-  else if (gate.subjects.length + gate.added.length + gate.broken.length === 0 && gate.shard === undefined)
+  else if (gate.subjects.length + gate.added.length + gate.broken.length === 0 && (gate.shard ?? gate.scenarios) === undefined)
     reasons.push({ code: EXIT.error, text: 'HEAD has no benchmark any more' });
   else if (isUnpaired && gate.subjects.length === 0 && reasons.length === 0)
     reasons.push({
@@ -44,7 +44,9 @@ export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean, isUnpaired =
 }
 
 /** Describes a regression: 'orders/total is slower: x2.10', 'orders/total allocated: x3.00'. */
-function worseText({ id, measure, first, base = 0, head = 0 }: GateSubject): string {
+export function worseText({ id, measure, first, base = 0, head = 0, counted }: GateSubject): string {
+  if (counted !== undefined)
+    return `${id}: ${formatCount(base)} became ${formatCount(head)}, and the limit is ${formatCount(counted.limit)}`;
   if (measure === 'failures') return `${id}: ${formatShare(base / 100)} became ${formatShare(head / 100)}`;
   if (measure === 'instructions') return `${id} takes more instructions: x${(first.ratio ?? NaN).toFixed(3)}`;
   return `${id}${measure === 'time' ? ' is slower' : ''}: x${(first.ratio ?? NaN).toFixed(2)}`;

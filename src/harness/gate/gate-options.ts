@@ -5,6 +5,11 @@ import type { PlayOptions } from './rounds/play-rounds.ts';
 import type { Shard } from './shard.ts';
 import type { Injection } from './subjects/benchmarks/injection.ts';
 
+export interface FailingRequest {
+  readonly operation: string;
+  readonly reason: string;
+}
+
 export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onProgress'> {
   /** How long the gate may measure. Default: `budgetFor`. */
   readonly budgetMs: number | undefined;
@@ -17,6 +22,10 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly turnMs?: number | undefined;
   /** Whether every round of a scenario starts both systems anew. Default: only where turns cannot be used. */
   readonly restart?: boolean | undefined;
+  /** Whether scenarios end after their pass of single requests. */
+  readonly countsOnly?: boolean | undefined;
+  /** For a generated load: returns its scenario without some requests, or undefined if it cannot do without them. */
+  readonly planWithout?: ((requests: readonly FailingRequest[]) => Promise<ValidScenario | undefined>) | undefined;
   /** Shell commands of other benchmark runners. */
   readonly commands?: readonly string[];
   /** Environment variables for HEAD's nodes in scenarios. Used to start nodes with known defects. */
@@ -53,4 +62,3 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** Receives notes for the user, such as that accepted.json or thresholds.json uses ids of version 0.1. */
   readonly onNote?: (note: string) => void;
 }
-

@@ -71,7 +71,9 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const profiles: GateContext['profiles'] = new Map();
   const context = { ...options, trees, folder, renamings, valgrind, cores, random, cleanup, profiles, onStep };
   const { listings, acceptances } = await listSubjects(context, { acceptances: holding, thresholds });
-  const skipped = listings.flatMap((each) => each.skipped ?? []).map(({ file, reason }) => ({ file, reason: hideSecrets(reason) }));
+  const skipped = listings
+    .flatMap((each) => each.skipped ?? [])
+    .map(({ file, reason }) => ({ file, reason: hideSecrets(reason) }));
   const groups: SubjectGroup[] = [];
   for (const listing of listings) groups.push(await listing.prepare());
   const budgetMs = options.budgetMs ?? budgetFor(groups.map(({ cost }) => cost));
@@ -157,4 +159,3 @@ function findUnused(
 function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] {
   return { ...(ref !== undefined && { ref }), commit, dirty };
 }
-

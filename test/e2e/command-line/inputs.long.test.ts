@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { LIBRARY_FLAGS, writeLibraryProject } from '../../../src/cli/testing/library-project.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
@@ -27,6 +28,9 @@ async function ask(command: string, expectedCode: number, ...args: string[]): Pr
 
 const read = (pattern: string): string => readFileSync(globSync(join(folder.path, pattern))[0] ?? pattern, 'utf8');
 
+const git = (...args: string[]) =>
+  execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@a.test', ...args], { cwd: folder.path });
+
 describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
   beforeEach(() => writeLibraryProject(folder.path, image.name));
 
@@ -43,9 +47,27 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
     expect(read('results/resilience/*/compose.scenario.ts').replace("'../../..'", "'.'")).toBe(read('saved.ts'));
   });
 
+  test('gate builds each side, and leaves out an operation that fails in both', { tags: 'nightly' }, async () => {
+    const write = (name: string, text: string) => writeFileSync(join(folder.path, name), text);
+    const project = parse(read('compose.yaml')) as { services: { api: { command: string[] } } };
+    const { api } = project.services;
+    const command = api.command.map((arg) => arg.replace('403', '500').replace('[]', "['x'.repeat(process.env.SIZE)]"));
+    Object.assign(api, { command, image: undefined, build: '.', env_file: '.env' });
+    write('compose.yaml', stringify(project));
+    write('.env', 'MODE=test');
+    write('.gitignore', '.env');
+    write('Dockerfile', `FROM ${image.name}\nENV SIZE=1`);
+    git('init', '-q');
+    git('add', '.');
+    git('commit', '-qm', 'Small responses');
+    write('Dockerfile', `FROM ${image.name}\nENV SIZE=5000`);
+    const output = await ask('gate', 94, '--openapi=/openapi.json', '--base=HEAD', '--counts-only', '--format=json');
+    expect(output).toContain('GET /audits is left out: it fails in both commits');
+    expect(output).toContain('GET /books response bytes');
+    expect(output).toContain('The load tested 2 of 3 operations');
+  });
+
   test("gate starts each commit's own compose file", { tags: 'nightly' }, async () => {
-    const git = (...args: string[]) =>
-      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@a.test', ...args], { cwd: folder.path });
     writeFileSync(
       join(folder.path, 'compose.yaml'),
       read('compose.yaml').replace('http.createServer((request', 'process.exit(7);$&'),

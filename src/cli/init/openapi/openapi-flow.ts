@@ -46,6 +46,8 @@ export interface OpenApiFlow extends FlowCode {
   /** Each text is one line that is safe to print, or to put in a comment. */
   readonly leftOut: readonly LeftOutOperation[];
   readonly warnings: readonly string[];
+  /** Plans the flow again, without further operations. @throws UsageError if it would test nothing */
+  readonly without: (operations: readonly LeftOutOperation[]) => OpenApiFlow;
 }
 
 /**
@@ -125,6 +127,7 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
     loginAdvice: alternatives.length === 0 ? '' : `. You can also ${alternatives.join(', or ')}`,
     leftOut,
     warnings: listWarnings(plan),
+    without: (more) => createOpenApiFlow(document, source, { ...options, leaveOut: [...leaveOut, ...more] }),
   };
 }
 

@@ -29,7 +29,8 @@ export function countLimit(quantity: CountedQuantity, base: number): number {
 export function findCountCauses(base: RouteCalls, head: RouteCalls, quantity: CountedQuantity, direction = 1): GateCause[] {
   const kind = quantity === 'calls' ? 'call' : 'statement';
   const unit = quantity === 'calls' || quantity === 'statements' ? 'calls' : 'rows';
-  const valueIn = ({ byName }: RouteCalls, key: string): number => byName.find((each) => callKey(each) === key)?.[unit]?.median ?? 0;
+  const valueIn = ({ byName }: RouteCalls, key: string): number =>
+    byName.find((each) => callKey(each) === key)?.[unit]?.median ?? 0;
   const named = new Map([...base.byName, ...head.byName].map((each) => [callKey(each), each]));
   const causes = [...named].flatMap(([key, { name, to: service, role, kind: own }]): GateCause[] =>
     own === kind && role !== 'control' ? [{ kind, name, service, unit, base: valueIn(base, key), head: valueIn(head, key) }] : [],

@@ -182,7 +182,7 @@ export function isHarmless(rounds: readonly number[], leastChange = MIN_CHANGE):
   return confidence >= bothSides && high <= Math.max(HARMLESS, leastChange) && low <= leastChange;
 }
 
-export type CutShort = 'the budget' | 'the interruption';
+export type CutShort = 'the budget' | 'the interruption' | 'another regression';
 
 /**
  * Returns the final verdict. A slowdown counts only if a rerun confirms it. The rerun's rounds are judged without the first

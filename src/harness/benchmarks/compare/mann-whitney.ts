@@ -1,5 +1,6 @@
 // The Mann-Whitney U test: H. Mann, D. Whitney, "On a test of whether one of two random variables is stochastically larger than
-// the other", 1947. benchstat uses this test. Only the gate's validation uses it here, to show how it behaves on dependent data.
+// the other", 1947. benchstat uses this test. The gate uses it for single requests, but not for the samples of a benchmark, which
+// depend on each other.
 
 import { assert } from '../../../runtime/assert.ts';
 import { upperTail } from '../../load/statistics/normal-distribution.ts';

@@ -3,7 +3,7 @@
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
-import type { Leap } from '../../benchmarks/compare/gate-rule.ts';
+import { HUGE, type Leap } from '../../benchmarks/compare/gate-rule.ts';
 import type { GateSubject } from '../../result/documents/gate.ts';
 
 export interface Experiment {
@@ -14,6 +14,8 @@ export interface Experiment {
   readonly metrics: readonly Metric[];
   /** Whether a round runs only on its assigned core, so that other benchmarks can use the remaining cores. */
   readonly needsOneCore?: boolean;
+  /** Whether the gate will fail because of this experiment. Its other metrics then get only a few rounds. */
+  readonly isClearlyWorse?: boolean;
   /** Fields that the result has for each of the metrics. */
   readonly details?: Pick<GateSubject, 'edited' | 'callsPerSample'>;
   /**
@@ -42,6 +44,15 @@ export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure'>
 /** Whether a metric measures memory. Memory hardly varies between processes, so a change in it needs no rerun. */
 export function isMemory({ measure }: Pick<Metric, 'measure'>): boolean {
   return measure === 'allocated' || measure === 'prepared' || measure === 'retained';
+}
+
+/**
+ * Whether a time has at least doubled in three of four rounds, which the luck of a process cannot explain.
+ * @param worsenings ln of how much worse HEAD was in each round
+ */
+export function isClearSlowdown({ measure, leastChange = 0, leap = HUGE }: Metric, worsenings: readonly number[]): boolean {
+  const beyond = worsenings.filter((round) => round > Math.max(Math.LN2, leastChange, leap.change)).length;
+  return measure === 'time' && beyond >= Math.max(leap.rounds, 0.75 * worsenings.length);
 }
 
 /** Measurements of one round, in the metric's unit, at least 0. */

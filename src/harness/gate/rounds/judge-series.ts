@@ -3,9 +3,17 @@
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import { conclude, type CutShort, isHarmless, type Judgement, LOOKS, MIN_CHANGE } from '../../benchmarks/compare/gate-rule.ts';
+import {
+  CLOSELY,
+  conclude,
+  type CutShort,
+  isHarmless,
+  type Judgement,
+  LOOKS,
+  MIN_CHANGE,
+} from '../../benchmarks/compare/gate-rule.ts';
 import { type GateRatios, type GateSubject, SERVICE_MEASURES } from '../../result/documents/gate.ts';
-import { isMemory, type Metric } from './experiment.ts';
+import { isClearSlowdown, isMemory, type Metric } from './experiment.ts';
 import { isPrimary, judgeAlone, judgeMetrics, looksWorse, type Series, worseningsOf } from './play-rounds.ts';
 
 /**
@@ -20,7 +28,8 @@ export function subjectsOf(all: readonly Series[], by: CutShort): GateSubject[] 
     const worsenings = worseningsOf(metric.better, series.first);
     const rerun = series.rerun.length === 0 ? undefined : judgeAlone(metric, worseningsOf(metric.better, series.rerun));
     const { id, measure, unit, better } = metric;
-    const decided = verdictOf(series, conclude(first, isMemory(metric) ? first : rerun, by));
+    const isSetAside = by === 'the budget' && experiment.isClearlyWorse === true && !isClearSlowdown(metric, worsenings);
+    const decided = verdictOf(series, conclude(first, isMemory(metric) ? first : rerun, isSetAside ? 'another regression' : by));
     const hasChanged = decided.verdict === 'slower' || decided.verdict === 'faster';
     const mayHaveChanged = decided.verdict === 'undecided' && looksWorse(metric, worsenings);
     const isUnconfirmed = decided.verdict === 'undecided' && first.verdict === 'slower';
@@ -29,7 +38,8 @@ export function subjectsOf(all: readonly Series[], by: CutShort): GateSubject[] 
     // A scenario has dozens of further figures, and some of them always look worse by chance. So more evidence is needed.
     const isSuspect = isUnconfirmed ? !isRefuted : mayHaveChanged && measure !== 'tail' && isAlwaysWorse(metric, worsenings);
     const isNews = SERVICE_MEASURES.some((each) => each === measure) ? isSuspect : mayHaveChanged;
-    if (measure !== 'time' && !hasChanged && !isNews) return [];
+    const hasSmallRise = measure === 'calls' && decided.verdict === 'same' && worsenings.every((round) => round > CLOSELY);
+    if (measure !== 'time' && !hasChanged && !isNews && !hasSmallRise) return [];
     const hasFewSamples =
       decided.verdict === 'undecided' &&
       metric.fewSamples !== undefined &&
@@ -117,4 +127,3 @@ function ratiosOf(
     pFaster,
   };
 }
-

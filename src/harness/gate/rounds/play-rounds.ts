@@ -21,6 +21,7 @@ import {
   ExperimentError,
   DisturbedError,
   IdleError,
+  isClearSlowdown,
   isMemory,
   type Metric,
   type Pair,
@@ -143,6 +144,7 @@ class RoundKeeper {
       const isPending = () =>
         slower.some((at) => {
           const metric = known(entry.experiment.metrics[at], 'it is one of them');
+          if (!isWorthRounds(entry, at, 'rerun')) return false;
           return judgeAlone(metric, worsenings(entry, at, 'rerun')).verdict === 'undecided';
         });
       for (const rounds of STAGES) if (isPending()) await this.#play(rounds, () => [entry], 'rerun');
@@ -287,7 +289,7 @@ function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
   const isEarly = length < FIRST_LOOK && metrics.some((metric) => metric.measure === 'time' && verdictOf(metric) === 'same');
   const looked = STAGES.findLast((rounds) => rounds <= length) ?? 0;
   return metrics.some((metric, at) => {
-    if (verdictOf(metric) !== 'undecided') return false;
+    if (verdictOf(metric) !== 'undecided' || !isWorthRounds(entry, at, 'first')) return false;
     const rounds = worsenings(entry, at, 'first');
     // A rare stall shows only in some rounds, so their median would hide it.
     const mayStall = metric.measure === 'mean' && !metrics.some((each) => verdictOf(each) === 'slower');
@@ -298,6 +300,14 @@ function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
     const isRare = rounds.length < Math.min(looked, FIRST_LOOK) && highMedianOf(rounds) > (metric.leap ?? HUGE).change;
     return isRare || looksWorse(metric, rounds.slice(0, looked));
   });
+}
+
+/** Once an experiment is clearly worse, only clear slowdowns get all rounds. Other times get ten if they look worse. */
+function isWorthRounds(entry: Entry, at: number, which: RoundKind): boolean {
+  const { length } = entry.rounds[which];
+  if (entry.experiment.isClearlyWorse !== true || length < HUGE.rounds) return true;
+  const [metric, rounds] = [known(entry.experiment.metrics[at], 'it is one of them'), worsenings(entry, at, 'first')];
+  return isClearSlowdown(metric, rounds) || (length < FIRST_LOOK && isPrimary(metric) && looksWorse(metric, rounds));
 }
 
 /** Whether the gate must reach a verdict on a metric. Other metrics matter only if they got worse. */

@@ -139,7 +139,8 @@ async function profileSlower(
       .catch((error: unknown) => withoutProfile(error, signal));
     subjects.push(taken === undefined ? subject : { ...subject, grown: [...taken.grown] });
     for (const side of SIDES)
-      if (taken !== undefined) profiles.set(`${subject.id.replace('/', '-')}-${side}.cpuprofile`, JSON.stringify(taken.profiles[side]));
+      if (taken !== undefined)
+        profiles.set(`${subject.id.replace('/', '-')}-${side}.cpuprofile`, JSON.stringify(taken.profiles[side]));
   }
   return subjects;
 }
@@ -148,4 +149,3 @@ async function profileSlower(
 function withoutProfile(error: unknown, signal: AbortSignal): undefined {
   if (!(error instanceof ExperimentError) && !signal.aborted) throw error;
 }
-

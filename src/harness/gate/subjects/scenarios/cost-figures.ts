@@ -1,9 +1,11 @@
 // Computes what a request costs each service: CPU time, memory, statements and calls.
 
 import { sum } from '../../../../runtime/sum.ts';
+import { countLimit } from '../../../benchmarks/compare/count-rule.ts';
 import { GROWN } from '../../../benchmarks/compare/gate-rule.ts';
 import { isOfRuntime, type MemberFigure, type MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import type { CountedRoute } from './counts/counted-routes.ts';
 import { type Figure, type FigureRule, MIN_SERVICE_CHANGE, type SideRound } from './figure.ts';
 
 const CPU: FigureRule = { measure: 'cpu', unit: 'ms', better: 'lower', leastChange: MIN_SERVICE_CHANGE };
@@ -18,10 +20,10 @@ const LEAK: FigureRule = {
   floor: 1_024,
   leap: { ...GROWN, change: Math.log(3) },
 };
-const CALLS: FigureRule = { measure: 'calls', unit: 'per operation', better: 'lower', leastChange: Math.log(1.05), floor: 0.1 };
-/** A rate of a counter does not cover exactly the same time as the rate of requests. */
-const COUNTER: FigureRule = { ...CALLS, leastChange: MIN_SERVICE_CHANGE };
+const MIN_CALLS = 0.1;
 const TRAFFIC: FigureRule = { measure: 'traffic', unit: 'bytes', better: 'lower', leastChange: MIN_SERVICE_CHANGE, floor: 16 };
+/** Where links count the calls, the bytes need not reveal one more query, and only much larger messages matter. */
+const READ_TRAFFIC: FigureRule = { ...TRAFFIC, leastChange: Math.LN2, floor: 1_024 };
 
 /** Less CPU use counts as this many cores, because the kernel counts CPU time in steps of 10 ms. */
 const MIN_CORES = 0.02;
@@ -30,21 +32,29 @@ const MIN_CORES = 0.02;
 const CALL_COUNTER = /(quer(y|ies)|statements?|(^|_)(sql|db|(http|rpc|grpc)_client))(_\w+)?_(total|count)$/;
 const NO_COUNT = /(seconds|bytes|time|duration|rows)_total$/;
 
-export function costFigures(round: SideRound): Figure[] {
+/** @param counted the single requests, if they were counted */
+export function costFigures(round: SideRound, counted: readonly CountedRoute[] = []): Figure[] {
   const { result, routes, traffic = [] } = round;
   const [total] = result.requests ?? [];
   if (total === undefined || total.perSecond === 0) return [];
+  const serviceOf = (id: string): string => result.memberResources?.find(({ member }) => member === id)?.service ?? id;
   const services = Map.groupBy(result.memberResources ?? [], ({ service }) => service);
+  const calls = counted.flatMap(({ head }) => head.requests.slice(0, 1)).flatMap((request) => request.calls);
+  const isRead = (from: string, to: string): boolean =>
+    calls.some((call) => [call.from, call.to].toSorted().join() === [serviceOf(from), serviceOf(to)].toSorted().join());
   return [
     ...[...services].flatMap(([service, members]) => resourceFigures(service, members, round, total.perSecond)),
-    ...routes.flatMap(({ service, route, requests, statements, calls }) => [
-      { name: `${service}: ${route} statements`, rule: CALLS, value: statements / requests },
-      { name: `${service}: ${route} calls`, rule: CALLS, value: calls / requests },
-    ]),
+    ...routes.flatMap((spans) =>
+      (['statements', 'calls'] as const).map((quantity) => {
+        const value = spans[quantity] / spans.requests;
+        // Half a call more keeps a count that is just at its limit from staying undecided.
+        return callFigure(`${spans.service}: ${spans.route} ${quantity}`, value, countLimit(quantity, value) + 0.5);
+      }),
+    ),
     ...counterFigures(result, total.perSecond),
     ...traffic.map(({ from, to, bytes }) => ({
       name: `${from}: bytes to ${to} per request`,
-      rule: TRAFFIC,
+      rule: isRead(from, to) ? READ_TRAFFIC : TRAFFIC,
       value: bytes / total.count,
     })),
   ];
@@ -74,11 +84,17 @@ function resourceFigures(service: string, members: readonly MemberResources[], r
 function counterFigures(result: ScenarioResult, perSecond: number): Figure[] {
   return (result.memberMetrics ?? [])
     .filter(({ name, kind }) => kind === 'per second' && CALL_COUNTER.test(name) && !NO_COUNT.test(name) && !isOfRuntime(name))
-    .map(({ name, at, series }) => ({
-      name: `${name} per request`,
-      rule: COUNTER,
-      value: sum(series, ({ values }) => meanOf(afterWarmUp(result, at, values)) || 0) / perSecond,
-    }));
+    .map(({ name, at, series }) => {
+      const value = sum(series, ({ values }) => meanOf(afterWarmUp(result, at, values)) || 0) / perSecond;
+      // One more query is no regression, and a counter's rate does not cover exactly the same time as that of the requests.
+      return callFigure(`${name} per request`, value, (value + 1) * Math.exp(MIN_SERVICE_CHANGE));
+    });
+}
+
+/** A metric keeps the rule of its first figure, so the limit is that of BASE's first round. */
+function callFigure(name: string, value: number, limit: number): Figure {
+  const leastChange = Math.log(limit / Math.max(MIN_CALLS, value));
+  return { name, value, rule: { measure: 'calls', unit: 'per operation', better: 'lower', leastChange, floor: MIN_CALLS } };
 }
 
 interface IntervalValue {

@@ -1,37 +1,87 @@
-// For scenarios that the gate found slower, finds the parts of a request that take more time in HEAD.
+// For scenarios that the gate found slower, finds the statements, spans and functions that take more time in HEAD.
 
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import { readFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { hideSecrets } from '../../../../runtime/secrets.ts';
+import type { GateCause, GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../rounds/experiment.ts';
+import type { Side } from '../benchmarks/paired-round.ts';
+import type { GateContext } from '../subject-group.ts';
+import { findSlowerCalls } from './counts/slower-calls.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
+import { findSlowerFunctions } from './slower-functions.ts';
+
+export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder'>;
 
 /** Measures whose change a breakdown of the response time cannot explain. */
 const NOT_TIMES: ReadonlySet<GateSubject['measure']> = new Set(['failures', 'resident', 'leak']);
 
-/**
- * Runs each slower scenario with tracing, to find the parts of a request that take more time. Attaches these parts to the
- * scenario's first slower metric. A tracing failure changes no verdict.
- */
+/** Adds the causes to a scenario's slower subjects, and stops its systems. A failure changes no verdict. */
 export async function explainSlower(
-  judged: readonly GateSubject[],
-  scenarios: readonly ScenarioExperiment[],
-  surroundings: Surroundings,
-  onStep: (step: string) => void,
+  subjects: readonly GateSubject[],
+  scenario: ScenarioExperiment,
+  context: ExplainContext,
 ): Promise<GateSubject[]> {
-  const { signal } = surroundings;
-  const subjects = [...judged];
-  for (const scenario of scenarios) {
-    const at = subjects.findIndex(
-      ({ id, verdict, measure }) =>
-        verdict === 'slower' && !NOT_TIMES.has(measure) && scenario.metrics.some((metric) => metric.id === id),
-    );
-    const subject = subjects[at];
-    if (subject === undefined || signal.aborted) continue;
-    onStep(`tracing ${scenario.id}, to see which part grew`);
-    const growth = await scenario.growth(surroundings).catch((error: unknown) => {
-      if (!(error instanceof ExperimentError) && !signal.aborted) throw error;
+  const { signal, onStep } = context;
+  const slower = subjects.filter(
+    ({ id, verdict, measure }) =>
+      verdict === 'slower' && !NOT_TIMES.has(measure) && scenario.metrics.some((metric) => metric.id === id),
+  );
+  const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
+  const search = async <T>(step: string, find: () => Promise<readonly T[]>): Promise<T[]> => {
+    if (slower.length === 0 || signal.aborted) return [];
+    onStep(step);
+    try {
+      return [...(await find())];
+    } catch (error) {
+      if (error instanceof ExperimentError) scenario.notes.add(hideSecrets(`An error ended ${step}: ${error.message}`));
+      else if (!signal.aborted) throw error;
       return [];
-    });
-    if (growth.length > 0) subjects[at] = { ...subject, growth };
+    }
+  };
+
+  const routes = await search(`timing the calls of ${scenario.id}`, () => scenario.sampleRoutes(context));
+  await scenario[Symbol.asyncDispose]();
+  const routeOf = ({ id }: GateSubject) =>
+    routes.find(({ load, operation }) => id.replace(/ p\d+$/, '') === hideSecrets(`${scenario.id} ${load}: ${operation}`));
+  for (const subject of slower) {
+    const route = routeOf(subject);
+    const causes = route === undefined ? [] : findSlowerCalls(route);
+    if (causes.length > 0) found.set(subject, { causes });
   }
-  return subjects;
+  const unexplained = slower.filter((each) => routeOf(each) !== undefined && !found.has(each));
+  if (found.size === 0 || unexplained.length > 0) {
+    const growth = await search(`tracing ${scenario.id}`, () => scenario.growth(context));
+    if (growth.length > 0) found.set(slower[0], { ...found.get(slower[0]), growth });
+  }
+  if (context.profile) {
+    const functions = await search(`profiling ${scenario.id}`, () => compareProfiles(scenario, context));
+    const [worst = slower[0]] = unexplained.toSorted((a, b) => (b.first.ratio ?? 0) - (a.first.ratio ?? 0));
+    if (functions.length > 0)
+      found.set(worst, { ...found.get(worst), causes: [...(found.get(worst)?.causes ?? []), ...functions] });
+  } else if (found.size === 0 && unexplained.length > 0 && !signal.aborted)
+    scenario.notes.add('No statement or call explains the slowdown. --cpu-profile looks for a function that does.');
+  return subjects.map((subject) => ({ ...subject, ...found.get(subject) }));
+}
+
+/** Profiles both sides, and keeps their files for the result. */
+async function compareProfiles(scenario: ScenarioExperiment, context: ExplainContext): Promise<GateCause[]> {
+  const profile = async (side: Side) => {
+    const folder = join(context.folder, `profiles-${side}`);
+    const result = await scenario.profile(side, folder, context);
+    context.signal.throwIfAborted();
+    for (const file of result.profiles?.flatMap(({ files }) => files) ?? [])
+      context.profiles.set(`${scenario.id}-${side}-${basename(file)}`, await readFile(join(folder, file)));
+    return result;
+  };
+  const head = await profile('head');
+  if (head.profiles === undefined) {
+    scenario.notes.add(
+      'Nothing was profiled: --cpu-profile needs Node processes outside containers, or Go programs that serve pprof.',
+    );
+    return [];
+  }
+  const functions = findSlowerFunctions(await profile('base'), head);
+  if (functions.length === 0) scenario.notes.add('No function takes clearly more CPU time in the profiles of HEAD.');
+  return functions;
 }

@@ -2,14 +2,14 @@
 
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { RunScenarioOptions } from '../../../run/run.ts';
-import { startTurns } from '../../../run/turns.ts';
+import { startTurns, type Turns } from '../../../run/turns.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../../systems/links/rule.ts';
 import type { Slices } from '../../../workloads/executors/slices.ts';
 import { CallCounter } from './call-counter.ts';
 import type { SideRound } from './figure.ts';
 
-export interface RunningSide extends AsyncDisposable {
+export interface RunningSide extends AsyncDisposable, Pick<Turns, 'beginPass'> {
   /** Plays one turn of load. */
   play(slices?: Slices): Promise<SideRound>;
 }
@@ -23,6 +23,7 @@ export async function startSide(turn: ValidScenario, options: RunScenarioOptions
   const sent = new Map<string, number>();
   let last: ScenarioResult | undefined;
   return {
+    beginPass: turns.beginPass,
     async play(slices) {
       const [previous, whole] = [last, await turns.play(slices)];
       // A threshold on a rare request has nothing to judge in some turns.

@@ -198,7 +198,8 @@ test('systems that cannot run at once get whole rounds', async () => {
     async start(_, { program, systemId = '' }) {
       events.push(systemId);
       if (program === 'head') throw new Error('api ended: address in use\nits output');
-      return { play: () => Promise.reject(new Error('no turn')), [Symbol.asyncDispose]: async () => void events.push('stopped') };
+      const play = () => Promise.reject(new Error('no turn'));
+      return { play, beginPass: play, [Symbol.asyncDispose]: async () => void events.push('stopped') };
     },
     run: async () => (events.push('run'), resultOf('web', 5)),
   });
@@ -233,7 +234,13 @@ test('only a slower scenario gets a round with traces, which says what grew', as
     return resultOf('paced', 10, { headline: [], traces: kept });
   });
   const explained = (verdict: GateSubject['verdict']) =>
-    explainSlower([{ id: 'example p50', verdict } as GateSubject], [experiment], surroundings(), () => {});
+    explainSlower([{ id: 'example p50', verdict } as GateSubject], experiment, {
+      ...surroundings(),
+      folder,
+      profile: false,
+      profiles: new Map(),
+      onStep() {},
+    });
   await experiment.play('first', surroundings());
   await explained('same');
   expect(traced).toEqual([]);

@@ -3,7 +3,7 @@
 //
 // Where the scenario allows it, both systems start once, and a round gives each a short turn of load. The order stays the same, so
 // that both rest equally long between their turns. All these rounds share the luck of their processes, such as what the JIT
-// compiler did. So the rounds that confirm a slowdown get new systems, in the opposite order.
+// compiler did. So the rounds that confirm a slowdown get new systems, in the opposite order, unless luck cannot explain it.
 //
 // A busy machine changes its speed from second to second. If operations are short, both turns are therefore cut into slices that
 // alternate, so that both sides see nearly the same machine.
@@ -13,15 +13,15 @@
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage } from '../../../../runtime/error-message.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { growthOf } from '../../../benchmarks/compare/grown-parts.ts';
-import type { GatedScenario } from '../../../result/documents/gate.ts';
+import type { Acceptance, GatedScenario } from '../../../result/documents/gate.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
-import type { TraceOptions } from '../../../run/run-traces.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
+import { accept } from '../../lists/accepted.ts';
 import type { Threshold } from '../../lists/thresholds.ts';
 import {
   DisturbedError,
@@ -33,8 +33,12 @@ import {
   type Surroundings,
 } from '../../rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
+import { blaming, onBothSides } from './both-sides.ts';
 import { CallCounter } from './call-counter.ts';
 import { costFigures } from './cost-figures.ts';
+import { type CountedRoute, isCompared, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
+import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
+import { playPassApart, playPassTogether } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './request-figures.ts';
 import { checkSide } from './round-verdict.ts';
@@ -42,7 +46,7 @@ import { type RunningSide, startSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
-import { findRestartReason, fitsSlices, shortened, turnLengthMs } from './turn-plan.ts';
+import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 
 export interface ScenarioExperimentOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
@@ -50,6 +54,10 @@ export interface ScenarioExperimentOptions {
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** The entries of thresholds.json. */
   readonly thresholds?: readonly Threshold[];
+  /** The entries of accepted.json that apply. */
+  readonly acceptances?: readonly Acceptance[];
+  /** Whether no rounds follow the counts. */
+  readonly countsOnly?: boolean | undefined;
   /** Default: `turnLengthMs`. */
   readonly turnMs?: number | undefined;
   /** Whether every round starts fresh systems, even if the scenario allows turns. */
@@ -71,7 +79,8 @@ interface Session {
   /** The sides in the order of their turns. */
   readonly sides: ReadonlyMap<Side, RunningSide>;
   readonly cleanup: AsyncDisposableStack;
-  readonly isSliced: boolean;
+  /** Undefined until the systems have been warmed up. */
+  isSliced?: boolean;
   /** The kind of the latest round. */
   which: RoundKind;
 }
@@ -80,12 +89,19 @@ interface Session {
 export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly kind = 'scenario';
   readonly id: string;
+  /** Sentences for the result. */
+  readonly notes = new Set<string>();
   readonly #scenario: ValidScenario;
+  /** The scenario with the loads of its turns. */
+  readonly #constant: ValidScenario;
   readonly #options: ScenarioExperimentOptions;
   readonly #turnMs: number;
   #metrics: ScenarioMetrics;
   #restartedBecause: string | undefined;
   #session: Session | undefined;
+  #counts: JudgedCounts | undefined;
+  /** Why the systems could not be started or counted. */
+  #failure: ExperimentError | undefined;
   #starts = 0;
   #slicedRounds = 0;
 
@@ -94,9 +110,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     this.id = scenario.name;
     this.#scenario = scenario;
     this.#options = options;
-    this.#turnMs = turnMs ?? turnLengthMs(scenario);
-    this.#restartedBecause =
-      restart === true ? '--restart was given' : findRestartReason(scenario, [sides.base.system, sides.head.system]);
+    this.#constant = withConstantLoads(scenario).scenario;
+    this.#turnMs = turnMs ?? turnLengthMs(this.#constant);
+    this.#restartedBecause = restart === true ? '--restart was given' : findRestartReason(scenario, [sides.base, sides.head]);
     this.#metrics = this.#createMetrics();
     if (restart !== true) this.#noteRestarts();
   }
@@ -105,11 +121,23 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return this.#metrics.metrics;
   }
 
+  get isClearlyWorse(): boolean {
+    const { acceptances = [] } = this.#options;
+    if (this.#counts?.changes.some((each) => accept(each, acceptances).verdict === 'slower') === true) return true;
+    // If the slowdown may be accepted, the other figures decide the gate.
+    return acceptances.length === 0 && this.#metrics.hasClearSlowdown;
+  }
+
   get summary(): GatedScenario {
     const { measures, omitted } = this.#metrics;
     const restartedBecause = this.#restartedBecause;
+    const routes = this.#counts?.routes.filter(isCompared);
+    const hasTurns = restartedBecause === undefined && this.#options.countsOnly !== true;
+    const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
+    const counted = { name: this.id, ...(routes && { countedRoutes: routes.length }), ...(notes.length > 0 && { notes }) };
+    if (this.#options.countsOnly === true) return { ...counted, countsOnly: true, measures };
     return {
-      name: this.id,
+      ...counted,
       ...(restartedBecause === undefined ? { turnMs: this.#turnMs } : { restartedBecause }),
       ...(this.#slicedRounds > 0 && { slicedRounds: this.#slicedRounds }),
       measures,
@@ -117,7 +145,37 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     };
   }
 
+  /**
+   * Starts both systems, and compares their single requests. Systems that take turns keep running.
+   * @returns undefined if the scenario has nothing to count
+   * @throws ExperimentError; the signal's reason
+   */
+  async count(surroundings: Surroundings): Promise<JudgedCounts | undefined> {
+    const countable = toCountable(this.#scenario);
+    if (countable === undefined) return undefined;
+    const judge = (readings: PassReadings) => judgeCounts(this.id, readings, this.#options.thresholds ?? []);
+    try {
+      const session = await this.#sessionFor('first', surroundings);
+      const readings = await (session === undefined
+        ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
+        : playPassTogether(session.sides, (soFar) => judge(soFar).needsMore, surroundings));
+      return (this.#counts = judge(readings));
+    } catch (error) {
+      if (error instanceof ExperimentError) this.#failure = error;
+      throw error;
+    }
+  }
+
+  /** Returns single requests of both sides. Running systems get new ones, because they are warm now and have the load's data. */
+  async sampleRoutes(surroundings: Surroundings): Promise<readonly CountedRoute[]> {
+    const routes = this.#counts?.routes ?? [];
+    const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
+    if (this.#session === undefined || !hasCalls) return routes;
+    return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
+  }
+
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
+    if (this.#failure !== undefined) throw this.#failure;
     const session = await this.#sessionFor(which, surroundings);
     const rounds = new Map<Side, SideRound>();
     const doubts: string[] = [];
@@ -133,6 +191,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         rounds.set(side, round);
       }
     else {
+      session.isSliced ??= await this.#warmUp(session, surroundings);
       this.#slicedRounds += Number(session.isSliced);
       // Both sides get their turn even if the first is disturbed, so that they keep drawing the same operations.
       if (session.isSliced)
@@ -151,11 +210,15 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     // Turns have shown whether the service sends spans. Without any, the round would only repeat that it got slower.
     if (this.#restartedBecause === undefined && !this.#metrics.measures.includes('calls')) return [];
     const traces = { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
-    const scenario = this.#restartedBecause === undefined ? shortened(this.#scenario, TRACED_MS) : this.#scenario;
-    const base = await this.#runWhole('base', scenario, surroundings, traces);
+    const base = await this.#runWhole('base', this.#explained, surroundings, { traces });
     surroundings.signal.throwIfAborted();
-    const head = await this.#runWhole('head', scenario, surroundings, traces);
+    const head = await this.#runWhole('head', this.#explained, surroundings, { traces });
     return growthOf(base.result, head.result, MIN_GROWTH);
+  }
+
+  /** Runs one side once more, with CPU profiles. Their files are below `folder`. Rejects like `play`. */
+  async profile(side: Side, folder: string, surroundings: Surroundings): Promise<ScenarioResult> {
+    return (await this.#runWhole(side, this.#explained, surroundings, { profiles: true, folder })).result;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -164,8 +227,13 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     await session?.cleanup.disposeAsync();
   }
 
+  /** The scenario of a run that explains a slowdown. */
+  get #explained(): ValidScenario {
+    return this.#restartedBecause === undefined ? shortened(this.#constant, TRACED_MS) : this.#scenario;
+  }
+
   #noteRestarts(): void {
-    if (this.#restartedBecause !== undefined)
+    if (this.#restartedBecause !== undefined && this.#options.countsOnly !== true)
       this.#options.onNote?.(`${this.id} runs whole and on fresh systems in every round, because ${this.#restartedBecause}.`);
   }
 
@@ -180,7 +248,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const overall = overallFigures(this.#scenario, result, round.timeShare);
     const missing = overall.find(({ value }) => value === undefined || value <= 0);
     if (missing !== undefined) throw new DisturbedError(`${side.toUpperCase()} has no ${this.id} ${missing.name}`);
-    return [...overall, ...requestTimes(result), ...failureShares(result), ...costFigures(round)];
+    return [...overall, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
   }
 
   #nextOrder(): readonly Side[] {
@@ -190,24 +258,20 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** Returns the running systems for a round, or undefined if it must start its own. */
   async #sessionFor(which: RoundKind, surroundings: Surroundings): Promise<Session | undefined> {
     if (this.#restartedBecause !== undefined) return undefined;
-    if (which === 'rerun' && this.#session?.which === 'first') await this[Symbol.asyncDispose]();
+    if (which === 'rerun' && this.#session?.which === 'first' && !this.isClearlyWorse) await this[Symbol.asyncDispose]();
     this.#session ??= await this.#startSession(which, surroundings);
     if (this.#session !== undefined) this.#session.which = which;
     return this.#session;
   }
 
-  /** Starts and warms up both systems. Resolves with undefined if the second does not start beside the first. */
+  /** Starts both systems. Resolves with undefined if the second does not start beside the first. */
   async #startSession(which: RoundKind, surroundings: Surroundings): Promise<Session | undefined> {
-    const { start = startSide } = this.#options;
     await using cleanup = new AsyncDisposableStack();
     const sides = new Map<Side, RunningSide>();
     const isFirst = this.#starts === 0;
     for (const side of this.#nextOrder()) {
-      const turn = { ...shortened(this.#scenario, this.#turnMs), system: this.#options.sides[side].system };
-      const systemId = `${this.id}-${side}-${surroundings.random.seed}`;
-      const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId };
       try {
-        sides.set(side, cleanup.use(await blaming(side, surroundings, start(turn, options))));
+        sides.set(side, await this.#startSide(side, shortened(this.#constant, this.#turnMs), surroundings, cleanup));
       } catch (error) {
         if (!isFirst || sides.size === 0 || !(error instanceof ExperimentError)) throw error;
         // The programs may need a port or a file for themselves. If HEAD is broken instead, it fails alone too.
@@ -217,21 +281,43 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         return undefined;
       }
     }
+    return { sides, cleanup: cleanup.move(), which };
+  }
+
+  async #startSide(
+    side: Side,
+    scenario: ValidScenario,
+    surroundings: Surroundings,
+    cleanup: AsyncDisposableStack,
+  ): Promise<RunningSide> {
+    const { start = startSide, sides } = this.#options;
+    const systemId = `${this.id}-${side}-${surroundings.random.seed}`;
+    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId };
+    return cleanup.use(await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, options)));
+  }
+
+  /** Resolves with whether the turns can alternate in slices. */
+  async #warmUp({ sides }: Session, surroundings: Surroundings): Promise<boolean> {
     const turns = Math.max(MIN_WARM_UP_TURNS, Math.ceil(this.#scenario.warmupMs / this.#turnMs));
-    let last: [Side, SideRound][] = [];
+    let last = new Map<Side, SideRound>();
     for (let turn = 0; turn < turns && !surroundings.signal.aborted; turn++) last = await playTogether(sides, surroundings);
-    const isSliced = last.every(([, { result }]) => fitsSlices(this.#scenario, result));
-    return { sides, cleanup: cleanup.move(), which, isSliced };
+    return [...last.values()].every(({ result }) => fitsSlices(this.#constant, result));
   }
 
   /** Runs a scenario once, on a fresh system of one side. */
-  async #runWhole(side: Side, scenario: ValidScenario, surroundings: Surroundings, traces?: TraceOptions): Promise<SideRound> {
+  async #runWhole(
+    side: Side,
+    scenario: ValidScenario,
+    surroundings: Surroundings,
+    more: Partial<SideOptions> = {},
+  ): Promise<SideRound> {
     const { run = runWhereNeeded } = this.#options;
     const { system } = this.#options.sides[side];
     await using cleanup = new AsyncDisposableStack();
     const counter = cleanup.use(new CallCounter());
-    const memberTracing = factsOf(system).comesFrom === 'folder' && traces === undefined ? await counter.listen() : undefined;
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), traces, memberTracing };
+    const memberTracing =
+      factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
+    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...more, memberTracing };
     const result = await blaming(side, surroundings, run({ ...scenario, system }, options));
     return { result, routes: counter.take() };
   }
@@ -247,6 +333,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       clock,
       signal,
       onStep: () => {},
+      onNote: this.#options.onNote,
       onProgress: () => {},
       ...where,
       ...(side === 'head' && headEnvironment && { environment: headEnvironment }),
@@ -258,26 +345,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
  * Plays a turn on both sides at once.
  * @param periodMs if given, the sides alternate in slices for this time
  */
-async function playTogether(
-  sides: Session['sides'],
-  surroundings: Surroundings,
-  periodMs?: number,
-): Promise<[Side, SideRound][]> {
-  const played = [...sides].map(async ([side, running], at): Promise<[Side, SideRound]> => {
-    const slices = periodMs === undefined ? undefined : ({ periodMs, index: at === 0 ? 0 : 1 } as const);
-    return [side, await blaming(side, surroundings, running.play(slices))];
-  });
-  // Let both turns end before an error stops the systems.
-  await Promise.allSettled(played);
-  return Promise.all(played);
-}
-
-/** Awaits the work of one side. @throws ExperimentError that names the side; the signal's reason when aborted */
-async function blaming<T>(side: Side, { signal }: Surroundings, work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    signal.throwIfAborted();
-    throw new ExperimentError(`${side.toUpperCase()}: ${errorMessage(error)}`, { cause: error });
-  }
+function playTogether(sides: Session['sides'], surroundings: Surroundings, periodMs?: number): Promise<Map<Side, SideRound>> {
+  return onBothSides(sides, surroundings, (running, at) =>
+    running.play(periodMs === undefined ? undefined : { periodMs, index: at === 0 ? 0 : 1 }),
+  );
 }

@@ -3,7 +3,7 @@
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { HUGE, type Leap } from '../../../benchmarks/compare/gate-rule.ts';
 import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
-import type { Metric, Pair } from '../../rounds/experiment.ts';
+import { isClearSlowdown, type Metric, type Pair } from '../../rounds/experiment.ts';
 import type { Figure } from './figure.ts';
 
 /** Maximum number of metrics of a scenario. A request has up to five. */
@@ -18,7 +18,8 @@ interface Entry {
   readonly needed: number;
   /** Samples of all rounds, each counted on the side that had fewer. */
   samples: number;
-  pairs: number;
+  /** ln of how much worse HEAD was, in each round that had a pair. */
+  readonly worsenings: number[];
 }
 
 export class ScenarioMetrics {
@@ -44,7 +45,13 @@ export class ScenarioMetrics {
 
   /** The measures that have at least one pair. */
   get measures(): Metric['measure'][] {
-    return [...new Set([...this.#entries.values()].flatMap(({ metric, pairs }) => (pairs > 0 ? metric.measure : [])))];
+    return [
+      ...new Set([...this.#entries.values()].flatMap(({ metric, worsenings }) => (worsenings.length > 0 ? metric.measure : []))),
+    ];
+  }
+
+  get hasClearSlowdown(): boolean {
+    return this.#metrics.some((metric) => isClearSlowdown(metric, this.#entries.get(metric.id)?.worsenings ?? []));
   }
 
   /** Number of figures beyond `MAX_METRICS`. */
@@ -64,7 +71,7 @@ export class ScenarioMetrics {
       const [first, second] = [ofBase?.get(id), ofHead?.get(id)];
       entry.samples += Math.min(first?.samples?.count ?? 0, second?.samples?.count ?? 0);
       if (first?.value === undefined || second?.value === undefined) return undefined;
-      entry.pairs++;
+      entry.worsenings.push((entry.metric.better === 'lower' ? 1 : -1) * Math.log(second.value / first.value));
       return { base: first.value, head: second.value };
     });
     this.#update();
@@ -84,7 +91,7 @@ export class ScenarioMetrics {
     const inherited = rule.measure === 'time' || (ofScenario ?? 0) > (rule.leastChange ?? 0) ? ofScenario : undefined;
     const leastChange = leastChangeFor(id, this.#thresholds.filter(isForFigures)) ?? inherited ?? rule.leastChange;
     const metric = { id, ...rule, ...(leastChange !== undefined && { leastChange }) };
-    this.#entries.set(id, { metric, needed: samples?.needed ?? 0, samples: 0, pairs: 0 });
+    this.#entries.set(id, { metric, needed: samples?.needed ?? 0, samples: 0, worsenings: [] });
     return id;
   }
 

@@ -21,14 +21,14 @@ export interface SideOptions extends RunScenarioOptions {
 export async function runWhereNeeded(scenario: ValidScenario, options: SideOptions): Promise<ScenarioResult> {
   const needs = namespaceNeeds(scenario);
   if (needs.every(isInside)) return runScenario(scenario, options);
-  const { folder, seed, signal, systemFolder, systemFile, traces } = options;
+  const { folder, seed, signal, systemFolder, systemFile, traces, profiles } = options;
   const { loads, warmupMs, totalDurationMs, generators } = scenario;
   const module = known(scenario.module, 'the gate plays only scenarios that are modules');
   const source = sourcePath('harness/gate/subjects/scenarios/scenario-program.ts');
   const order: SideOrder = {
     changed: { loads, warmupMs, totalDurationMs, generators },
     systemFile: systemFile ?? module,
-    options: { folder, seed, systemFolder, traces },
+    options: { folder, seed, systemFolder, traces, profiles },
   };
   const run = await startChildRun<ScenarioResult>({
     // The module is an argument, so that `inNamespaces` can see whether it lies in /dev/shm.

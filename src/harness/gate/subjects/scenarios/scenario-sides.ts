@@ -1,8 +1,11 @@
 // Chooses the system that a scenario starts on each side: the service as defined in BASE, and as defined in HEAD.
 
 import { existsSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
+import { systemClock } from '../../../../runtime/clock.ts';
 import { realPath } from '../../../../runtime/real-path.ts';
+import { git } from '../../../result/environment.ts';
 import { systemIn } from '../../../scenario/discover.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf, resolved, systemKind } from '../../../systems/registry.ts';
@@ -44,6 +47,7 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
     throw new BenchmarkProcessError(
       `the scenario ${scenario.name} cannot be gated: its system (${name}) is the same for both commits; processes({...}) and compose(FILE, ...) start what each commit has`,
     );
+  if (systemKind(scenario.system).relocate !== undefined) await copyIgnoredEnvFiles(trees);
   const path = relative(trees.checkout, module);
   if (path.startsWith('..'))
     return { base: relocateSystem(scenario, module, trees, 'base'), head: relocateSystem(scenario, module, trees, 'head') };
@@ -53,6 +57,22 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
     return { ...own, systemFolder: dirname(file) };
   };
   return { base: await side(trees.base), head: await side(trees.head) };
+}
+
+/** Most compose projects need an `env_file` that git ignores. Both sides get the checkout's, unless --prepare has made one. */
+async function copyIgnoredEnvFiles({ checkout, base, head }: Trees): Promise<void> {
+  const ignored = await git(
+    checkout,
+    systemClock,
+    'ls-files',
+    '-z',
+    '--others',
+    '--ignored',
+    '--exclude-standard',
+    '--directory',
+  );
+  for (const file of ignored?.split('\0').filter((path) => /\.env(\.[^/]+)?$/.test(path)) ?? [])
+    for (const { folder } of [base, head]) await cp(join(checkout, file), join(folder, file), { force: false });
 }
 
 /** Returns a side's own version of the system of a scenario outside the repository, such as a generated one. */

@@ -1,9 +1,18 @@
 // Scenarios as a kind of subject.
 
+import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import type { GateSubject } from '../../../result/documents/gate.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { worseText } from '../../gate-exit.ts';
+import type { FailingRequest } from '../../gate-options.ts';
+import { accept } from '../../lists/accepted.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
+import { ExperimentError } from '../../rounds/experiment.ts';
 import { isInShard } from '../../shard.ts';
 import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';
+import { alwaysFails, type CountedRoute, isCompared } from './counts/counted-routes.ts';
+import { type JudgedCounts, withoutCounts } from './counts/judge-counts.ts';
 import { explainSlower } from './explain-slower.ts';
 import { ScenarioExperiment } from './scenario-experiment.ts';
 import { sidesOf } from './scenario-sides.ts';
@@ -11,26 +20,87 @@ import { sidesOf } from './scenario-sides.ts';
 /** Time that one run of a scenario takes besides its load: start, warm-up, stop and checks. */
 const AROUND_WINDOW_MS = 16_000;
 
+const NOT_COUNTABLE = 'checked workloads, private networks and the reference cluster are not counted: remove --counts-only';
+const NONE_SUCCEEDED = 'no request succeeded three times on both sides: try the load with `run --once`';
+
 export function listScenarioSubjects(context: GateContext, lists: GateLists): SubjectListing {
   return { isEmpty: context.scenarios.length === 0, lists, prepare: () => prepareScenarios(context, lists) };
 }
 
-async function prepareScenarios(context: GateContext, { thresholds }: GateLists): Promise<SubjectGroup> {
-  const { clock, signal, random, onStep } = context;
+/** Builds, starts and counts both sides of each scenario. */
+async function prepareScenarios(context: GateContext, lists: GateLists): Promise<SubjectGroup> {
+  const { random, countsOnly } = context;
   const scenarios = context.scenarios.filter(({ name }) => isInShard(name, context.shard));
-  const runningSystems = context.cleanup.use(new AsyncDisposableStack());
+  const printed = new Set<string>();
+  // Each start of a system repeats the notes on it.
+  const onNote = (note: string): void => {
+    if (!printed.has(note)) context.onNote?.(hideSecrets(note));
+    printed.add(note);
+  };
   const experiments: ScenarioExperiment[] = [];
+  const counted: GateSubject[] = [];
   for (const scenario of scenarios) {
-    const sides = await sidesOf(scenario, context.trees);
-    experiments.push(runningSystems.use(new ScenarioExperiment(scenario, { ...context, sides, thresholds })));
+    const { experiment, subjects } = await countScenario(scenario, { ...context, onNote }, lists);
+    experiments.push(experiment);
+    counted.push(...subjects);
+    if (countsOnly === true) await experiment[Symbol.asyncDispose]();
+    // The times may take minutes, so a log shows the counts at once.
+    else for (const each of subjects) if (accept(each, lists.acceptances).verdict === 'slower') onNote(worseText(each));
   }
   return {
-    experiments,
+    experiments: countsOnly === true ? [] : experiments,
     cost: { roundMs: sum(scenarios, ({ totalDurationMs }) => 2 * (totalDurationMs + AROUND_WINDOW_MS)) },
-    async explain(subjects) {
-      await runningSystems.disposeAsync();
-      return explainSlower(subjects, experiments, { clock, signal, random: random.fork('growth'), core: undefined }, onStep);
+    count: () => Promise.resolve(counted),
+    async explain(judged) {
+      let subjects = judged;
+      for (const experiment of experiments)
+        subjects = await explainSlower(subjects, experiment, { ...context, random: random.fork('growth'), core: undefined });
+      return subjects;
     },
     describe: () => (experiments.length === 0 ? {} : { scenarios: experiments.map(({ summary }) => summary) }),
   };
+}
+
+/** @param leftOut the operations that earlier plans of the load have dropped */
+async function countScenario(
+  scenario: ValidScenario,
+  context: GateContext,
+  lists: GateLists,
+  leftOut: readonly FailingRequest[] = [],
+): Promise<{ readonly experiment: ScenarioExperiment; readonly subjects: readonly GateSubject[] }> {
+  const { name } = scenario;
+  const sides = await sidesOf(scenario, context.trees);
+  const experiment = context.cleanup.use(new ScenarioExperiment(scenario, { ...context, ...lists, sides }));
+  for (const { operation, reason } of leftOut) experiment.notes.add(hideSecrets(`${operation} is left out: ${reason}.`));
+  // The rounds find failures themselves, so these subjects are needed only without them.
+  const ifCountsOnly = (...subjects: GateSubject[]) => (context.countsOnly === true ? subjects : []);
+  context.onStep(`starting ${name} on both sides, and counting single requests`);
+  let counts: JudgedCounts | undefined;
+  try {
+    counts = await experiment.count({ ...context, random: context.random.fork(`count ${name}`), core: undefined });
+  } catch (error) {
+    if (!(error instanceof ExperimentError)) throw error;
+    return { experiment, subjects: ifCountsOnly(withoutCounts(name, 'failed', error.message)) };
+  }
+  if (counts === undefined) return { experiment, subjects: ifCountsOnly(withoutCounts(name, 'undecided', NOT_COUNTABLE)) };
+  const failing = findFailing(counts.routes).filter((each) => !leftOut.some(({ operation }) => operation === each.operation));
+  const replanned = failing.length === 0 ? undefined : await context.planWithout?.([...leftOut, ...failing]);
+  if (replanned !== undefined) {
+    // The sides may have different data now, so both start anew.
+    await experiment[Symbol.asyncDispose]();
+    return countScenario(replanned, context, lists, [...leftOut, ...failing]);
+  }
+  const isEmpty = counts.losses.length === 0 && !counts.routes.some(isCompared);
+  const losses = isEmpty ? [withoutCounts(name, 'undecided', NONE_SUCCEEDED)] : counts.losses;
+  return { experiment, subjects: [...counts.changes, ...ifCountsOnly(...losses)] };
+}
+
+/** A request that always fails in BASE has nothing to be compared with, and would spoil the times of all rounds. */
+function findFailing(routes: readonly CountedRoute[]): FailingRequest[] {
+  return routes
+    .filter(({ base }) => alwaysFails(base))
+    .map(({ operation, head }) => ({
+      operation,
+      reason: alwaysFails(head) ? 'it fails in both commits' : 'it works only in HEAD',
+    }));
 }

@@ -30,7 +30,6 @@ test('a process that is slow by chance raises no alarm', async () => {
 
 test.for([
   ['a new N+1', { statements: 13 }, ['shop api: GET /r0 statements']],
-  ['one more statement', { statements: 4 }, ['shop api: GET /r0 statements']],
   ['a leak', { leakBytes: 20_000 }, ['shop api: memory growth per request']],
   ['more CPU time', { cpuFactor: 1.3 }, ['shop api: CPU time per request']],
   ['a route that always fails', { failing: 1 }, ['shop failures', 'shop web: r0 failures']],
@@ -38,6 +37,20 @@ test.for([
 ] as const)('%s is a regression', async ([, head, ids]) => {
   const { exit, worse } = await simulateGate({ seed: 4, head });
   expect([exit.code, worse]).toEqual([94, ids]);
+});
+
+test('one more statement in the spans is listed, and passes', async () => {
+  const { exit, subjects } = await simulateGate({ seed: 4, head: { statements: 4 } });
+  expect(exit.code).toBe(0);
+  expect(subjects.find(({ measure }) => measure === 'calls')).toMatchObject({ verdict: 'same', base: 3, head: 4 });
+});
+
+test('a route that is five times slower ends a busy gate early, without new systems', async () => {
+  const { worse, starts, subjects } = await simulateGate({ seed: 2, head: { slowdown: 5 }, noise: BUSY });
+  expect(worse).toContain('shop web: r0 p50');
+  expect(starts).toEqual(['base', 'head']);
+  expect(subjects.find(({ id }) => id === 'shop web: r0 p50')?.first.rounds.length).toBeLessThanOrEqual(10);
+  expect(subjects.map(({ reason }) => reason).join()).toContain('cut short by another regression');
 });
 
 test('many failures on both sides are no regression, and no pass', async () => {
@@ -65,7 +78,7 @@ test.for(['shop', 'shop web: r0 *'])('the entry %s of thresholds.json allows a s
 });
 
 test('an accepted slowdown of the whole scenario covers its routes up to its ratio, and not their statements', async () => {
-  const { subjects } = await simulateGate({ seed: 8, head: { slowdown: 2, statements: 5 } });
+  const { subjects } = await simulateGate({ seed: 8, head: { slowdown: 2, statements: 9 } });
   const leftBy = (benchmark: string, ratio: number) =>
     subjects
       .map((each) => accept(each, [{ benchmark, ratio, reason: 'checks the tax', commit: '0123456' }]))

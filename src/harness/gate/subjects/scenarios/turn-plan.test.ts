@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
-import { findRestartReason, fitsSlices, shortened, turnLengthMs } from './turn-plan.ts';
+import { findRestartReason, fitsSlices, shortened, turnLengthMs, withConstantLoads } from './turn-plan.ts';
 
 const workload = { kind: 'http', url: '/' };
 const web = { executor: 'constant-arrival-rate', rate: 40, duration: '30s', preAllocatedVUs: 9, workload };
@@ -25,12 +25,12 @@ test.for([
   ],
 ] as const)('%j restarts because: %s', ([more, reason]) => {
   const scenario = scenarioWith(more);
-  expect(findRestartReason(scenario, [scenarioWith().system, scenario.system])).toBe(reason);
+  expect(findRestartReason(scenario, [scenarioWith(), scenario])).toBe(reason);
 });
 
 test('a scenario with verify restarts, because turns would skip it', () => {
   const scenario = { ...scenarioWith(), hooks: { verify: true } } as ValidScenario;
-  expect(findRestartReason(scenario, [scenario.system])).toBe('it verifies business rules');
+  expect(findRestartReason(scenario, [scenario])).toBe('it verifies business rules');
 });
 
 test('a turn has time for 100 arrivals, and keeps only the limits on shares', () => {
@@ -53,9 +53,9 @@ test('of the thresholds of a k6 script, a turn keeps those on shares, and one on
     return { ...scenarioWith(), script: { thresholds } } as unknown as ValidScenario;
   };
   const usual = withScript('trend', 'rate');
-  expect(findRestartReason(usual, [usual.system])).toBeUndefined();
+  expect(findRestartReason(usual, [usual])).toBeUndefined();
   expect(shortened(usual, 1_000).script?.thresholds).toMatchObject([{ metric: 'rate', abortOnFail: false }]);
-  expect(findRestartReason(withScript('counter'), [usual.system])).toBe('the threshold counter x<1 is about a whole run');
+  expect(findRestartReason(withScript('counter'), [usual])).toBe('the threshold counter x<1 is about a whole run');
 });
 
 test.for([
@@ -69,4 +69,23 @@ test.for([
   const rows = [{ load: 'web', ...seen }];
   const result = { loads: rows, requests: rows, instrument: seen } as unknown as ScenarioResult;
   expect(fitsSlices(scenarioWith({ loads: { web: load } }), result)).toBe(fits);
+});
+
+test.for([
+  [
+    { executor: 'ramping-vus', startVUs: 0 },
+    { executor: 'constant-vus', vus: 35 },
+  ],
+  [
+    { executor: 'ramping-arrival-rate', preAllocatedVUs: 9 },
+    { executor: 'constant-arrival-rate', rate: 35 },
+  ],
+])('turns hold %j at its mean', ([ramp, constant]) => {
+  const stages = ['10s', '30s'].map((duration) => ({ duration, target: 40 }));
+  const ramped = scenarioWith({ loads: { web, ramp: { ...ramp, stages, workload } } });
+  expect(findRestartReason(ramped, [ramped])).toBeUndefined();
+  expect(withConstantLoads(ramped)).toMatchObject({
+    scenario: { loads: { ramp: constant } },
+    notes: [expect.stringContaining('the load ramp at 35')],
+  });
 });

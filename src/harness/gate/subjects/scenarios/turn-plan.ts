@@ -1,16 +1,23 @@
 // Decides whether a scenario can be gated in short turns on systems that keep running, and makes the scenario of one turn.
 
+import { formatRate, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { hasShare, isTime } from '../../../result/metric-names.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ScriptThreshold } from '../../../scenario/k6/valid-script.ts';
+import { namespaceNeeds } from '../../../scenario/namespace-needs.ts';
 import type { Threshold } from '../../../scenario/thresholds.ts';
 import { isChecked, isFlow, type ValidLoad, type ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { systemKind } from '../../../systems/registry.ts';
-import type { SystemData } from '../../../systems/system-kind.ts';
+import { factsOf, systemKind } from '../../../systems/registry.ts';
+import { hasExecutor } from '../../../workloads/executors/executor-kind.ts';
+import { rampingArrivalRate } from '../../../workloads/executors/ramping-arrival-rate.ts';
+import { rampingVus } from '../../../workloads/executors/ramping-vus.ts';
+import { sharedIterations } from '../../../workloads/executors/shared-iterations.ts';
+import type { Ramp } from '../../../workloads/executors/stages.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
 import { usesUpRows } from '../../../workloads/users/options.ts';
 import { theLoad } from '../../../result/shown-names.ts';
+import type { ScenarioSide } from './scenario-sides.ts';
 
 /** Members' resources are read after a second and at the end. The last reading counts only if it is 0.5 s after the one before. */
 const MIN_TURN_MS = 1_600;
@@ -21,20 +28,21 @@ const WEIGHT_OF_FLOW = 4;
 
 /**
  * Returns why every round must start the systems anew and run the whole scenario, or undefined if turns measure the same.
- * @param systems the system of each side
  */
-export function findRestartReason(scenario: ValidScenario, systems: readonly SystemData[]): string | undefined {
-  const { faults, nemesis, hooks, checks, thresholds, totalDurationMs } = scenario;
+export function findRestartReason(scenario: ValidScenario, sides: readonly ScenarioSide[]): string | undefined {
+  const { faults, nemesis, hooks, checks, thresholds } = scenario;
   const loads = Object.entries(scenario.loads);
   if (faults.length > 0 || nemesis !== undefined) return 'it has faults';
-  for (const system of systems) {
-    const canRunTwice = systemKind(system).canRunTwice?.(system) ?? `its system (${system.kind}) may not run twice at once`;
+  for (const { system, systemFolder } of sides) {
+    const canRunTwice =
+      systemKind(system).canRunTwice?.(system, systemFolder) ?? `its system (${system.kind}) may not run twice at once`;
     if (canRunTwice !== true) return canRunTwice;
   }
-  if (hooks?.teardown === true) return 'it has a teardown';
+  // A scenario's teardown may assert on a whole run. That of a k6 script runs once, after the last turn.
+  if (hooks?.teardown === true && scenario.script === undefined) return 'it has a teardown';
   if (hooks?.verify === true) return 'it verifies business rules';
   if (Object.keys(checks).length > 0 || loads.some(([, { workload }]) => isChecked(workload))) return 'it checks correctness';
-  const uneven = loads.find(([, load]) => !isConstant(load) || load.startTimeMs > 0 || load.durationMs < totalDurationMs);
+  const uneven = loads.find(([, load]) => !isConstant(levelled(load, scenario)) || load.startTimeMs > 0);
   if (uneven !== undefined) return `${theLoad(uneven[0])} is not constant from start to end`;
   const withRows = loads.find(([, { inputs }]) => usesUpRows(inputs));
   if (withRows !== undefined) return `${theLoad(withRows[0])} uses up its rows of data`;
@@ -42,6 +50,14 @@ export function findRestartReason(scenario: ValidScenario, systems: readonly Sys
   const ofScript = scenario.script?.thresholds.find((threshold) => scopeInScript(threshold) === 'run');
   const text = whole ? `${whole.metric} ${whole.threshold}` : ofScript && `${ofScript.metric} ${ofScript.threshold}`;
   return text && `the threshold ${text} is about a whole run`;
+}
+
+/** Returns the part of a scenario whose single requests can be counted, if there is one. Checked loads need a whole history. */
+export function toCountable(scenario: ValidScenario): ValidScenario | undefined {
+  const loads = Object.entries(scenario.loads).filter(([, { workload }]) => !isChecked(workload));
+  const countable = { ...scenario, loads: Object.fromEntries(loads), faults: [], nemesis: undefined };
+  const startsHere = factsOf(scenario.system).comesFrom === 'folder' && namespaceNeeds(countable).length === 0;
+  return startsHere && loads.length > 0 ? countable : undefined;
 }
 
 /** Says what can judge a threshold of a k6 script: the comparison of the sides, every turn, or only a whole run. */
@@ -52,6 +68,31 @@ function scopeInScript({ series: { type }, expression }: ScriptThreshold): 'comp
 
 function isConstant({ executor }: ValidLoad): boolean {
   return executor === 'constant-arrival-rate' || executor === 'constant-vus';
+}
+
+/** Replaces a ramp with a constant load at its mean. Its peak could overload the system for good. */
+function levelled(load: ValidLoad, { script, loads }: ValidScenario): ValidLoad {
+  if (hasExecutor(load, rampingArrivalRate))
+    return { ...load, executor: 'constant-arrival-rate', rate: meanOf(load.startRate, load) };
+  if (hasExecutor(load, rampingVus)) return { ...load, executor: 'constant-vus', vus: Math.ceil(meanOf(load.startVUs, load)) };
+  // A k6 script without a load in its options runs once for each user, which is too little to compare.
+  const runsOnce = hasExecutor(load, sharedIterations) && load.iterations === load.vus;
+  return runsOnce && script !== undefined && Object.keys(loads).length === 1 ? { ...load, executor: 'constant-vus' } : load;
+}
+
+function meanOf(start: number, { stages, durationMs }: Ramp): number {
+  return sum(stages.map((stage, at) => stage.durationMs * ((stages[at - 1]?.target ?? start) + stage.target))) / (2 * durationMs);
+}
+
+/** Returns the scenario with the constant loads of its turns, and a sentence for each load that this changes. */
+export function withConstantLoads(scenario: ValidScenario): { readonly scenario: ValidScenario; readonly notes: string[] } {
+  const loads = Object.entries(scenario.loads).map(([name, load]) => [name, levelled(load, scenario)] as const);
+  const notes = loads.flatMap(([name, load]) => {
+    const { users, ratePerSecond } = executorOf(load).demand(load);
+    const size = ratePerSecond === undefined ? plural(users, 'user') : `${formatRate(ratePerSecond)} iterations a second`;
+    return load === scenario.loads[name] ? [] : [`The turns hold ${theLoad(name)} at ${size}. --restart runs it as written.`];
+  });
+  return { scenario: { ...scenario, loads: Object.fromEntries(loads), saturation: undefined }, notes };
 }
 
 /** Whether a threshold is on a time or a throughput. The gate judges those by comparing the sides. */

@@ -105,6 +105,7 @@ function simulatedSide(
   let last: ScenarioResult | undefined;
   count.running++;
   return {
+    beginPass: () => Promise.reject(new Error('single requests are not simulated')),
     play() {
       count.turns++;
       const speed = luck * scatter(noise.turn);

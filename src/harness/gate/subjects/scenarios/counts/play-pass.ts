@@ -1,0 +1,67 @@
+// Plays the pass of single requests on both sides. Both get the same number of rounds, because a round may add data.
+
+import { known } from '../../../../../runtime/assert.ts';
+import type { Clock } from '../../../../../runtime/clock.ts';
+import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
+import type { Surroundings } from '../../../rounds/experiment.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+import { blaming, onBothSides } from '../both-sides.ts';
+import type { RunningSide } from '../running-side.ts';
+import type { PassReadings } from './counted-routes.ts';
+
+interface PassLimit {
+  readonly rounds: number;
+  /** No round begins after this time, once there are `MIN_REQUESTS` rounds. */
+  readonly ms: number;
+}
+
+const FIRST: PassLimit = { rounds: 10, ms: 10_000 };
+/** Rounds that are added if the first ones leave a doubt. */
+const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
+
+/** @throws ExperimentError that names the side; the signal's reason */
+export async function playPassTogether(
+  sides: ReadonlyMap<Side, RunningSide>,
+  needsMore: (readings: PassReadings) => boolean,
+  surroundings: Surroundings,
+): Promise<PassReadings> {
+  using cleanup = new DisposableStack();
+  const passes = await onBothSides(sides, surroundings, async (running) => cleanup.use(await running.beginPass()));
+  const play = async (limit: PassLimit): Promise<PassReadings> => {
+    await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings.clock);
+    const readings = await onBothSides(passes, surroundings, (pass) => pass.read());
+    return { base: known(readings.get('base'), 'BASE runs'), head: known(readings.get('head'), 'HEAD runs') };
+  };
+  const first = await play(FIRST);
+  return needsMore(first) ? await play(FURTHER) : first;
+}
+
+/** Starts one side after the other, for systems that cannot run side by side. Rejects like `playPassTogether`. */
+export async function playPassApart(
+  start: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide>,
+  surroundings: Surroundings,
+): Promise<PassReadings> {
+  const play = async (side: Side, limit: PassLimit) => {
+    await using cleanup = new AsyncDisposableStack();
+    const running = await start(side, cleanup);
+    using pass = await blaming(side, surroundings, running.beginPass());
+    const rounds = await blaming(
+      side,
+      surroundings,
+      repeat(() => pass.playRound(), limit, surroundings.clock),
+    );
+    return { rounds, reading: await pass.read() };
+  };
+  // BASE has stopped when a doubt shows, so it gets more rounds from the start.
+  const base = await play('base', FURTHER);
+  const head = await play('head', { rounds: base.rounds, ms: Infinity });
+  return { base: base.reading, head: head.reading };
+}
+
+/** Resolves with the number of rounds. */
+async function repeat(playRound: () => Promise<unknown>, limit: PassLimit, clock: Clock): Promise<number> {
+  const deadlineMs = clock.now() + limit.ms;
+  let rounds = 0;
+  for (; rounds < limit.rounds && (rounds < MIN_REQUESTS || clock.now() < deadlineMs); rounds++) await playRound();
+  return rounds;
+}

@@ -1,0 +1,38 @@
+// Finds the statements and calls that make a route slower. Single requests show them without the queues of a load.
+
+import { lengthOf, totalMs, unionOf } from '../../../../../runtime/intervals.ts';
+import { medianOf } from '../../../../../runtime/median.ts';
+import { hideSecrets } from '../../../../../runtime/secrets.ts';
+import { selectLargest } from '../../../../benchmarks/compare/count-rule.ts';
+import type { GateCause } from '../../../../result/documents/gate.ts';
+import { callKey } from '../../../../result/parts/calls.ts';
+import { type CountedRoute, isCompared, type RouteSide } from './counted-routes.ts';
+
+/** A call is named if its time grew by this factor, and by this share of the growth of the request. */
+const MIN_FACTOR = 1.5;
+const MIN_SHARE = 0.25;
+/** If single requests are not this much slower, only the load causes the slowdown, and they cannot explain it. */
+const MIN_SLOWDOWN = 1.1;
+
+export function findSlowerCalls(route: CountedRoute): GateCause[] {
+  if (!isCompared(route)) return [];
+  const [beforeMs, afterMs] = [medianOf(route.base.requests.map(lengthOf)), medianOf(route.head.requests.map(lengthOf))];
+  if (afterMs < MIN_SLOWDOWN * beforeMs) return [];
+  const [inBase, inHead] = [indexTimes(route.base), indexTimes(route.head)];
+  const named = new Map(route.head.requests.flatMap(({ calls }) => calls).map((call) => [callKey(call), call]));
+  const causes = [...named].flatMap(([key, { kind, name, to }]): GateCause[] => {
+    const [before, after] = [inBase(key), inHead(key)];
+    const [base, head] = [medianOf(before), medianOf(after)];
+    // A busy machine delays some requests, but hardly all, so the fastest ones must differ too.
+    const isSlower = head > MIN_FACTOR * base && Math.min(...after) > MIN_FACTOR * Math.min(...before);
+    if (kind === 'connect' || !isSlower || head - base < MIN_SHARE * (afterMs - beforeMs)) return [];
+    return [{ kind, name: hideSecrets(name), service: to, unit: 'ms', base, head }];
+  });
+  return selectLargest(causes);
+}
+
+/** Returns a function that gives the time for which each request had a call of some name in flight. */
+function indexTimes({ requests }: RouteSide): (key: string) => number[] {
+  const grouped = requests.map(({ calls }) => Map.groupBy(calls, callKey));
+  return (key) => grouped.map((byKey) => totalMs(unionOf(byKey.get(key) ?? [])));
+}

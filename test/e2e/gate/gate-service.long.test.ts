@@ -1,0 +1,124 @@
+// Gates an API that calls a second service, with a k6 script that has stages, hooks and a session.
+
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
+import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
+
+interface Shop {
+  readonly items?: number;
+  readonly bytes?: number;
+  readonly priceMs?: number;
+  /** Code that the API runs for /products. */
+  readonly work?: string;
+}
+
+// A token is valid only on the side that issued it, and the script asks for its cookie only once.
+const SCRIPT = `import http from 'k6/http';
+import { sleep } from 'k6';
+export const options = { noCookiesReset: true, stages: [{ duration: '1m', target: 3 }] };
+const get = (path, token = '') => http.get('http://localhost:3000' + path, { headers: { token } });
+export const setup = () => get('/login').body;
+export const teardown = (token) => get('/teardown', token);
+export default function (token) {
+  if (__ITER === 0) get('/login');
+  get('/orders', token);
+  get('/products', token);
+  sleep(0.05);
+}`;
+
+function writeShop({ folder }: GatedRepository, { items = 0, bytes = 2_000, priceMs = 0, work = '' }: Shop): void {
+  const files = {
+    'load.js': SCRIPT,
+    'shop.scenario.ts': `import { defineScenario, k6Script, processes } from '@windtunnel/harness/scenario';
+      export default defineScenario({ name: 'shop', description: 'A shop', warmup: '0s', operationTimeout: '10m',
+        loads: k6Script('./load.js'),
+        system: processes({
+          store: { command: ['node', 'store.cjs'] },
+          api: { command: ['node', 'api.cjs'], env: ({ address }) => ({ STORE: address('store') }) },
+        }) });`,
+    'store.cjs': `require('node:http')
+      .createServer((request, response) => AbortSignal.timeout(${priceMs}).addEventListener('abort', () => response.end()))
+      .listen(process.env.PORT, '127.0.0.1');`,
+    'api.cjs': `const log = (event) => require('node:fs').appendFileSync(${JSON.stringify(join(folder, '.git/events'))}, event + ' ');
+      const call = async (path) => (await fetch('http://' + process.env.STORE + path)).text();
+      function renderProducts() { ${work}; return 'x'.repeat(${bytes}); }
+      const token = String(process.pid);
+      log('start');
+      require('node:http').createServer(async ({ url, headers }, response) => {
+        if (url === '/login') return response.setHeader('set-cookie', 'id=' + token).end(token);
+        if (url === '/teardown') return log('teardown'), response.end();
+        if (headers.token !== token || headers.cookie !== 'id=' + token) return response.writeHead(401).end();
+        if (url === '/products') return response.end(renderProducts());
+        await call('/prices');
+        for (let id = 0; id < ${items}; id++) await call('/items/' + id);
+        response.end();
+      }).listen(process.env.PORT, '127.0.0.1');`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+}
+
+async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
+  using repository = new GatedRepository();
+  const { folder } = repository;
+  writeShop(repository, {});
+  repository.commit({ steps: 1, messages: 1 });
+  writeShop(repository, head);
+  const running = start(['gate', './shop.scenario.ts', '--base=HEAD', '--format=json', '--results=out', ...flags], {
+    cwd: folder,
+  });
+  expect((await running.ended).code, running.err() + running.out()).toBe(exitCode);
+  const gate = gateSchema.parse(JSON.parse(running.out()));
+  return {
+    ...gate,
+    find: (name: string) => gate.subjects.find(({ id }) => id === `shop default: GET ${name}`),
+    events: readFileSync(join(folder, '.git/events'), 'utf8').trim(),
+    files: readdirSync(join(folder, 'out', gate.id)),
+  };
+}
+
+const NIGHTLY = { tags: 'nightly', timeout: 300_000 };
+
+test('--counts-only names a loop of calls and a larger response', { timeout: 120_000 }, async () => {
+  const { subjects, scenarios, find } = await gateShop({ items: 20, bytes: 40_000 }, 94, '--counts-only');
+  expect(subjects.map(({ verdict }) => verdict)).toEqual(['slower', 'slower']);
+  expect(find('/orders calls')).toMatchObject({
+    base: 1,
+    head: 21,
+    causes: [{ name: expect.stringContaining('/items/'), head: 20 }],
+  });
+  const { base = 0, head = 0 } = find('/products response bytes') ?? {};
+  // The header content-length has one more digit.
+  expect(head - base).toBe(38_001);
+  expect(scenarios).toMatchObject([{ countsOnly: true, countedRoutes: 2 }]);
+});
+
+test('a slower route names its call, and each side starts once', { timeout: 300_000 }, async () => {
+  const { find, events, scenarios } = await gateShop({ priceMs: 300 }, 94, '--window=300ms');
+  expect(find('/orders p50')).toMatchObject({
+    verdict: 'slower',
+    causes: [{ name: 'GET /prices', service: 'store', unit: 'ms' }],
+  });
+  expect(scenarios).toMatchObject([{ turnMs: 300 }]);
+  expect(events).toBe('start start teardown teardown');
+});
+
+test('one more call is listed and passes, also if the sides run one after the other', NIGHTLY, async () => {
+  const { subjects, events } = await gateShop({ items: 1 }, 0, '--counts-only', '--restart');
+  expect(subjects).toMatchObject([{ verdict: 'same', base: 1, head: 2 }]);
+  expect(events).toBe('start teardown start teardown');
+});
+
+test('--counts-only does not pass a HEAD that crashes', NIGHTLY, async () => {
+  const { find } = await gateShop({ work: 'process.exit(3)' }, 94, '--counts-only');
+  expect(find('/products failures')).toMatchObject({ verdict: 'slower', head: 100 });
+});
+
+test('--cpu-profile names the function of a slower route', NIGHTLY, async () => {
+  const work = 'for (let step = 0; step < 4e7; step++) globalThis.state = Math.imul(globalThis.state, 31) + step | 0';
+  const { find, files } = await gateShop({ work }, 94, '--cpu-profile', '--vus=1');
+  expect(find('/products p50')?.causes?.[0]).toMatchObject({ kind: 'function', name: 'renderProducts api.cjs', service: 'api' });
+  expect(files).toContain('shop-head-api.cpuprofile');
+});
