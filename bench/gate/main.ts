@@ -1,0 +1,92 @@
+// `npm run bench:gate -- [--busy] [--counts-only] [CHANGE...]`: measures how long the gate needs to name a regression of a compose project.
+// The shop takes its PostgreSQL client from the examples, so run `npm ci --prefix examples` first.
+
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, loadavg } from 'node:os';
+import { basename, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { Worker } from 'node:worker_threads';
+import { listGates, readGate } from '../../src/harness/gate/gate-files.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
+import { formatDuration } from '../../src/runtime/duration.ts';
+import { EXIT } from '../../src/runtime/exit-code.ts';
+import { windtunnelProgram } from '../../src/runtime/package-files.ts';
+import { runProgram, startProgram } from '../../src/runtime/program.ts';
+import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
+
+interface Change {
+  readonly edit?: readonly [file: string, from: string, to: string];
+  /** Matches the id of the expected finding, followed by its first cause. */
+  readonly finding?: RegExp;
+  /** The goal on two cores. */
+  readonly goalMs?: number;
+}
+
+const LOOP = "for (const { id } of orders) await query('SELECT * FROM items WHERE order_id = $1', id);";
+const CHANGES: Readonly<Record<string, Change>> = {
+  'n-plus-one': {
+    edit: ['api.mjs', 'return orders', `${LOOP} return orders`],
+    finding: /orders statements .*FROM items/,
+    goalMs: 60_000,
+  },
+  response: { edit: ['api.mjs', 'length: 50', 'length: 500'], finding: /products response bytes/, goalMs: 60_000 },
+  index: { edit: ['schema.sql', 'CREATE INDEX', '--'], finding: /customer p50 .*FROM customers/, goalMs: 180_000 },
+  none: {},
+};
+
+/** Returns a git repository whose working tree has the change. */
+async function createShop({ edit }: Change): Promise<string> {
+  const cwd = makeTemporaryFolder('gate');
+  cpSync(join(import.meta.dirname, 'shop'), cwd, { recursive: true });
+  const packages = globSync(join(import.meta.dirname, '../../examples/node_modules/{pg*,postgres-*,split2,xtend}'));
+  if (packages.length === 0) throw new Error('the shop needs the package pg: run `npm ci --prefix examples`');
+  for (const path of packages) cpSync(path, join(cwd, 'vendor', basename(path)), { recursive: true });
+  for (const args of [['init'], ['add', '.'], ['commit', '--no-gpg-sign', '-m', 'Add the shop']])
+    await runProgram(['git', '-c', 'user.name=bench', '-c', 'user.email=bench@example.com', ...args], { cwd });
+  if (edit === undefined) return cwd;
+  const [file, from, to] = edit;
+  writeFileSync(
+    join(cwd, file),
+    readFileSync(join(cwd, file), 'utf8').replace(from, () => to),
+  );
+  return cwd;
+}
+
+/** Returns a line with the figures. The repository of a wrong gate is kept. */
+async function measure(name: string, change: Change, flags: readonly string[]): Promise<string> {
+  const { finding, goalMs } = change;
+  const cwd = await createShop(change);
+  const results = join(cwd, 'results');
+  const args = ['gate', 'compose.yaml', '--script', 'load.js', '--base', 'HEAD', '--results', results, ...flags];
+  const startMs = systemClock.now();
+  const { code } = await startProgram([process.execPath, windtunnelProgram(), ...args], {
+    cwd,
+    stdio: ['ignore', process.stderr, 'inherit'],
+  }).ended;
+  const tookMs = systemClock.now() - startMs;
+  const [path] = await listGates(results);
+  const subjects = path === undefined ? [] : (await readGate(path)).subjects;
+  const isNamed = subjects.some(({ id, verdict, causes }) => verdict === 'slower' && finding?.test(`${id} ${causes?.[0]?.name}`));
+  if (finding === undefined ? code !== EXIT.passed : !isNamed) {
+    process.exitCode = 1;
+    return `${name}: wrong result with exit code ${code}, see ${cwd}`;
+  }
+  rmSync(cwd, { recursive: true, force: true });
+  const goal = goalMs === undefined ? '' : ` (goal ${formatDuration(goalMs)})`;
+  return `${name}: exit code ${code} after ${formatDuration(tookMs)}${goal}, load average ${loadavg()[0]?.toFixed(1)}`;
+}
+
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { busy: { type: 'boolean' }, 'counts-only': { type: 'boolean' } },
+});
+if (values.busy === true)
+  for (let core = 0; core < availableParallelism(); core++) new Worker('for (;;);', { eval: true }).unref();
+const flags = values['counts-only'] === true ? ['--counts-only'] : [];
+// Counts cannot show a dropped index.
+const usual = Object.keys(CHANGES).filter((name) => name !== 'index' || flags.length === 0);
+for (const name of positionals.length > 0 ? positionals : usual) {
+  const change = CHANGES[name];
+  if (change === undefined) throw new Error(`the change must be one of ${Object.keys(CHANGES).join(', ')}, not '${name}'`);
+  process.stdout.write(`${await measure(name, change, flags)}\n`);
+}
