@@ -43,18 +43,21 @@ export function findSitePackages(tree: string): string | undefined {
  * Returns the variables with which a program in a tree uses that tree's own code and packages. Undefined values must be unset.
  * @param folder any folder of the tree
  * @param checkout root of the user's checkout; undefined outside a gate, which changes nothing
- * @param cwd the folder in which the program starts
+ * @param serviceFolder the folder in which a service starts; undefined for a command
  */
 export function environmentForTree(
   folder: string,
   checkout: string | undefined,
-  cwd = folder,
+  serviceFolder?: string,
 ): Record<string, string | undefined> {
   const path = pathForTree(folder, checkout);
   if (checkout === undefined) return { PATH: path };
   const tree = findRepositoryRoot(folder) ?? folder;
   const [python, packages] = [realPath(pythonFolder(tree)), findSitePackages(tree)];
-  const project = findPythonProject(cwd, tree);
+  const project = findPythonProject(serviceFolder ?? folder, tree);
+  // Many services import src/ as a package. On the path, its modules such as logging.py would hide those of Python.
+  const isPackage = serviceFolder !== undefined && project !== undefined && globSync('src/*.py', { cwd: project }).length > 0;
+  const sources = isPackage ? undefined : project && join(project, 'src');
   const joinPaths = (...paths: (string | undefined)[]) => paths.filter(Boolean).join(delimiter) || undefined;
   return {
     // With these, one side would reuse what cargo or uv has made for the other.
@@ -63,7 +66,7 @@ export function environmentForTree(
     UV_PROJECT_ENVIRONMENT: undefined,
     PATH: joinPaths(packages && join(python, 'bin'), path),
     // After `pip install -e .`, Python would import the checkout. The packages are for an interpreter that is named by its path.
-    PYTHONPATH: joinPaths(project && join(project, 'src'), project, process.env['PYTHONPATH'], packages),
+    PYTHONPATH: joinPaths(sources, project, process.env['PYTHONPATH'], packages),
     ...(packages !== undefined && { VIRTUAL_ENV: python, UV_PROJECT_ENVIRONMENT: python, UV_SYSTEM_PYTHON: undefined }),
   };
 }

@@ -4,7 +4,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { withoutSecrets } from '../../result/storage/secrets.ts';
 
 /** Configuration keys that do not affect the measurements. */
-const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks']);
+const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks', 'countCalls']);
 
 /** Default values that only some releases wrote into a result's configuration. */
 const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };

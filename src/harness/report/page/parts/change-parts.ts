@@ -39,7 +39,7 @@ export function changeSummary({ mood, words, exitCode, changes, reasons, facts, 
   const { shown = [], folded = [] } = Object.groupBy(byImportance(changes), ({ isFolded }) => (isFolded ? 'folded' : 'shown'));
   const title = plural(folded.length, shown.length > 0 ? 'other figure' : 'figure');
   const rest = markup`<summary>${title}</summary>${changeTable('Other figures', folded, sides)}`;
-  return markup`<div class="board one">${outcomeBanner(mood, words, exitCode, below)}
+  return markup`<div class="board one compared">${outcomeBanner(mood, words, exitCode, below)}
 <article class="verdicts"><dl class="answers">${facts.map(([name, text]) => markup`<div><dt>${name}</dt><dd>${text}</dd></div>`)}</dl></article></div>
 ${
   changes.length > 0 &&

@@ -125,6 +125,8 @@ export interface Column {
   readonly align: 'left' | 'right';
   /** The table column is left out if the terminal is narrower than this many characters. */
   readonly minScreenWidth?: number;
+  /** Markdown leaves the column out if rows have details, which need the room. */
+  readonly isSecondary?: boolean;
 }
 
 export interface Row {

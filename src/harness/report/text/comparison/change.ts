@@ -116,7 +116,7 @@ export function causePhrase(cause: GateCause): Phrase {
   const values = [base, head]
     .map((value) => (unit === 'ms' && value > 0 ? formatNanoseconds(value * 1e6) : formatValue(value)))
     .join(' → ');
-  return phrase`${nameCause(cause)} ${values}${{ ms: '', calls: ' times', rows: ' rows' }[unit]}`;
+  return phrase`${nameCause(cause)} ${values}${{ ms: '', calls: ' calls', rows: ' rows' }[unit]}`;
 }
 
 const MAX_CAUSE_LENGTH = 160;
@@ -152,7 +152,7 @@ export function changesTable(title: string, changes: readonly Change[], foldedUn
     kind: 'table',
     title,
     keepsNames: true,
-    columns: [textColumn(), textColumn(), ...['BASE', 'HEAD', 'change', ...statistics].map(numberColumn), textColumn()],
+    columns: [textColumn(), textColumn(), ...['BASE', 'HEAD', 'change'].map(numberColumn), ...statistics.map((head) => ({ ...numberColumn(head), isSecondary: true })), textColumn()],
     rows: byImportance(changes).map(toRow),
     nameRows: listNames,
   };

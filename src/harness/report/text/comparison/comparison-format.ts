@@ -157,7 +157,7 @@ export function causePhrases({
   const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quote(sentence)}`);
   const gaps = uncounted.map(
     (name) =>
-      phrase`${quoteName(name)}: the calls of some requests were not counted, because they were never alone; the gate and the option countCalls count them`,
+      phrase`${quoteName(name)}: the calls of some requests were not counted, because they were never alone; record both runs with --count-calls`,
   );
   return [failures, distinctObstacles, growth.map(growthPhrase), findings, gaps].flatMap((all) => all.slice(0, MAX_CAUSES));
 }
