@@ -8,6 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
+import { compareRuns } from '../../../src/harness/benchmarks/compare/compare.ts';
 import { known } from '../../../src/runtime/assert.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { formatLatency, formatRate } from '../../../src/runtime/numbers.ts';
@@ -19,7 +20,7 @@ const SECOND_START_MS = 2_000;
 
 /** A server with two workers of 20 ms. Its 110th `/browse` takes a second longer, and every tenth `/buy` fails. */
 async function serve() {
-  const log: { path: string; load: string; startMs: number; endMs: number; isOk: boolean }[] = [];
+  const log: { path: string; load: string; startMs: number; endMs: number; isOk: boolean; bytes: number }[] = [];
   const freeAtMs = [0, 0];
   const counts: Record<string, number> = {};
   const server = createServer((request, response) => {
@@ -30,8 +31,9 @@ async function serve() {
     freeAtMs.push(doneMs);
     systemClock.schedule(doneMs - startMs + (path === 'browse' && number === 110 ? 1_000 : 0), () => {
       const isOk = path !== 'buy' || number % 10 !== 0;
-      log.push({ path, load, startMs, endMs: systemClock.now(), isOk });
-      response.writeHead(isOk ? 200 : 500).end();
+      const [endMs, written] = [systemClock.now(), request.socket.bytesWritten];
+      response.writeHead(isOk ? 200 : 500, { 'content-length': 1_000 * path.length }).end(path.repeat(1_000));
+      log.push({ path, load, startMs, endMs, isOk, bytes: request.socket.bytesWritten - written });
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -70,7 +72,9 @@ test.for(['threads', ...nightly('an agent')])("the figures of %s agree with a re
   const results = join(folder.path, 'results');
   const run = folder.start(['run', file, '--results', results, ...(where === 'threads' ? [] : await startAgent(env))], { env });
   expect((await run.ended).code, run.out() + run.err()).toBe(0);
-  const result = known((await folder.resultOf(results)).scenarios[0], 'a scenario');
+  const stored = await folder.resultOf(results);
+  const result = known(stored.scenarios[0], 'a scenario');
+  const compared = compareRuns(stored, stored).requests ?? [];
   const page = readFileSync(known(globSync(join(results, '*/report.html'))[0], 'a page'), 'utf8');
   const rowOf = (name: string) =>
     known(
@@ -91,6 +95,10 @@ test.for(['threads', ...nightly('an agent')])("the figures of %s agree with a re
     const times = own.flatMap(({ startMs, endMs, isOk }) => (isOk ? [endMs - startMs] : [])).sort((a, b) => a - b);
     expect(row).toMatchObject({ count: own.length, failed: own.length - times.length, fewSamples: ['p95', 'p99'] });
     expect(row.perSecond).toBeCloseTo((1_000 * own.length) / ranMs, 1);
+    expect(compared.filter((each) => each.row === name)).toMatchObject([
+      { quantity: 'failures', head: (100 * (own.length - times.length)) / own.length },
+      { quantity: 'response bytes', head: own.find(({ isOk }) => isOk)?.bytes },
+    ]);
     // A client waits for every request at least as long as the server worked on it.
     for (const p of [50, 95, 99] as const)
       expect(row[`p${p}`]).toBeGreaterThan(known(times[Math.ceil((times.length * p) / 100) - 1], 'a time') * 0.99);

@@ -49,7 +49,8 @@ test('bytes, connections and repetitions are those of all requests, times of res
 
 test('the bytes of a request are those of its successes', () => {
   const recorder = new NetworkRecorder(() => 'baseline');
-  for (const outcome of ['ok', 'fail', 'ok'] as const) recorder.ended(ended(0, { outcome, exchange: { status: 200, bytesReceived: 70 } }));
+  for (const outcome of ['ok', 'fail', 'ok'] as const)
+    recorder.ended(ended(0, { outcome, exchange: { status: 200, bytesReceived: 70 } }));
   expect(recorder.results()[0]?.statuses).toMatchObject([{ ok: 2, okBytes: 140 }]);
 });
 

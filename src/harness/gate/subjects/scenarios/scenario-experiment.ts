@@ -50,6 +50,8 @@ import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, wi
 
 export interface ScenarioExperimentOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
+  /** With --min-change, a regression may not count, so it cuts no other figure short. */
+  readonly minChange?: number | undefined;
   readonly folder: string;
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** The entries of thresholds.json. */
@@ -122,7 +124,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   get isClearlyWorse(): boolean {
-    const { acceptances = [] } = this.#options;
+    const { acceptances = [], minChange } = this.#options;
+    if (minChange !== undefined) return false;
     if (this.#counts?.changes.some((each) => accept(each, acceptances).verdict === 'slower') === true) return true;
     // If the slowdown may be accepted, the other figures decide the gate.
     return acceptances.length === 0 && this.#metrics.hasClearSlowdown;

@@ -3,6 +3,7 @@
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
+import { showId } from '../../../result/shown-names.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { worseText } from '../../gate-exit.ts';
 import type { FailingRequest } from '../../gate-options.ts';
@@ -45,7 +46,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
     counted.push(...subjects);
     if (countsOnly === true) await experiment[Symbol.asyncDispose]();
     // The times may take minutes, so a log shows the counts at once.
-    else for (const each of subjects) if (accept(each, lists.acceptances).verdict === 'slower') onNote(worseText(each));
+    else for (const each of subjects) if (accept(each, lists.acceptances).verdict === 'slower') onNote(showId(worseText(each)));
   }
   return {
     experiments: countsOnly === true ? [] : experiments,

@@ -176,10 +176,13 @@ function failingRows({ exit, counts }: Gate, changes: readonly GateChange[]): It
   const alike = Map.groupBy(ofScenarios.filter(hasNoVerdict), ({ word, note }) => [word, note].filter(Boolean).join(': '));
   return [
     ...ofScenarios
-      .filter((each) => !hasNoVerdict(each))
+      .filter(({ direction }) => direction === 'worse')
       .map((each) => ({ text: changeSentence(each), detail: series(each.causes?.slice(1).map(causePhrase) ?? []) })),
     ...others.map(({ subject }) => ({ text: reasonFor(subject) ?? '' })),
     ...exit.reasons.filter((each) => isAboutCount(each, counts)).map((text) => ({ text })),
+    ...ofScenarios
+      .filter((each) => each.direction !== 'worse' && !hasNoVerdict(each))
+      .map((each): Item => ({ text: phrase`${each.word}: ${changeSentence(each)}`, marker: '·', tone: 'faint' })),
     ...[...alike].map(([why, all]) => ({ text: `${listNames(all.map(({ name, figure }) => `${name} ${figure}`))}: ${why}` })),
   ];
 }

@@ -3,11 +3,12 @@
 
 import { formatNanoseconds, formatValue } from '../../../../runtime/numbers.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
 import { showFigure } from '../../../result/shown-names.ts';
-import { type MarkedCell, numberColumn, type Row, type Table, textColumn } from '../blocks/block.ts';
-import { type Phrase, phrase, quote, quoteName } from '../blocks/phrase.ts';
+import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, textColumn } from '../blocks/block.ts';
+import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
 
 /** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
 const DIRECTIONS = ['worse', 'failed', 'accepted', 'better', 'small', 'open', 'none'] as const;
@@ -148,12 +149,29 @@ export function changesTable(title: string, changes: readonly Change[], foldedUn
     details: each.causes?.slice(each === headline ? 1 : 0).map(causePhrase),
     foldedUnder: each.isFolded ? foldedUnder : undefined,
   });
+  const rows = byImportance(changes).map(toRow);
+  // Counts add a column and long verdicts, so a narrow terminal drops statistics to keep each row on one line.
+  const hasCounts = changes.some(({ quantity }) => quantity !== undefined && quantity !== 'failures');
+  const widths = ['', '', 'BASE', 'HEAD', 'change', ...statistics, ''].map(
+    (head, at) => 2 + Math.max(head.length, ...rows.map(({ cells }) => plainText(asMarkedCell(cells[at] ?? '').text).length)),
+  );
+  const widthWith = (count: number): number => sum(widths) - sum(widths.slice(count - statistics.length - 1, -1));
   return {
     kind: 'table',
     title,
     keepsNames: true,
-    columns: [textColumn(), textColumn(), ...['BASE', 'HEAD', 'change'].map(numberColumn), ...statistics.map((head) => ({ ...numberColumn(head), isSecondary: true })), textColumn()],
-    rows: byImportance(changes).map(toRow),
+    columns: [
+      textColumn(),
+      textColumn(),
+      ...['BASE', 'HEAD', 'change'].map(numberColumn),
+      ...statistics.map((head, at) => ({
+        ...numberColumn(head),
+        isSecondary: true,
+        minScreenWidth: hasCounts ? widthWith(at + 1) : 0,
+      })),
+      textColumn(),
+    ],
+    rows,
     nameRows: listNames,
   };
 }

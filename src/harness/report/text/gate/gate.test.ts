@@ -136,6 +136,12 @@ test('the comment has each changed row and each remark once, and its figures agr
   expect(folded).toContain('| 37.2ms | ≈42.0ms | +13.0% |');
 });
 
+test.each([80, 100])('a terminal of %i columns has each row of a service on one line', (width) => {
+  const text = renderGate(sampleServiceGate(), { ...TERMINAL, width });
+  expect(text).toMatch(/GET \/orders +queries +1 +21 +x21 .*more queries/);
+  expect(text).toContain('· within its limit: `GET /cart`: 1 → 2 queries');
+});
+
 test('a gate that only counts says so, and a warning is news', () => {
   const scenarios = [{ name: 'shop', measures: [], countedRoutes: 3, countsOnly: true as const }];
   const gate = { ...sampleServiceGate(), scenarios, subjects: [], exit: { code: 0, reasons: [] } };
