@@ -19,6 +19,7 @@ test.each<[string, string, string, Setting?]>([
   ['requirements.txt', 'uv run measure.py', 'install'],
   ['uv.lock', 'uv run --no-sync pytest', 'install'],
   ['requirements.txt', 'pytest', 'install', { prepare: 'pip install -r requirements.txt' }],
+  ['requirements.txt', 'docker compose up db python api.py', 'install', { scenario: 'shop' }],
   ['uv.lock', 'uv run pytest', 'pass'],
   ['docs/requirements.txt', 'pytest', 'pass'],
   ['requirements-docs.txt', 'pytest', 'pass'],
@@ -50,20 +51,21 @@ test.each<[string, string, string, Setting?]>([
   expect(actions.flat().join() || 'pass').toBe(expected);
 });
 
-test('a command is followed into its scripts, but not into their comments', () => {
+test('a command is followed into its scripts, but not into comments or other targets', () => {
   const folder = mkdtempSync(join(tmpdir(), 'windtunnel-scripts-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'api'));
   const files = {
     'package.json': '{ "scripts": { "bench": "sh run.sh", "docs": "ruby docs.rb" } }',
-    'run.sh': '# cargo is not used\nsh run.sh\nmake -C api\n./measure',
-    'api/Makefile': 'bench:\n\t@go test -bench .',
+    'run.sh': '# cargo is not used\nsh run.sh\nmake -C api bench\n./measure',
+    'api/Makefile': 'RUN := go test\nall:\n\ttox\nbench: build\n\t@$(RUN) -bench .\nbuild:\n\tmvn package\n',
     measure: '#!/usr/bin/env python3\nprint("php")',
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const expanded = expandCommand('npm run bench', [folder]);
-  expect(expanded).toMatch(/go test.*python3/);
-  expect(expanded).not.toMatch(/cargo|ruby|php/);
+  expect(expanded).toMatch(/^(?=.*go test)(?=.*mvn)(?=.*python3)/);
+  expect(expandCommand('cd api && make', [folder])).toBe('cd api make tox');
+  expect(expanded).not.toMatch(/cargo|ruby|php|tox/);
 });
 
 test.each([

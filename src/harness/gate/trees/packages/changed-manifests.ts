@@ -83,12 +83,14 @@ function isInScope(file: string, manifests: readonly string[], { commands, folde
 }
 
 function resolvesItself(
-  { commands, runsIn }: MeasuredPrograms,
+  { commands, runsIn, scenario }: MeasuredPrograms,
   file: string,
   ecosystem: Ecosystem,
   files: TrackedFiles,
 ): boolean {
-  if (runsIn === 'build' || BUILDS_FROM_SOURCE.test(commands) || ecosystem.resolves.test(commands)) return true;
+  // A scenario may start only its database with Docker, beside a service on this machine.
+  const isBuilt = BUILDS_FROM_SOURCE.test(commands) && (scenario === undefined || !ecosystem.runs.test(commands));
+  if (runsIn === 'build' || isBuilt || ecosystem.resolves.test(commands)) return true;
   // A changed compose file may name another image for each side.
   if (runsIn === 'image')
     return files.changed.some((path) => COMPOSE_FILE.test(path)) || (ecosystem === PYTHON && INSTALLS_PYTHON.test(commands));

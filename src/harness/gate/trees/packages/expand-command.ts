@@ -6,6 +6,7 @@ import { attempt, jsonObjectIn } from '../../../../runtime/attempt.ts';
 import { findProgram } from '../../../systems/members/find-program.ts';
 
 const MAX_WORDS = 2_000;
+const MAX_RECIPE_ARGS = 5;
 const MAX_SCRIPT_BYTES = 65_536;
 
 const RECIPE_FILES = new Map([
@@ -22,6 +23,7 @@ export function expandCommand(command: string, folders: readonly string[]): stri
   const own = splitWords(command);
   const words = [...own];
   const places = new Set(folders);
+  let recipes = new Map<string, string>();
   const seen = new Set<string>();
   for (const [at, word] of words.entries()) {
     if (seen.size === MAX_WORDS) break;
@@ -29,14 +31,18 @@ export function expandCommand(command: string, folders: readonly string[]): stri
     if (words[at + 1] === '-C' || word === 'cd')
       for (const folder of folders) places.add(resolve(folder, words[at + (word === 'cd' ? 1 : 2)] ?? ''));
     const isPackageScript = /^(run|npm|pnpm|yarn)$/.test(previous);
-    const key = `${isPackageScript} ${word}`;
+    const recipeFiles = RECIPE_FILES.get(word)?.flatMap((file) => [...places].map((folder) => resolve(folder, file))) ?? [];
+    const found = readRecipes(recipeFiles.map(readStart).join('\n'));
+    if (found.size > 0) recipes = new Map([...recipes, ...found]);
+    const key = `${isPackageScript} ${recipes.size} ${word}`;
     if (seen.has(key)) continue;
     seen.add(key);
     const texts = [...places].flatMap((folder) => [
       readScript(resolve(folder, word)),
-      ...(RECIPE_FILES.get(word) ?? []).map((file) => withoutComments(readStart(resolve(folder, file)))),
       isPackageScript ? readPackageScript(folder, word) : '',
     ]);
+    const hasTarget = words.slice(at + 1, at + 1 + MAX_RECIPE_ARGS).some((each) => found.has(each));
+    texts.push(recipes.get(word) ?? '', hasTarget ? '' : (found.get('') ?? ''));
     const installed = at < own.length ? findProgram(word, process.env['PATH'] ?? '', folders[0] ?? '.') : undefined;
     if (installed !== undefined) texts.push(findInterpreter(readStart(installed)));
     for (const added of texts.flatMap(splitWords)) words.push(added);
@@ -55,6 +61,18 @@ function readScript(path: string): string {
   if (path.endsWith('.sh') || /sh\b/.test(interpreter)) return withoutComments(text);
   const starts = text.includes('\0') ? [] : text.match(/\b(?:spawn|exec|subprocess\.)\w*\(.*|bundler\/setup/g);
   return [interpreter, ...(starts ?? [])].join(' ');
+}
+
+/** Returns the text of each target and variable of a Makefile or a similar file. The name '' stands for the default target. */
+function readRecipes(text: string): Map<string, string> {
+  const recipes = new Map<string, string>();
+  // The lookahead lets matches overlap, because a Taskfile nests its targets.
+  const entries = withoutComments(text).matchAll(/^(?=( *)(\w[\w./-]*)[^:=\n]*(:?=|:)(.*(?:\n+\1[ \t].*)*))/gm);
+  for (const [, , name = '', sign, body = ''] of entries) {
+    if (sign === ':' && !recipes.has('')) recipes.set('', body);
+    recipes.set(name, `${recipes.get(name) ?? ''} ${body}`);
+  }
+  return recipes;
 }
 
 function readPackageScript(folder: string, name: string): string {

@@ -117,7 +117,7 @@ export function causePhrase(cause: GateCause): Phrase {
   const values = [base, head]
     .map((value) => (unit === 'ms' && value > 0 ? formatNanoseconds(value * 1e6) : formatValue(value)))
     .join(' → ');
-  return phrase`${nameCause(cause)} ${values}${{ ms: '', calls: ' calls', rows: ' rows' }[unit]}`;
+  return phrase`${nameCause(cause)} ${values}${unit === 'ms' ? '' : ` ${head === 1 ? unit.slice(0, -1) : unit}`}`;
 }
 
 const MAX_CAUSE_LENGTH = 160;
