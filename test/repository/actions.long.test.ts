@@ -292,8 +292,8 @@ test(
   async () => {
     installWindtunnel();
     git('tag', 'v1.0', commit(taking(10)));
-    // Takes anything from 6 to 38 ms.
-    const wavering = taking('$(echo >> runs; echo $((6 + $(wc -l < runs) * 14 % 34)))');
+    // Takes anything from 1 to 256 ms.
+    const wavering = taking('$(echo >> runs; echo $((1 << $(wc -l < runs) * 4 % 9)))');
     const commits = [taking(10), wavering, wavering, taking(12), taking(30), taking(30)].map(commit);
     const [recipe = ''] =
       /^git bisect start[^]*?(?=^git bisect reset)/m.exec(readFileSync(join(ROOT, 'docs/guides/gate.md'), 'utf8')) ?? [];
