@@ -3,7 +3,7 @@
 
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { listGates, readGate } from '../../src/harness/gate/gate-files.ts';
@@ -36,7 +36,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
 
 /** Returns a git repository whose working tree has the change. */
 async function createShop({ edit }: Change): Promise<string> {
-  const cwd = makeTemporaryFolder('gate');
+  const cwd = join(makeTemporaryFolder('bench'), 'shop');
   cpSync(join(import.meta.dirname, 'shop'), cwd, { recursive: true });
   const packages = globSync(join(import.meta.dirname, '../../examples/node_modules/{pg*,postgres-*,split2,xtend}'));
   if (packages.length === 0) throw new Error('the shop needs the package pg: run `npm ci --prefix examples`');
@@ -71,7 +71,7 @@ async function measure(name: string, change: Change, flags: readonly string[]): 
     process.exitCode = 1;
     return `${name}: wrong result with exit code ${code}, see ${cwd}`;
   }
-  rmSync(cwd, { recursive: true, force: true });
+  rmSync(dirname(cwd), { recursive: true, force: true });
   const goal = goalMs === undefined ? '' : ` (goal ${formatDuration(goalMs)})`;
   return `${name}: exit code ${code} after ${formatDuration(tookMs)}${goal}, load average ${loadavg()[0]?.toFixed(1)}`;
 }

@@ -302,12 +302,14 @@ function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
   });
 }
 
-/** Once an experiment is clearly worse, only clear slowdowns get all rounds. Other times get ten if they look worse. */
+/** Once an experiment is clearly worse, only clear slowdowns get all rounds. Other times get ten if they look much worse. */
 function isWorthRounds(entry: Entry, at: number, which: RoundKind): boolean {
   const { length } = entry.rounds[which];
   if (entry.experiment.isClearlyWorse !== true || length < HUGE.rounds) return true;
   const [metric, rounds] = [known(entry.experiment.metrics[at], 'it is one of them'), worsenings(entry, at, 'first')];
-  return isClearSlowdown(metric, rounds) || (length < FIRST_LOOK && isPrimary(metric) && looksWorse(metric, rounds));
+  return (
+    isClearSlowdown(metric, rounds) || (length < FIRST_LOOK && metric.measure === 'time' && highMedianOf(rounds) > HUGE.change)
+  );
 }
 
 /** Whether the gate must reach a verdict on a metric. Other metrics matter only if they got worse. */

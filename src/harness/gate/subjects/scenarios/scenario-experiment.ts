@@ -63,6 +63,7 @@ export interface ScenarioExperimentOptions {
   /** Whether every round starts fresh systems, even if the scenario allows turns. */
   readonly restart?: boolean | undefined;
   readonly onNote?: ((note: string) => void) | undefined;
+  readonly onStep?: (step: string) => void;
   readonly run?: typeof runWhereNeeded;
   readonly start?: typeof startSide;
 }
@@ -156,6 +157,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const judge = (readings: PassReadings) => judgeCounts(this.id, readings, this.#options.thresholds ?? []);
     try {
       const session = await this.#sessionFor('first', surroundings);
+      this.#options.onStep?.(`${this.id}, counting single requests`);
       const readings = await (session === undefined
         ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => judge(soFar).needsMore, surroundings));
@@ -292,7 +294,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   ): Promise<RunningSide> {
     const { start = startSide, sides } = this.#options;
     const systemId = `${this.id}-${side}-${surroundings.random.seed}`;
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId };
+    const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
+    onStep('starting');
+    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId, onStep };
     return cleanup.use(await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, options)));
   }
 

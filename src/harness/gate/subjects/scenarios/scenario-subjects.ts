@@ -74,7 +74,6 @@ async function countScenario(
   for (const { operation, reason } of leftOut) experiment.notes.add(hideSecrets(`${operation} is left out: ${reason}.`));
   // The rounds find failures themselves, so these subjects are needed only without them.
   const ifCountsOnly = (...subjects: GateSubject[]) => (context.countsOnly === true ? subjects : []);
-  context.onStep(`starting ${name} on both sides, and counting single requests`);
   let counts: JudgedCounts | undefined;
   try {
     counts = await experiment.count({ ...context, random: context.random.fork(`count ${name}`), core: undefined });
