@@ -1,5 +1,7 @@
 // Names loads and operations in sentences, without the internal names that a user never wrote.
 
+import type { ScenarioResult } from './schema.ts';
+
 /** The name of the only load of a k6 script without `scenarios`. */
 const UNNAMED_LOAD = 'default';
 
@@ -15,4 +17,35 @@ export function showLoad(load: string): string {
 
 export function showOperation(operation: string): string {
   return operation === 'function' ? 'the flow' : operation;
+}
+
+/** Names a row in a table of requests. An iteration is a flow, a choice of a mix, or an operation of a checked client. */
+export function showRow(
+  kind: 'request' | 'iteration' | 'step',
+  name: string,
+  { subjects = [] }: Pick<ScenarioResult, 'subjects'>,
+): string {
+  if (kind === 'step') return `step ${name}`;
+  if (name === 'function') return kind === 'request' ? 'iterations without requests' : 'iterations';
+  if (kind === 'request') return name;
+  return subjects.some((each) => each.kind === 'iteration' && each.name === name) ? `iterations of ${name}` : `operation ${name}`;
+}
+
+/** Returns the word for a figure of a request. Ids keep the word 'statements' of earlier releases. */
+export function showFigure(figure: string): string {
+  return figure.replace(/\bstatements$/, 'queries');
+}
+
+/** Returns the id of a gate's figure without the name of a load that has none. */
+export function showId(id: string): string {
+  return id.replace(new RegExp(`^(\\S+) ${UNNAMED_LOAD}: `), '$1 ');
+}
+
+/** Returns the id of a scenario's figure, and the shorter names under which the gate may print it. Its lists accept them all. */
+export function spellingsOf(id: string): string[] {
+  const [, scenario, part, figure] = /^(\S+) ([^:]+): (.+)$/s.exec(id) ?? [];
+  if (figure === undefined) return [id];
+  const shown = showFigure(figure).replace(/^(iteration )?function /, 'iterations ');
+  const names = [figure, shown].flatMap((each) => [`${part}: ${each}`, `${part} ${each}`, each]);
+  return names.flatMap((name) => [`${scenario} ${name}`, name]).filter((name) => name.includes(' '));
 }

@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import { sum } from '../../../../runtime/sum.ts';
 import { selectLargest } from '../../../benchmarks/compare/count-rule.ts';
-import type { GateCause } from '../../../result/documents/gate.ts';
+import type { GateCause } from '../../../result/documents/causes.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 
 /** A short profile is noisy, so a function must grow by this factor, and by this share of the time of the hottest ones. */

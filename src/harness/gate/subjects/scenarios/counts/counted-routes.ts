@@ -6,7 +6,7 @@ import type { CountedQuantity } from '../../../../benchmarks/compare/count-rule.
 import { mannWhitney } from '../../../../benchmarks/compare/mann-whitney.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { type Call, isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
-import { COUNTED_QUANTITIES } from '../../../../result/documents/gate.ts';
+import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
 import type { PassReading } from '../../../../run/single-pass.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 

@@ -4,7 +4,7 @@ import { lengthOf, totalMs, unionOf } from '../../../../../runtime/intervals.ts'
 import { medianOf } from '../../../../../runtime/median.ts';
 import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { selectLargest } from '../../../../benchmarks/compare/count-rule.ts';
-import type { GateCause } from '../../../../result/documents/gate.ts';
+import type { GateCause } from '../../../../result/documents/causes.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import { type CountedRoute, isCompared, type RouteSide } from './counted-routes.ts';
 
