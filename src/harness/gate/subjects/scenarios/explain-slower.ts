@@ -8,6 +8,7 @@ import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
+import type { CountedRoute } from './counts/counted-routes.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { findSlowerFunctions } from './slower-functions.ts';
@@ -41,10 +42,13 @@ export async function explainSlower(
     }
   };
 
-  const routes = await search(`timing the calls of ${scenario.id}`, () => scenario.sampleRoutes(context));
+  const isAbout = ({ id }: GateSubject, { load, operation }: CountedRoute): boolean =>
+    id.replace(/ p\d+$/, '') === hideSecrets(`${scenario.id} ${load}: ${operation}`);
+  const explainAll = (all: readonly CountedRoute[]): boolean =>
+    all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
+  const routes = await search(`timing the calls of ${scenario.id}`, () => scenario.sampleRoutes(explainAll, context));
   await scenario[Symbol.asyncDispose]();
-  const routeOf = ({ id }: GateSubject) =>
-    routes.find(({ load, operation }) => id.replace(/ p\d+$/, '') === hideSecrets(`${scenario.id} ${load}: ${operation}`));
+  const routeOf = (subject: GateSubject) => routes.find((route) => isAbout(subject, route));
   for (const subject of slower) {
     const route = routeOf(subject);
     const causes = route === undefined ? [] : findSlowerCalls(route);

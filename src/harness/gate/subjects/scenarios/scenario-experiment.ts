@@ -56,6 +56,8 @@ export interface ScenarioExperimentOptions {
   readonly thresholds?: readonly Threshold[];
   /** The entries of accepted.json that apply. */
   readonly acceptances?: readonly Acceptance[];
+  /** The share that --min-change gives. */
+  readonly minChange?: number | undefined;
   /** Whether no rounds follow the counts. */
   readonly countsOnly?: boolean | undefined;
   /** Default: `turnLengthMs`. */
@@ -123,10 +125,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   get isClearlyWorse(): boolean {
-    const { acceptances = [] } = this.#options;
-    if (this.#counts?.changes.some((each) => accept(each, acceptances).verdict === 'slower') === true) return true;
+    const { acceptances = [], minChange = 0 } = this.#options;
+    const counts = this.#counts?.changes.map((each) => accept(each, acceptances)) ?? [];
+    if (counts.some(({ verdict, first: { ratio = 1 } }) => verdict === 'slower' && ratio >= 1 + minChange)) return true;
     // If the slowdown may be accepted, the other figures decide the gate.
-    return acceptances.length === 0 && this.#metrics.hasClearSlowdown;
+    return acceptances.length === 0 && this.#metrics.hasClearSlowdown(Math.log1p(minChange));
   }
 
   get summary(): GatedScenario {
@@ -168,11 +171,17 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     }
   }
 
-  /** Returns single requests of both sides. Running systems get new ones, because they are warm now and have the load's data. */
-  async sampleRoutes(surroundings: Surroundings): Promise<readonly CountedRoute[]> {
+  /**
+   * Returns single requests of both sides. If those of `count` do not suffice, running systems get new ones, because they are warm
+   * now and have the load's data.
+   */
+  async sampleRoutes(
+    suffice: (routes: readonly CountedRoute[]) => boolean,
+    surroundings: Surroundings,
+  ): Promise<readonly CountedRoute[]> {
     const routes = this.#counts?.routes ?? [];
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
-    if (this.#session === undefined || !hasCalls) return routes;
+    if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
     return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
   }
 

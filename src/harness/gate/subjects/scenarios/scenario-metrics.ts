@@ -50,8 +50,12 @@ export class ScenarioMetrics {
     ];
   }
 
-  get hasClearSlowdown(): boolean {
-    return this.#metrics.some((metric) => isClearSlowdown(metric, this.#entries.get(metric.id)?.worsenings ?? []));
+  /** @param minChange ln of the smallest ratio that fails the gate */
+  hasClearSlowdown(minChange: number): boolean {
+    return this.#metrics.some((metric) => {
+      const leastChange = Math.max(minChange, metric.leastChange ?? 0);
+      return isClearSlowdown({ ...metric, leastChange }, this.#entries.get(metric.id)?.worsenings ?? []);
+    });
   }
 
   /** Number of figures beyond `MAX_METRICS`. */

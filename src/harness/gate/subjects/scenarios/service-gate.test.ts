@@ -53,6 +53,14 @@ test('a route that is five times slower ends a busy gate early, without new syst
   expect(subjects.map(({ reason }) => reason).join()).toContain('cut short by another regression');
 });
 
+test.for([{ minChange: 9 }, { acceptances: [{ benchmark: 'shop web: r0 p50', ratio: 9, reason: 'x', commit: '0123456' }] }])(
+  'a large slowdown that may pass because of %j does not hide a leak',
+  async (limits) => {
+    const { worse } = await simulateGate({ seed: 4, head: { slowdown: 5, leakBytes: 20_000 }, ...limits });
+    expect(worse).toContain('shop api: memory growth per request');
+  },
+);
+
 test('many failures on both sides are no regression, and no pass', async () => {
   const { exit, worse } = await simulateGate({ seed: 5, base: { failing: 1 }, head: { failing: 1 } });
   expect([exit.code, worse]).toEqual([96, []]);

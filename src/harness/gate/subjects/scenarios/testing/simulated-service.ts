@@ -14,10 +14,9 @@ import { sampleRun } from '../../../../result/testing/sample-run.ts';
 import { validateScenario } from '../../../../scenario/validate.ts';
 import { gateExit } from '../../../gate-exit.ts';
 import { subjectsOf } from '../../../rounds/judge-series.ts';
-import type { Threshold } from '../../../lists/thresholds.ts';
 import { playRounds } from '../../../rounds/play-rounds.ts';
 import type { RunningSide } from '../running-side.ts';
-import { ScenarioExperiment } from '../scenario-experiment.ts';
+import { ScenarioExperiment, type ScenarioExperimentOptions } from '../scenario-experiment.ts';
 
 /** How a commit behaves. Times, failures and statements are those of the route r0. */
 export interface Behaviour {
@@ -31,14 +30,13 @@ export interface Behaviour {
   readonly requests?: number;
 }
 
-export interface Simulation {
+export interface Simulation extends Pick<ScenarioExperimentOptions, 'thresholds' | 'acceptances' | 'minChange'> {
   readonly seed: number;
   readonly base?: Behaviour;
   /** A function gets the number of HEAD's start, from 0. */
   readonly head?: Behaviour | ((start: number) => Behaviour);
   /** Standard deviations of ln(time): of one request, of a whole turn, and of a process for as long as it runs. */
   readonly noise?: { readonly request: number; readonly turn: number; readonly process: number };
-  readonly thresholds?: readonly Threshold[];
   readonly strict?: boolean;
 }
 
@@ -66,7 +64,7 @@ export const SHOP = validateScenario(
   'test',
 );
 
-export async function simulateGate({ seed, base = {}, head = {}, noise = QUIET, thresholds = [], strict = false }: Simulation) {
+export async function simulateGate({ seed, base = {}, head = {}, noise = QUIET, strict = false, ...limits }: Simulation) {
   const random = new Random(seed);
   const folder = mkdtempSync(join(tmpdir(), 'windtunnel-simulated-'));
   const starts: string[] = [];
@@ -74,7 +72,7 @@ export async function simulateGate({ seed, base = {}, head = {}, noise = QUIET, 
   const experiment = new ScenarioExperiment(SHOP, {
     sides: { base: { system: SHOP.system, program: 'base' }, head: { system: SHOP.system, program: 'head' } },
     folder,
-    thresholds,
+    ...limits,
     start(_, { program = '' }) {
       const ofHead = typeof head === 'function' ? head(starts.filter((each) => each === 'head').length) : head;
       starts.push(program);
