@@ -50,14 +50,14 @@ import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, wi
 
 export interface ScenarioExperimentOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
-  /** With --min-change, a regression may not count, so it cuts no other figure short. */
-  readonly minChange?: number | undefined;
   readonly folder: string;
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** The entries of thresholds.json. */
   readonly thresholds?: readonly Threshold[];
   /** The entries of accepted.json that apply. */
   readonly acceptances?: readonly Acceptance[];
+  /** The share that --min-change gives. */
+  readonly minChange?: number | undefined;
   /** Whether no rounds follow the counts. */
   readonly countsOnly?: boolean | undefined;
   /** Default: `turnLengthMs`. */
@@ -65,6 +65,7 @@ export interface ScenarioExperimentOptions {
   /** Whether every round starts fresh systems, even if the scenario allows turns. */
   readonly restart?: boolean | undefined;
   readonly onNote?: ((note: string) => void) | undefined;
+  readonly onStep?: (step: string) => void;
   readonly run?: typeof runWhereNeeded;
   readonly start?: typeof startSide;
 }
@@ -124,11 +125,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   get isClearlyWorse(): boolean {
-    const { acceptances = [], minChange } = this.#options;
-    if (minChange !== undefined) return false;
-    if (this.#counts?.changes.some((each) => accept(each, acceptances).verdict === 'slower') === true) return true;
+    const { acceptances = [], minChange = 0 } = this.#options;
+    const counts = this.#counts?.changes.map((each) => accept(each, acceptances)) ?? [];
+    if (counts.some(({ verdict, first: { ratio = 1 } }) => verdict === 'slower' && ratio >= 1 + minChange)) return true;
     // If the slowdown may be accepted, the other figures decide the gate.
-    return acceptances.length === 0 && this.#metrics.hasClearSlowdown;
+    return acceptances.length === 0 && this.#metrics.hasClearSlowdown(Math.log1p(minChange));
   }
 
   get summary(): GatedScenario {
@@ -159,6 +160,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const judge = (readings: PassReadings) => judgeCounts(this.id, readings, this.#options.thresholds ?? []);
     try {
       const session = await this.#sessionFor('first', surroundings);
+      this.#options.onStep?.(`${this.id}, counting single requests`);
       const readings = await (session === undefined
         ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => judge(soFar).needsMore, surroundings));
@@ -169,11 +171,17 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     }
   }
 
-  /** Returns single requests of both sides. Running systems get new ones, because they are warm now and have the load's data. */
-  async sampleRoutes(surroundings: Surroundings): Promise<readonly CountedRoute[]> {
+  /**
+   * Returns single requests of both sides. If those of `count` do not suffice, running systems get new ones, because they are warm
+   * now and have the load's data.
+   */
+  async sampleRoutes(
+    suffice: (routes: readonly CountedRoute[]) => boolean,
+    surroundings: Surroundings,
+  ): Promise<readonly CountedRoute[]> {
     const routes = this.#counts?.routes ?? [];
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
-    if (this.#session === undefined || !hasCalls) return routes;
+    if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
     return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
   }
 
@@ -295,7 +303,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   ): Promise<RunningSide> {
     const { start = startSide, sides } = this.#options;
     const systemId = `${this.id}-${side}-${surroundings.random.seed}`;
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId };
+    const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
+    onStep('starting');
+    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId, onStep };
     return cleanup.use(await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, options)));
   }
 
