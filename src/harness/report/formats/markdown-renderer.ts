@@ -150,8 +150,10 @@ function renderTable(table: Table, section: string | undefined, to: Destination)
   const footnotes = [...new Set(notes.filter((text, at) => notes.indexOf(text) < at))];
   const body = rows.slice(0, maxRows).map((row) => renderCells(row, footnotes, to));
   const isCrowded = rows.some(({ details = [] }) => details.length > 0);
-  const isUsed = (_: string, at: number): boolean =>
-    !(isCrowded && columns[at]?.isSecondary === true) && body.some((cells) => cells[at] !== '');
+  const isUsed = (_: string, at: number): boolean => {
+    const isFilled = body.some((cells) => cells[at] !== '');
+    return columns[at]?.isSecondary === true ? isFilled && !isCrowded : isFilled || heads[at] !== '';
+  };
   // The caption goes below the rows that are not folded. If all rows are in one folded section, the caption goes there.
   const hasCaption = caption !== undefined && (section === undefined || rows.length === table.rows.length);
   return [
