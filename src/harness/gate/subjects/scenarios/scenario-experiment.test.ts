@@ -63,6 +63,7 @@ function resultOf(load: string, ms: number, over: Partial<ScenarioResult> = {}):
     invalid: [],
     checks: [],
     faults: [],
+    requests: [],
     phases: [
       { phase: 'warmup', startMs: 0, endMs: 2_000 },
       { phase: 'baseline', startMs: 2_000, endMs: 10_000 },
