@@ -1,6 +1,7 @@
 // Part of the script `build`: bundles the sources into dist/. Node spends most of a run's start on finding and linking modules, so
 // a few large files start much sooner than one for each source. Each module is in exactly one file.
 // Entries keep their paths below dist/. Code finds them, and all other files, through src/runtime/package-files.ts.
+import { hash } from 'node:crypto';
 import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'rolldown';
@@ -43,8 +44,65 @@ function writeLicences(output) {
   writeFileSync('dist/THIRD-PARTY-LICENSES.txt', texts.join('\n\n'));
 }
 
+/** The modules that an ordinary run imports on demand. Each list is loaded together. */
+const STAGES = [
+  ['cli/commands/http.ts'],
+  ['cli/commands/run.ts'],
+  ['cli/commands/node.ts'],
+  ['cli/measure.ts'],
+  ['harness/report/page/page.ts', 'harness/report/page/traces/read-spans.ts', 'harness/report/text/screen.ts'],
+  ['harness/workloads/http/driver.ts'],
+  ['harness/workloads/function/driver.ts', 'harness/workloads/clients/clients.ts'],
+  ['harness/scenario/k6/to-scenario.ts'],
+].map((files) => files.map((file) => resolve('src', file)));
+const GENERATOR = resolve('src/harness/load/generators/generator-worker.ts');
+
+const entries = findEntries();
+const programs = Object.values(entries).filter((file) => file.startsWith('src/'));
+const ROOTS = [[GENERATOR], ...STAGES, ...programs.map((file) => [resolve(file)])];
+let closures;
+
+/**
+ * Names the file of a module that an ordinary run loads. Modules share a file if the same programs, exports and stages need them.
+ * By default every other `import()` would split them too, into some 250 files.
+ */
+function nameSharedFile(id, context, userCount) {
+  closures ??= ROOTS.map((roots) => {
+    const reached = new Set(roots);
+    for (const each of reached) for (const imported of context.getModuleInfo(each)?.importedIds ?? []) reached.add(imported);
+    return reached;
+  });
+  const users = closures.flatMap((reached, at) => (reached.has(id) ? at : []));
+  return id !== GENERATOR && users.length === userCount && users[0] <= STAGES.length
+    ? `run-${hash('sha1', users.join()).slice(0, 6)}`
+    : null;
+}
+
+/** A group also takes the imports of its modules, so the modules with more users must be placed first. */
+const sharedGroups = ROOTS.map((_, at) => ({
+  debugName: 'run',
+  priority: at + 1,
+  name: (id, context) => nameSharedFile(id, context, at + 1),
+}));
+
+/** An `import` of node:http reads all its exports, and one of those loads Node's whole copy of undici. */
+const lazyHttp = {
+  name: 'lazy-http',
+  transform: {
+    filter: { id: /\.ts$/, code: "'node:http'" },
+    handler: (code) => ({
+      code: code.replace(/^import \{(.*)\} from 'node:http';$/m, (_, names) => {
+        const values = names.split(',').filter((name) => !name.trim().startsWith('type '));
+        return `const {${values.join().replaceAll(' as ', ': ')}} = process.getBuiltinModule('node:http');`;
+      }),
+      map: null,
+    }),
+  },
+};
+
 const { output } = await build({
-  input: findEntries(),
+  input: entries,
+  plugins: [lazyHttp],
   platform: 'node',
   tsconfig: false,
   transform: { target: 'node22.19', typescript: { onlyRemoveTypeImports: true } },
@@ -54,7 +112,12 @@ const { output } = await build({
   output: {
     dir: 'dist',
     chunkFileNames: ({ name }) => (name === PACKAGE_FILES ? '[name].js' : `${CHUNKS}/[name]-[hash].js`),
-    codeSplitting: { groups: [{ name: PACKAGE_FILES, test: (id) => id === resolve(`${PACKAGE_FILES}.ts`) }] },
+    codeSplitting: {
+      groups: [
+        { name: PACKAGE_FILES, priority: ROOTS.length + 1, test: (id) => id === resolve(`${PACKAGE_FILES}.ts`) },
+        ...sharedGroups,
+      ],
+    },
     keepNames: true,
     // The modules of tools/copy-simulation.js import from the bundle by name.
     minifyInternalExports: false,
@@ -66,3 +129,5 @@ const { output } = await build({
   },
 });
 writeLicences(output);
+// Node reads the nearest manifest again for every import, and ours is long.
+writeFileSync(`dist/${CHUNKS}/package.json`, '{ "type": "module" }\n');
