@@ -41,7 +41,15 @@ export function observeSeries(
   if (aggregation.kind === 'count') return { observed: count };
   if (aggregation.kind === 'value')
     return { observed: cells.reduce((newest, cell) => (cell.lastAtMs >= newest.lastAtMs ? cell : newest)).last };
-  return aggregate(valuesOf(cells), aggregation, 1);
+  const values = valuesOf(cells);
+  const figure = aggregate(values, aggregation, 1);
+  const percentile = percentileOf(aggregation);
+  return percentile === undefined ? figure : { ...figure, observed: values.interpolated(percentile) };
+}
+
+function percentileOf(aggregation: Aggregation): number | undefined {
+  if (aggregation.kind === 'med') return 50;
+  return aggregation.kind === 'percentile' ? aggregation.percentile : undefined;
 }
 
 export function applyScriptPolicy(
@@ -53,7 +61,7 @@ export function applyScriptPolicy(
   const { type, contains } = series;
   const base = { ...result, script: { type, contains } };
   if (result.observed !== undefined) {
-    const note = describeDifferences(series, measurements);
+    const note = describeDifferences(series, expression.aggregation, measurements);
     // A threshold that has ended the run stays failed, whatever the last requests have added.
     return { ...base, ...(note !== undefined && { note }), passed: result.passed && !result.aborted };
   }
@@ -64,7 +72,7 @@ export function applyScriptPolicy(
 }
 
 /** Says why a series differs from the tables of the same run. */
-function describeDifferences(series: Series, measurements: Measurements): string | undefined {
+function describeDifferences(series: Series, aggregation: Aggregation, measurements: Measurements): string | undefined {
   const { metric, type, tags } = series;
   const outside =
     type === 'gauge'
@@ -80,8 +88,17 @@ function describeDifferences(series: Series, measurements: Measurements): string
     ...(failed > 0 ? ['with the times of failed requests'] : []),
     ...(outside > 0 ? [`with ${plural(outside, 'sample')} of setup or teardown`] : []),
     ...(cutOff > 0 ? [`without ${plural(cutOff, 'unfinished request')}`] : []),
+    ...(isInterpolated(series, aggregation, measurements) ? ['interpolated between two samples'] : []),
   ];
   return parts.length === 0 ? undefined : `as in k6, ${parts.join(', ')}`;
+}
+
+/** Whether interpolation moves a percentile by more than 5 % from the nearest rank, which the tables show. */
+function isInterpolated(series: Series, aggregation: Aggregation, measurements: Measurements): boolean {
+  const percentile = percentileOf(aggregation);
+  if (percentile === undefined) return false;
+  const values = valuesOf(cellsOfSeries(series, measurements));
+  return Math.abs(values.interpolated(percentile) / values.nearestRank(percentile) - 1) > 0.05;
 }
 
 /** Says whose each threshold is, if a script and its scenario both have one on the same metric. */

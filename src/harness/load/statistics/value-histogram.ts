@@ -4,6 +4,8 @@
 import { quantileRanks95, rankOf } from '../../result/statistics/quantile-ranks.ts';
 
 const DIGITS = 4;
+/** A look-up is faster than a power for each sample. */
+const POWERS_OF_TEN = Float64Array.from({ length: 309 }, (_, exponent) => 10 ** exponent);
 
 export class ValueHistogram {
   /** How often each rounded value occurred. There are at most 9,000 entries for each power of ten. */
@@ -43,6 +45,13 @@ export class ValueHistogram {
     return this.#ofRank(rankOf(this.count, p));
   }
 
+  /** Returns percentile `p` by linear interpolation between the two nearest values, as k6 does. Needs at least one value. */
+  interpolated(p: number): number {
+    const rank = 1 + ((this.count - 1) * p) / 100;
+    const lower = this.#ofRank(Math.floor(rank));
+    return lower + (this.#ofRank(Math.ceil(rank)) - lower) * (rank % 1);
+  }
+
   /** Values between which the true percentile lies, with 95 % confidence. */
   enclosing95(p: number): [number, number] {
     const [low, high] = quantileRanks95(this.count, p / 100);
@@ -66,7 +75,6 @@ function rounded(value: number): number {
   const exponent = DIGITS - 1 - Math.floor(Math.log10(Math.abs(value)));
   if (exponent > 300) return 0;
   // For a negative exponent, divide by the positive power of ten. That power is exact in floating point, and its inverse is not.
-  return exponent >= 0
-    ? Math.round(value * 10 ** exponent) / 10 ** exponent
-    : Math.round(value / 10 ** -exponent) * 10 ** -exponent;
+  const power = POWERS_OF_TEN[Math.abs(exponent)] as number;
+  return exponent >= 0 ? Math.round(value * power) / power : Math.round(value / power) * power;
 }

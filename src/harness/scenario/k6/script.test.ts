@@ -197,7 +197,7 @@ describe('metrics and thresholds', () => {
       { iterations: 4 },
     );
     expect(run.errors).toEqual([]);
-    expect(Object.values(run.observed)).toEqual([0.25, 6, 4, 3, 3, 5, 1, 4, 5 / 6, 1, undefined]);
+    expect(Object.values(run.observed)).toEqual([0.25, 6, 4, 3.25, 3, 5, 1, 4, 5 / 6, 1, undefined]);
     expect(run.thresholds.filter(({ passed }) => !passed).map(({ metric }) => metric)).toEqual(['level', 'checks']);
     expect(run.steps.slice(0, 2)).toEqual(['shop / cart', 'shop']);
     expect(run.notes).toEqual([
