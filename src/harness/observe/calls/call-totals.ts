@@ -12,6 +12,7 @@ type UnreadReason = EdgeTotals['unread'][number]['reason'];
 
 interface EdgeSums extends Edge {
   connectionsOpened: number;
+  refusedReports: number;
   /** The remedy for each reason why a connection was not read. */
   readonly unread: Map<UnreadReason, string | undefined>;
 }
@@ -26,6 +27,7 @@ export class CallSums {
   readonly #serviceOf: (member: string) => string;
   readonly #byName = new Map<string, CallFigures>();
   readonly #edges = new Map<string, EdgeSums>();
+  #reports = 0;
 
   constructor(serviceOf: (member: string) => string) {
     this.#serviceOf = serviceOf;
@@ -34,6 +36,9 @@ export class CallSums {
   add({ totals, edges }: Pick<CallReport, 'totals' | 'edges'>): void {
     for (const each of totals) this.#addTotals(each);
     for (const each of edges) if (each.connectionsOpened > 0) this.#edgeOf(each).connectionsOpened += each.connectionsOpened;
+    for (const sums of new Set(edges.filter(({ isRefused }) => isRefused).map((each) => this.#edgeOf(each))))
+      sums.refusedReports++;
+    this.#reports++;
     this.addUnread(edges);
   }
 
@@ -51,7 +56,7 @@ export class CallSums {
   }
 
   dependencies(): Dependency[] {
-    return [...this.#edges.values()].map(({ from, to, connectionsOpened, unread }) => {
+    return [...this.#edges.values()].map(({ from, to, connectionsOpened, refusedReports, unread }) => {
       const own = [...this.#byName.values()].filter((each) => each.from === from && each.to === to);
       const timed = own.filter(({ role }) => role !== 'wait');
       return {
@@ -62,6 +67,7 @@ export class CallSums {
         errors: sum(own, ({ errors }) => errors),
         ...(timed.length > 0 && { meanMs: sum(timed, ({ totalMs }) => totalMs) / sum(timed, ({ calls }) => calls) }),
         connectionsOpened,
+        ...(refusedReports > this.#reports / 2 && { refused: true }),
         ...(unread.size > 0 && { unread: [...unread.keys()] }),
       };
     });
@@ -80,7 +86,7 @@ export class CallSums {
   #edgeOf(members: Edge): EdgeSums {
     const [from, to] = [this.#serviceOf(members.from), this.#serviceOf(members.to)];
     const key = `${from}\n${to}`;
-    const sums = this.#edges.get(key) ?? { from, to, connectionsOpened: 0, unread: new Map() };
+    const sums = this.#edges.get(key) ?? { from, to, connectionsOpened: 0, refusedReports: 0, unread: new Map() };
     this.#edges.set(key, sums);
     return sums;
   }

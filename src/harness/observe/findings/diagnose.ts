@@ -73,7 +73,7 @@ export function diagnose(
 
 function examineLinks(result: ScenarioResult, calls: CallAnalysis): Found[] {
   const activity = new Activity(new LinkLog([...(calls.load?.calls ?? []), ...(calls.pass?.calls ?? [])]), 0);
-  if (activity.services.length === 0) return [];
+  if (activity.services.length === 0 && calls.result?.dependencies.some(({ refused }) => refused) !== true) return [];
   return linkSamplesOf(result, calls).flatMap((each) => examine({ ...each, result, activity }).found);
 }
 

@@ -65,6 +65,17 @@ describe('a cause is named', () => {
     ],
   ])('%s', (expected, make) => expect(sentences(make())).toEqual([expect.stringMatching(expected)]));
 
+  test.each([
+    [(r) => r.call(ITEM, 1).own(300), ['refused-connections']],
+    [(r) => r.call(ITEM, 1).own(3), []],
+    [(r) => r.call(SEARCH, 300), ['slow-statement']],
+  ])('a cache that refuses connections is blamed only for time that no call explains (%#)', (handle, kinds) => {
+    const traffic = every(100, handle);
+    const calls = traffic.analyse().result;
+    calls.dependencies.push({ ...calls.dependencies[0], to: 'cache', calls: 0, refused: true });
+    expect(traffic.diagnose({ calls, faults: [] }).diagnosis.findings.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
   test('a route that runs the statement of an N+1 once is not blamed', () => {
     const loop = (r) => repeat(30, () => r.call(ITEM, 1));
     const traffic = every(900, loop)

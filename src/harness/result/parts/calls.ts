@@ -23,6 +23,7 @@ const dependency = z.strictObject({
   errors: count,
   meanMs: ms.optional().describe('Mean duration, without the calls that wait for an event'),
   connectionsOpened: count,
+  refused: z.boolean().optional().describe('Whether the called service refused connections for most of the load'),
   unread: z
     .array(z.enum(['tls', 'unknown-protocol', 'unreadable']))
     .optional()

@@ -61,6 +61,8 @@ export interface EdgeTotals extends Edge {
   readonly connectionsOpened: number;
   /** Connections that are open at the time of the report. */
   readonly connectionsOpen: number;
+  /** Whether the member has refused a connection of this caller, and its port is still closed. */
+  readonly isRefused?: boolean;
   /** Connections that the link stopped reading, by the reason. `remedy` says how to make their calls visible. */
   readonly unread: readonly {
     readonly reason: 'tls' | 'unknown-protocol' | 'unreadable';

@@ -179,10 +179,15 @@ export class LinkTable {
 
   #plainLink({ from, to, upstream }: LinkPlan, options: Omit<LinkOptions, 'accept'>): Link {
     const destination = this.#destination(to, upstream);
-    const route = { ...this.#route({ from, to }, upstream), onRefusal: () => destination?.port.noteRefusal() };
+    const route = { ...this.#route({ from, to }, upstream), onRefusal: () => this.#noteRefusal({ from, to }, destination?.port) };
     const link = new Link({ ...options, accept: (_, carry) => carry(route) });
     destination?.links.set(link, route);
     return link;
+  }
+
+  #noteRefusal(edge: Direction, port: MemberPort | undefined): void {
+    port?.noteRefusal();
+    this.#observer?.noteRefusal(edge, () => port?.isOpen === false);
   }
 
   /** Returns undefined for a host name that needs DNS, because polls would look it up many times a second. */
@@ -208,7 +213,10 @@ export class LinkTable {
     const byAddress = new Map(
       routes.map(({ to, address, upstream }) => {
         const port = this.#destination(to, upstream)?.port;
-        return [address, { port, route: { ...this.#route({ from, to }, upstream), onRefusal: () => port?.noteRefusal() } }];
+        return [
+          address,
+          { port, route: { ...this.#route({ from, to }, upstream), onRefusal: () => this.#noteRefusal({ from, to }, port) } },
+        ];
       }),
     );
     const find = (address: string): Route | 'refused' | undefined => {

@@ -114,8 +114,7 @@ export const CAUSES = {
   'retries-of-an-absent-cache': {
     report: 'annuaire-entreprises-data-gouv-fr/search-api#755',
     server: 'redis',
-    expected: /^(retry-storm|connection-per-request) /,
-    isMissed: true,
+    expected: /^refused-connections `store` refuses the connections of `api`/,
     // Redis stops listening on its port.
     prepare: ({ db }) => db.config('SET', 'port', 0),
     async handle({ open, isFixed }) {

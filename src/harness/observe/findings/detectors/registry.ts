@@ -12,6 +12,7 @@ import { idleTransaction } from './idle-transaction.ts';
 import { largeResult } from './large-result.ts';
 import { lock } from './lock.ts';
 import { nPlusOne } from './n-plus-one.ts';
+import { refusedConnections } from './refused-connections.ts';
 import { retryStorm } from './retry-storm.ts';
 import { saturatedCpu } from './saturated-cpu.ts';
 import { serialCalls } from './serial-calls.ts';
@@ -26,6 +27,7 @@ import { tooFewWorkers } from './too-few-workers.ts';
  */
 export const DETECTORS: readonly Detector[] = [
   retryStorm,
+  refusedConnections,
   blockingCommand,
   nPlusOne,
   largeResult,

@@ -3,6 +3,7 @@
 
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Edge } from '../call-report.ts';
+import { directionKey } from '../rule.ts';
 import { CallTally } from './call-tally.ts';
 import { ConnectionCalls, type Sender } from './connection-calls.ts';
 import type { PackedReport } from './packed-report.ts';
@@ -33,6 +34,7 @@ export class CallObserver {
   readonly #services: ReadonlyMap<string, string>;
   readonly #clock: Clock;
   readonly #tally = new CallTally();
+  readonly #refusals = new Map<string, () => boolean>();
   #chunks: Chunk[] = [];
   #bytes = 0;
   #isScheduled = false;
@@ -61,12 +63,20 @@ export class CallObserver {
     };
   }
 
+  /** Reports mark the edge as refused until the member's port is open again. */
+  noteRefusal(edge: Edge, isStillClosed: () => boolean): void {
+    this.#refusals.set(directionKey(edge), isStillClosed);
+  }
+
   take(): PackedReport {
     const last = this.#lastReport;
     const { atMs, cpuMs } = (this.#lastReport = { atMs: this.#clock.wallTime(), cpuMs: readCpuMs() });
     this.#decode();
     const busyShare = atMs > last.atMs ? Math.min(1, (cpuMs - last.cpuMs) / (atMs - last.atMs)) : 0;
-    return { ...this.#tally.take(), nowMs: atMs, busyShare };
+    for (const [key, isStillClosed] of this.#refusals) if (!isStillClosed()) this.#refusals.delete(key);
+    const tallied = this.#tally.take();
+    const edges = tallied.edges.map((edge) => (this.#refusals.has(directionKey(edge)) ? { ...edge, isRefused: true } : edge));
+    return { ...tallied, edges, nowMs: atMs, busyShare };
   }
 
   #enqueue(connection: ConnectionCalls, sender: Sender, bytes: Buffer | undefined): void {

@@ -1,0 +1,35 @@
+// Detects slow requests of a service whose dependency refuses its connections. Clients hide that behind retries with pauses.
+
+import { totalMs } from '../../../../runtime/intervals.ts';
+import { type Detection, type Detector, MIN_SHARE, noiseMs, sizeOf } from '../detector.ts';
+import { named, time } from '../format.ts';
+
+export const refusedConnections: Detector = {
+  kind: 'refused-connections',
+  sources: ['links'],
+  detect(evidence) {
+    const { result, sample } = evidence;
+    if (result.faults.length > 0) return [];
+    return (result.calls?.dependencies ?? []).flatMap(({ from, to, refused }): Detection[] => {
+      if (refused !== true) return [];
+      const calls = sample.links?.calls.filter((call) => call.from === from) ?? [];
+      const otherMs = sample.meanMs - totalMs(calls) / sizeOf(sample);
+      if (otherMs < Math.max(noiseMs(evidence), MIN_SHARE * sample.meanMs)) return [];
+      return [
+        {
+          service: from,
+          subject: `refusals of ${to}`,
+          peer: to,
+          sentence: `${named(to)} refuses the connections of ${named(from)}, which probably retries while requests wait`,
+          evidence: [
+            `The port was closed for most of the load, and calls do not account for ${time(otherMs)} of ${sample.words}.`,
+            `Check that ${named(to)} listens on that port. If it is optional, turn off the retries of its client.`,
+          ],
+          steps: [],
+          // A link refuses as its member does, so it sees only the first attempt.
+          isUndecided: true,
+        },
+      ];
+    });
+  },
+};
