@@ -31,7 +31,8 @@ describe.each(suites)('$name', (suite) => {
   test('every benchmark runs, and can be run again in the same process', async () => {
     for (let round = 0; round < 2; round++) {
       const results = await runSuites([suite], { timeBudgetMs: 4 });
-      expect(results.filter(({ status }) => status !== 'ok')).toEqual([]);
+      // The status 'idle' depends on measured times. The next test checks that each operation has a result.
+      expect(results.filter(({ status }) => status === 'failed')).toEqual([]);
       expect(results.length).toBeGreaterThan(0);
       expect(new Set(results.map(({ id }) => id)).size).toBe(results.length);
     }

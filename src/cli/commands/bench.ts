@@ -31,7 +31,7 @@ import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 
 /** The preset 'quick' takes under two minutes on two cores. 'full' is long enough for a stable p99.9. */
 const PRESETS = {
-  quick: { timeBudgetMs: 300, durationMs: undefined },
+  quick: { timeBudgetMs: 100, durationMs: undefined },
   full: { timeBudgetMs: 2_000, durationMs: 60_000 },
 } as const;
 

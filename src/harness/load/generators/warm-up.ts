@@ -22,9 +22,9 @@ export const WARM_UP_NAMESPACE = '_warm_up';
 
 const WINDOW_MS = 500;
 /**
- * The warm-up ends when response times have not improved for this many windows. On two cores, the warm-up takes 6 to 10 seconds.
+ * The warm-up ends when response times have not improved for this many windows. On two cores, the warm-up takes 4 to 8 seconds.
  */
-const LOOK = 6;
+const LOOK = 4;
 
 const EACH = { executor: 'constant-vus', vus: 8, gracefulStop: '2s' };
 

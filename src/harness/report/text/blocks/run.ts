@@ -39,7 +39,7 @@ export function runBlocks(original: Run, files?: RunFiles): Block[] {
     GAP,
     ...verdict(run),
     OPTIONAL_GAP,
-    drawing((style) => [places(run, path, page, style), ...(run.command[0] === 'bench' ? [afterBench(style)] : [])]),
+    drawing((style) => [places(run, path, page, style), ...(run.command[0] === 'bench' ? [afterBench(run, style)] : [])]),
     footer(run),
   ];
 }
@@ -128,10 +128,11 @@ function places({ scenarios }: Run, path: string, page: string | undefined, styl
 }
 
 /** `bench` is the first command of a newcomer, so its last lines say how to see what it did not show. */
-function afterBench(style: Style): ScreenPart {
+function afterBench({ scenarios }: Run, style: Style): ScreenPart {
+  const hasStack = scenarios.some(({ traces }) => traces?.page !== undefined);
   const rows = [
     ['in containers', commandLine(['bench', '--target', 'docker'])],
-    ['Grafana, Jaeger', `${commandLine(['stack', 'up'])}, then run it again`],
+    ...(hasStack ? [] : [['Grafana, Jaeger', `${commandLine(['stack', 'up'])}, then run it again`]]),
     ['against a commit', commandLine(['gate', '--base', 'HEAD~1'])],
   ];
   return fixedLines([

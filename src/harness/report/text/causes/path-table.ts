@@ -144,15 +144,16 @@ export function pathSentence(head: string, shares: CriticalPath['shares']): stri
   return `${head}: ${mostOf(shares)}`;
 }
 
-/**
- * Names the largest parts, such as '62% fsync, 40% network'. The second part is named only if its share is at least half that of
- * the first.
- */
-export function mostOf(shares: CriticalPath['shares'], afterFirstShare = ''): string {
-  const [most, next] = shares.toSorted((a, b) => b.share - a.share);
-  if (most === undefined) return 'nothing';
-  const shown = next !== undefined && next.share >= most.share / 2 ? [most, next] : [most];
-  return shown.map(({ part, share }, at) => `${formatPercent(share)}${at === 0 ? afterFirstShare : ''} ${part}`).join(', ');
+/** Returns the largest part, and the second one if its share is at least half as large. */
+export function largestShares(shares: Readonly<CriticalPath['shares']>): CriticalPath['shares'] {
+  const largest = shares.toSorted((a, b) => b.share - a.share).slice(0, 2);
+  return largest.filter(({ share }) => share >= (largest[0]?.share ?? 0) / 2);
+}
+
+/** Names the largest parts, such as '62% fsync, 40% network'. */
+export function mostOf(shares: CriticalPath['shares']): string {
+  const parts = largestShares(shares).map(({ part, share }) => `${formatPercent(share)} ${part}`);
+  return parts.join(', ') || 'nothing';
 }
 
 export function traceFacts({ kept, incomplete, spansDropped, spansLost }: ScenarioTraces): string[] {

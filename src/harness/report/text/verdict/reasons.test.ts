@@ -16,7 +16,9 @@ describe('in a few sentences', () => {
     expect(more).toEqual([]);
     expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: no request succeeded for 655ms, new leader after 412ms');
     expect(failures).toBe('55 operations (2.22%) failed during the fault, most often with unavailable: nobody leads');
-    expect(slowness).toMatch(/^p99 ≥559ms during the fault, 9\.86ms before: \d\d% of that time was fsync/);
+    expect(slowness).toMatch(
+      /^p99 was ≥559ms during the fault, 9\.86ms before: \d\d% of that time was spent waiting for the leader's disk/,
+    );
   });
 
   test('short gaps that add up are not called one outage', () => {
@@ -73,7 +75,7 @@ describe('in a few sentences', () => {
       } as never;
       scenario.headline = scenario.headline?.flatMap((entry) => [entry, { ...entry, load: 'registers' }]) ?? [];
     });
-    expect(slowness).toMatch(/^the slowest requests of registers alone took about \d+ms during the fault: \d\d% /);
+    expect(slowness).toMatch(/^the slowest requests of the load 'registers' took about \d+ms during the fault: \d\d% /);
   });
 
   test('time that has no name is not explained away', () => {

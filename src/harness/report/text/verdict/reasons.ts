@@ -5,12 +5,12 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { isUnexplained, loadsWithoutSuccess, tailPaths } from '../../../result/evidence.ts';
 import type { CriticalPath, FaultWindow, Headline, ScenarioResult } from '../../../result/schema.ts';
 import { neverSyncedWords } from '../causes/disks.ts';
+import { describeTimeSpent } from '../causes/time-spent.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { describeFailedSubjects } from '../figures/fault-cost.ts';
 import { operationNoun } from '../figures/figure-row.ts';
-import { percentileText, phaseWords } from '../figures/headline.ts';
+import { FEW_MARK, percentileText, phaseWords } from '../figures/headline.ts';
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
-import { mostOf } from '../causes/path-table.ts';
 import { kneeWords } from '../figures/saturation-table.ts';
 
 /**
@@ -48,7 +48,8 @@ export const NO_CAUSE = 'cause unknown, because the system sends no spans';
 
 /** Names the target of a fault and the members that it hit, such as 'leader (n2)'. */
 export function targetWords({ target, nodes }: Pick<FaultWindow, 'target' | 'nodes'>): string {
-  return nodes.length === 0 || (nodes.length === 1 && nodes[0] === target) ? target : `${target} (${namesInShort(nodes)})`;
+  const hit = nodes.length === 0 || (nodes.length === 1 && nodes[0] === target) ? '' : ` (${namesInShort(nodes)})`;
+  return target === 'isolate-leader' ? `the leader${hit} from the others` : `${target}${hit}`;
 }
 
 /** Shortens a long list of names: 'api-1, api-2 and 18 more'. */
@@ -137,15 +138,21 @@ function slownessWords(scenario: ScenarioResult): string | undefined {
   const entryOf = (of: Headline['phase']) =>
     headline.find((entry) => entry.phase === of && entry.load === (hasLoads ? load : undefined));
   const isP99 = slowest.bucket === 'p99';
-  const of = hasLoads ? ` of ${load} alone` : '';
+  const of = hasLoads ? ` of the load '${load}'` : '';
   const [own, before] = [entryOf(phase), phase === 'fault' ? entryOf('baseline') : undefined];
-  const took = isP99 && own !== undefined ? percentileText(own, 'p99') : formatDuration(slowest.responseMs);
-  const compared = isP99 && before?.p99 !== undefined ? `, ${percentileText(before, 'p99')} before` : '';
+  const took = isP99 && own !== undefined ? p99Words(own) : formatDuration(slowest.responseMs);
+  const compared = isP99 && before?.p99 !== undefined ? `, ${p99Words(before)} before` : '';
   const [p99, slow] = operationNoun(scenario) === 'iteration' ? ['p99 of iterations', 'iterations'] : ['p99', 'requests'];
-  const what = isP99 ? `${p99}${of} ${took}` : `the slowest ${slow}${of} took about ${took}`;
+  const what = isP99 ? `${p99}${of} was ${took}` : `the slowest ${slow}${of} took about ${took}`;
   return `${what}${phaseWords(phase, faults.length)}${compared}: ${whereItWent(slowest)}`;
 }
 
+/** A sentence has no legend, so it says 'about' where a table has a mark. */
+function p99Words(entry: Headline): string {
+  const text = percentileText(entry, 'p99');
+  return text.endsWith(FEW_MARK) ? `about ${text.replace(FEW_MARK, '')}` : text;
+}
+
 function whereItWent(path: CriticalPath): string {
-  return isUnexplained(path) ? NO_CAUSE : mostOf(path.shares, ' of that time was');
+  return isUnexplained(path) ? NO_CAUSE : describeTimeSpent(path.shares);
 }

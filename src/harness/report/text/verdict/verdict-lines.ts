@@ -117,7 +117,7 @@ function successWords({ loads = [], subjects }: ScenarioResult): string[] {
 /** Counts the operations that ended without an error but were refused. `words` is '', or a text such as ', 12 aborted'. */
 function refusalsOf(subjects: ScenarioResult['subjects'] = []): { readonly count: number; readonly words: string } {
   const all = subjects.flatMap(({ periods }) => periods.flatMap(({ refused }) => refused ?? []));
-  const byWord = Map.groupBy(all, ({ code }) => (code === ABORTED ? 'aborted' : 'refused'));
+  const byWord = Map.groupBy(all, ({ code }) => (code === ABORTED ? 'aborted' : 'refused by their own condition (not failures)'));
   const parts = [...byWord].map(([word, own]) => `, ${formatCount(sum(own, ({ count }) => count))} ${word}`);
   return { count: sum(all, ({ count }) => count), words: parts.join('') };
 }
