@@ -115,7 +115,7 @@ services:
       - --traces=otlp=http://jaeger:4318
       - --sample=${WINDTUNNEL_SAMPLE:-0.05}
       - --trace-page=http://127.0.0.1:${WINDTUNNEL_JAEGER_PORT:-16686}/trace/{traceId}
-      - --metrics-port=0.0.0.0:7409
+      - --push-metrics=http://prometheus:9090
       - --results=/results
     healthcheck:
       disable: true
@@ -127,12 +127,15 @@ services:
       prometheus: { condition: service_started }
     volumes: ['results:/results']
 
+  # `windtunnel stack up` takes the following three services from this file.
   prometheus:
     image: prom/prometheus:v3.13.5
     command:
       - --config.file=/etc/windtunnel/prometheus.yml
       - --storage.tsdb.path=/prometheus
+      - --storage.tsdb.retention.time=30d
       - --enable-feature=exemplar-storage
+      - --web.enable-otlp-receiver
     read_only: true
     cap_drop: [ALL]
     # A harness that runs on this machine, beside the containers.

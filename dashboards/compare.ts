@@ -2,9 +2,9 @@
 
 import { QueryVariableBuilder, VariableHide, VariableRefresh, VariableSort } from '@grafana/grafana-foundation-sdk/dashboard';
 import { board, DATASOURCE, graph, NEUTRAL, type PanelOptions, stat } from './dashboard.ts';
+import { REQUEST_TIME, REQUESTS, runFigures, type RunFigures } from './run-figures.ts';
 
-const RESPONSE = 'distributed_load_response_time_seconds_bucket';
-const OPERATIONS = 'distributed_load_operations_total';
+const RESPONSE = `${REQUEST_TIME}_bucket`;
 const START = 'distributed_load_start_time_seconds';
 /** How far back runs are found, from the end of the dashboard's time range. */
 const KEPT = '[30d]';
@@ -13,7 +13,7 @@ type Side = 'base' | 'head';
 const SIDES: readonly Side[] = ['base', 'head'];
 
 const selector = (metric: string, side: Side, own = ''): string =>
-  `${metric}{job="windtunnel-harness",scenario=~"$scenario",run="$${side}"${own && `,${own}`}}`;
+  `${metric}{job="windtunnel-harness",scenario=~"$scenario",run="$${side}"${own}}`;
 const moved = (side: Side): string => (side === 'base' ? ' offset ${shift}ms' : '');
 /** Growth per second, on the head's clock. */
 const growth = (metric: string, side: Side, own = ''): string =>
@@ -23,8 +23,12 @@ const final = (metric: string, side: Side, own = ''): string => `last_over_time(
 
 type Words = Omit<PanelOptions, 'queries'>;
 
-const totals = (words: Words, expr: (side: Side) => string) =>
-  stat({ ...words, width: 6, queries: SIDES.map((side) => ({ expr: expr(side), legend: side, instant: true })) }, NEUTRAL);
+const figures = (side: Side): RunFigures => runFigures((metric, own) => final(metric, side, own), 'total');
+const totals = (words: Words, expr: (figures: RunFigures) => string) =>
+  stat(
+    { ...words, width: 6, queries: SIDES.map((side) => ({ expr: expr(figures(side)), legend: side, instant: true })) },
+    NEUTRAL,
+  );
 const courses = (words: Words, expr: (side: Side) => string, legend = '') =>
   graph({ ...words, width: 12, queries: SIDES.map((side) => ({ expr: expr(side), legend: `${side} ${legend}`.trim() })) });
 
@@ -60,29 +64,25 @@ export const compare = board({
     labelVariable('base', 'An earlier run of that scenario.', 'run', 'scenario=~"$scenario",run!="$head"'),
     variable(
       'shift',
-      'Milliseconds from the start of the base to that of the head.',
-      `round(1000 * (max(${final(START, 'head')}) - max(${final(START, 'base')})))`,
+      'Milliseconds from the start of the base to that of the head. Without a base it is 1, so that the queries still parse.',
+      `round(1000 * (max(${final(START, 'head')}) - max(${final(START, 'base')}))) or vector(1)`,
       String.raw`/\} (-?\d+) /`,
     ).hide(VariableHide.HideVariable),
   ],
   rows: [
     {
-      title: 'In all, with the warm-up',
+      title: 'In all',
       panels: [
         totals(
-          { title: 'Succeeded', description: 'Operations that succeeded.', unit: 'none' },
-          (side) => `sum(${final(OPERATIONS, side, 'outcome="ok"')})`,
+          { title: 'Succeeded', description: 'Requests that succeeded.', unit: 'none' },
+          ({ count, failed }) => `${count} - ${failed}`,
         ),
         totals(
-          { title: 'Errors', description: 'Share of the operations that did not succeed.', unit: 'percentunit' },
-          (side) => `sum(${final(OPERATIONS, side, 'outcome!="ok"')}) / sum(${final(OPERATIONS, side)})`,
+          { title: 'Errors', description: 'Share of the requests that failed.', unit: 'percentunit' },
+          ({ errors }) => errors,
         ),
-        ...[50, 99].map((p) =>
-          totals(
-            { title: `p${p}`, description: 'Response time of successes, to a quarter. Reports have the exact one.', unit: 's' },
-            (side) => `histogram_quantile(${p / 100}, sum by (le) (${final(RESPONSE, side)}))`,
-          ),
-        ),
+        totals({ title: 'p50', description: 'Median response time of successes.', unit: 's' }, ({ p50 }) => p50),
+        totals({ title: 'p99', description: 'Response time of successes at the 99th percentile.', unit: 's' }, ({ p99 }) => p99),
       ],
     },
     {
@@ -95,12 +95,12 @@ export const compare = board({
           ),
         ),
         courses(
-          { title: 'Successes', description: 'Operations that succeed a second.', unit: 'ops' },
-          (side) => `sum(${growth(OPERATIONS, side, 'outcome="ok"')})`,
+          { title: 'Successes', description: 'Requests that succeed a second.', unit: 'reqps' },
+          (side) => `sum(${growth(REQUESTS, side, ',outcome="ok"')})`,
         ),
         courses(
-          { title: 'Failures', description: 'Operations a second that do not succeed.', unit: 'ops' },
-          (side) => `sum(${growth(OPERATIONS, side, 'outcome!="ok"')})`,
+          { title: 'Failures', description: 'Requests a second that do not succeed.', unit: 'reqps' },
+          (side) => `sum(${growth(REQUESTS, side, ',outcome!="ok"')})`,
         ),
       ],
     },

@@ -59,7 +59,7 @@ export const TARGET = 'job, instance, scenario, run';
 export const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
 const TAG = 'windtunnel';
 
-interface Query {
+export interface Query {
   readonly expr: string;
   /** Name of each series, such as '{{instance}}'. */
   readonly legend: string;
@@ -132,15 +132,19 @@ export const NEUTRAL: Colours = ['text'];
 export const ERROR_SHARE: Colours = ['green', [0.01, 'orange'], [0.05, 'red']];
 export const LATENCY: Colours = ['green', [0.25, 'orange'], [1, 'red']];
 
-/** Shows the last value in large type on its colour. */
-export function stat(options: PanelOptions, [lowest, ...others]: Colours): Builder<Panel> {
+/** Shows one value in large type on its colour. The last value of a rate says nothing, because the rate runs out after a run. */
+export function stat(
+  options: PanelOptions,
+  [lowest, ...others]: Colours,
+  reducer: 'lastNotNull' | 'max' = 'lastNotNull',
+): Builder<Panel> {
   const steps = [{ value: null, color: lowest }, ...others.map(([value, color]) => ({ value, color }))];
   return titled(new StatBuilder(), options)
     .thresholds(new ThresholdsConfigBuilder().mode(ThresholdsMode.Absolute).steps(steps))
     .colorMode(others.length === 0 ? BigValueColorMode.None : BigValueColorMode.Background)
     .mappings([IDLE])
     .graphMode(BigValueGraphMode.Area)
-    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).fields('').values(false))
+    .reduceOptions(new ReduceDataOptionsBuilder().calcs([reducer]).fields('').values(false))
     .height(4)
     .span(options.width ?? 4)
     .targets(targetsOf(options));
@@ -219,10 +223,32 @@ export function current(metric: string, target: string, own = ''): string {
   return `${metric}{${matchers}} and on (${TARGET}) up{${target}} == 1`;
 }
 
+/** Counts a node once, although Prometheus scrapes it and a run pushes its metrics too. */
+export function once(expr: string): string {
+  return expr.includes('job="windtunnel-harness"') ? expr : `max without (scenario, run) (${expr})`;
+}
+
+/** Query for the last value of each run in the time range. Counters begin at 0 in each run, so that is the run's total. */
+export function lastInRange(metric: string, own = ''): string {
+  return `last_over_time(${metric}{${HARNESS}${own}}[$__range])`;
+}
+
+/** Keeps the latest run of each scenario, among those that are chosen. The query must give one series for each run and labels. */
+export function latestRun(expr: string): string {
+  const latest = `topk by (scenario) (1, ${lastInRange('distributed_load_start_time_seconds')})`;
+  return `sum without (run) (${expr} and on (scenario, run) ${latest})`;
+}
+
 /** Query for a quantile of a histogram. @param metric name without '_bucket' */
-export function quantile(q: number, metric: string, matchers: string, by: readonly string[]): string {
+export function quantile(
+  q: number,
+  metric: string,
+  matchers: string,
+  by: readonly string[],
+  window = '$__rate_interval',
+): string {
   const labels = ['le', ...by].join(', ');
-  return `histogram_quantile(${q}, sum by (${labels}) (rate(${metric}_bucket{${matchers}}[$__rate_interval])))`;
+  return `histogram_quantile(${q}, sum by (${labels}) (${once(`rate(${metric}_bucket{${matchers}}[${window}])`)}))`;
 }
 
 /** Lines for the median and the 99th percentile of a histogram, for each value of a label. */
@@ -233,7 +259,7 @@ export function percentiles(metric: string, matchers: string, label: string): Qu
 /** A line for each combination of the labels, named after them. @param words follow that name */
 export function lines(aggregate: 'sum' | 'max', labels: readonly string[], expr: string, ...words: string[]): Query {
   const legend = [...labels.map((label) => `{{${label}}}`), ...words].join(' ');
-  return { expr: `${aggregate} by (${labels.join(', ')}) (${expr})`, legend };
+  return { expr: `${aggregate} by (${labels.join(', ')}) (${once(expr)})`, legend };
 }
 
 export function mean(metric: string, matchers: string, by: readonly string[]): string {
@@ -242,9 +268,9 @@ export function mean(metric: string, matchers: string, by: readonly string[]): s
 }
 
 /** Query for the rate of a counter, per second. */
-export function rate(metric: string, matchers: string, by: readonly string[]): string {
+export function rate(metric: string, matchers: string, by: readonly string[], window = '$__rate_interval'): string {
   const sum = by.length === 0 ? 'sum' : `sum by (${by.join(', ')})`;
-  return `${sum} (rate(${metric}{${matchers}}[$__rate_interval]))`;
+  return `${sum} (${once(`rate(${metric}{${matchers}}[${window}])`)})`;
 }
 
 export interface BoardOptions {

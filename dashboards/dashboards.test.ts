@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Dashboard } from '@grafana/grafana-foundation-sdk/dashboard';
 import { describe, expect, test } from 'vitest';
 import { HARNESS_JOB, NODE_JOB } from '../src/harness/observe/metrics/run-metrics.ts';
-import { METRICS, type MetricName } from '../src/telemetry/catalogue.ts';
+import { METRICS } from '../src/telemetry/catalogue.ts';
 import { DistributedMetrics } from '../src/telemetry/metrics.ts';
 import type { MetricDefinition } from '../src/telemetry/signal.ts';
 import { DASHBOARDS } from './all.ts';
@@ -16,11 +16,6 @@ import { annotationQueries, panelQueries, variableQueries } from './testing/quer
 
 const JSON_FOLDER = join(import.meta.dirname, 'grafana', 'dashboards');
 const RULES_FOLDER = join(import.meta.dirname, 'prometheus', 'rules');
-
-/** Metrics without a panel, with the reason. */
-const DELIBERATELY_NOT: Readonly<Partial<Record<MetricName, string>>> = {
-  distributed_load_start_time_seconds: 'the variables of compare.json read it',
-};
 
 const dashboards = Object.values(DASHBOARDS);
 const FOR_ANY_SYSTEM = ['home.json', 'compare.json'].map((name) => DASHBOARDS[name]);
@@ -173,15 +168,14 @@ describe('metrics', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('every one of the catalogue is on a panel, or left out with a reason', () => {
+  test('every one of the catalogue is on a panel', () => {
     const shown = new Set(
       dashboards
         .flatMap(panelQueries)
         .flatMap(({ expr }) => selectedMetrics(expr).map((series) => catalogueName(series, isHistogram))),
     );
-    const missing = Object.keys(METRICS).filter((name) => !shown.has(name) && !(name in DELIBERATELY_NOT));
+    const missing = Object.keys(METRICS).filter((name) => !shown.has(name));
     expect(missing).toEqual([]);
-    expect(Object.keys(DELIBERATELY_NOT).filter((name) => shown.has(name))).toEqual([]);
   });
 
   test('every one that a rule asks for is in the catalogue, or recorded by a rule', () => {

@@ -25,7 +25,7 @@ const PROMETHEUS = { type: 'prometheus', uid: 'windtunnel-prometheus' };
 const JAEGER = { type: 'jaeger', uid: 'windtunnel-jaeger' };
 
 /** Selects all values of every variable. Names with two underscores are Grafana's own. */
-const EVERYTHING = { instance: '.*', scenario: '.*', run: '.*', __rate_interval: '$__rate_interval' };
+const EVERYTHING = { instance: '.*', scenario: '.*', run: '.*', __rate_interval: '$__rate_interval', __range: '$__range' };
 
 interface Frame {
   readonly schema: { readonly fields: readonly { readonly name: string; readonly type?: string }[] };

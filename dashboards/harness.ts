@@ -8,14 +8,18 @@ import {
   graph,
   HARNESS,
   heatmap,
+  lastInRange,
+  latestRun,
   NEUTRAL,
   percentiles,
   phaseStates,
   quantile,
+  type Query,
   rate,
   stat,
 } from './dashboard.ts';
 import { flowRow } from './flow-row.ts';
+import { runFigures } from './run-figures.ts';
 
 const RESPONSE = 'distributed_load_response_time_seconds';
 const SERVICE = 'distributed_load_service_time_seconds';
@@ -23,13 +27,16 @@ const OPERATIONS = 'distributed_load_operations_total';
 const DIRECTION = ['from', 'to'];
 const direction = '{{from}} to {{to}}';
 
+const total = (metric: string, own = ''): string => `sum by (scenario, run) (${lastInRange(metric, own)})`;
+const ofRun = (expr: string): Query => ({ expr: latestRun(expr), legend: '{{scenario}}', instant: true });
+
 export const harness = board({
   uid: 'windtunnel-harness',
   title: 'Harness',
   description: 'Offered and achieved load, response and service times, links, and the health of the instrument.',
   rows: [
     {
-      title: 'So far',
+      title: 'The latest run of each scenario',
       panels: [
         stat(
           {
@@ -37,7 +44,7 @@ export const harness = board({
             description: 'Operations of the scenario that ended ok.',
             unit: 'none',
             width: 5,
-            queries: [{ expr: `sum(${current(OPERATIONS, HARNESS, 'outcome="ok"')})`, legend: 'ok' }],
+            queries: [ofRun(total(OPERATIONS, ',outcome="ok"'))],
           },
           NEUTRAL,
         ),
@@ -47,7 +54,7 @@ export const harness = board({
             description: 'Operations of the scenario that failed, those that fail by design left out.',
             unit: 'none',
             width: 5,
-            queries: [{ expr: `sum(${current(OPERATIONS, HARNESS, 'outcome=~"fail|info"')})`, legend: 'failed' }],
+            queries: [ofRun(total(OPERATIONS, ',outcome!="ok"'))],
           },
           ['green', [1, 'red']],
         ),
@@ -57,17 +64,17 @@ export const harness = board({
             description: 'Operations that were due and found no virtual user free.',
             unit: 'none',
             width: 5,
-            queries: [{ expr: `sum(${current('distributed_load_dropped_total', HARNESS)})`, legend: 'dropped' }],
+            queries: [ofRun(total('distributed_load_dropped_total'))],
           },
           ['green', [1, 'red']],
         ),
         stat(
           {
             title: 'p99',
-            description: 'Response time of successful operations now, at the 99th percentile, to a quarter.',
+            description: 'Response time of successful requests at the 99th percentile.',
             unit: 's',
             width: 5,
-            queries: [{ expr: quantile(0.99, RESPONSE, HARNESS, []), legend: 'p99' }],
+            queries: [ofRun(runFigures(lastInRange, 'total').p99)],
           },
           ['green', [0.25, 'orange'], [1, 'red']],
         ),
@@ -76,7 +83,11 @@ export const harness = board({
             title: 'Late by',
             description: 'How late operations began, at the 99th percentile. Beyond a fortieth of the deadline a run is invalid.',
             unit: 's',
-            queries: [{ expr: quantile(0.99, 'distributed_load_lag_seconds', HARNESS, []), legend: 'p99' }],
+            queries: [
+              ofRun(
+                `histogram_quantile(0.99, sum by (le, scenario, run) (${lastInRange('distributed_load_lag_seconds_bucket')}))`,
+              ),
+            ],
           },
           ['green', [0.025, 'orange'], [0.125, 'red']],
         ),

@@ -8,17 +8,21 @@ import {
   graph,
   HARNESS,
   heatmap,
+  lastInRange,
   LATENCY,
+  latestRun,
   lines,
   MEMBERS,
   NEUTRAL,
+  type PanelOptions,
   phaseStates,
   quantile,
   rate,
   stat,
 } from './dashboard.ts';
 import { dependencyRow } from './dependency-row.ts';
-import { errorTable, REQUEST_TIME as RESPONSE, REQUESTS, requestTable } from './request-tables.ts';
+import { errorTable, requestTable } from './request-tables.ts';
+import { REQUEST_TIME as RESPONSE, REQUESTS, runFigures } from './run-figures.ts';
 
 const OPERATIONS = 'distributed_load_operations_total';
 const SUCCEEDED = `${HARNESS},outcome="ok"`;
@@ -33,6 +37,13 @@ const growthOfMembers = (metric: string, ...words: string[]) => ({
   legend: ['{{member}}', ...words].join(' '),
 });
 
+const TOTAL = runFigures(lastInRange, 'total');
+
+function tile(title: string, meaning: string, unit: string, expr: string): PanelOptions {
+  const description = `${meaning} Until the run has pushed its result, the figure is an estimate.`;
+  return { title, description, unit, width: 6, queries: [{ expr: latestRun(expr), legend: '{{scenario}}', instant: true }] };
+}
+
 export const home = board({
   uid: 'windtunnel-home',
   title: 'Home',
@@ -40,43 +51,19 @@ export const home = board({
   of: 'any system',
   rows: [
     {
-      title: 'Now',
+      title: 'The latest run of each scenario',
       panels: [
+        stat(tile('Rate', 'Requests that ended a second.', 'reqps', TOTAL.rate), NEUTRAL),
         stat(
-          {
-            title: 'Rate',
-            description: 'Requests that end a second.',
-            unit: 'reqps',
-            width: 6,
-            queries: [{ expr: rate(REQUESTS, HARNESS, []), legend: 'requests' }],
-          },
-          NEUTRAL,
-        ),
-        stat(
-          {
-            title: 'Errors',
-            description: 'Share of the requests that fail, or whose outcome is not known.',
-            unit: 'percentunit',
-            width: 6,
-            queries: [{ expr: `${rate(REQUESTS, FAILED, [])} / ${rate(REQUESTS, HARNESS, [])}`, legend: 'errors' }],
-          },
+          tile('Errors', 'Share of the requests that failed, or whose outcome is not known.', 'percentunit', TOTAL.errors),
           ERROR_SHARE,
         ),
-        ...[50, 99].map((p) =>
-          stat(
-            {
-              title: `p${p}`,
-              description: `Response time of successes at the ${p}th percentile, to a quarter. Reports have the exact one.`,
-              unit: 's',
-              width: 6,
-              queries: [percentile(p)],
-            },
-            LATENCY,
-          ),
-        ),
+        stat(tile('p50', 'Median response time of successes.', 's', TOTAL.p50), LATENCY),
+        stat(tile('p99', 'Response time of successes at the 99th percentile.', 's', TOTAL.p99), LATENCY),
+        requestTable,
+        errorTable,
       ],
     },
-    { title: 'Totals', panels: [requestTable, errorTable] },
     {
       title: 'Load and errors',
       panels: [
@@ -135,6 +122,16 @@ export const home = board({
           description: 'Successes by how long they took. Two bands are two kinds of responses.',
           unit: 's',
           queries: [{ expr: `sum by (le) (increase(${RESPONSE}_bucket{${HARNESS}}[$__rate_interval]))`, legend: '{{le}}' }],
+        }),
+        graph({
+          title: 'Traces',
+          description:
+            'The p99 of operations, or of whole iterations. After the run, each point is a kept trace, and opens it in Jaeger.',
+          unit: 's',
+          width: 24,
+          queries: [
+            { expr: quantile(0.99, 'distributed_load_response_time_seconds', HARNESS, []), legend: 'p99', exemplars: true },
+          ],
         }),
       ],
     },

@@ -11,6 +11,7 @@ import {
   lines,
   NEUTRAL,
   NODES,
+  once,
   quantile,
   rate,
   stat,
@@ -27,26 +28,29 @@ export const overview = board({
   description: 'Rate, errors and duration of the requests to the nodes, with the faults shaded.',
   rows: [
     {
-      title: 'Now',
+      title: 'At a glance',
       panels: [
         stat(
           {
-            title: 'Requests',
-            description: 'Requests answered a second, by all nodes that are chosen.',
+            title: 'Peak rate',
+            description: 'The most requests a second that the chosen nodes answered in the time range.',
             unit: 'reqps',
             queries: [{ expr: rate('distributed_requests_total', NODES, []), legend: 'requests' }],
           },
           NEUTRAL,
+          'max',
         ),
         stat(
           {
             title: 'Errors',
-            description: 'Share of requests that were not answered ok. A leader that is gone makes followers refuse writes.',
+            description:
+              'Share of the requests in the time range that were not answered ok. A leader that is gone makes followers refuse writes.',
             unit: 'percentunit',
             queries: [
               {
-                expr: `${rate('distributed_requests_total', `${NODES},outcome!="ok"`, [])} / ${rate('distributed_requests_total', NODES, [])}`,
+                expr: `${rate('distributed_requests_total', `${NODES},outcome!="ok"`, [], '$__range')} / ${rate('distributed_requests_total', NODES, [], '$__range')}`,
                 legend: 'errors',
+                instant: true,
               },
             ],
           },
@@ -55,9 +59,10 @@ export const overview = board({
         stat(
           {
             title: 'p99',
-            description: 'Time from receiving a request to answering it, at the 99th percentile, to a quarter.',
+            description:
+              'Time from receiving a request to answering it, at the 99th percentile of the time range, estimated from buckets.',
             unit: 's',
-            queries: [{ expr: quantile(0.99, DURATION, NODES, []), legend: 'p99' }],
+            queries: [{ expr: quantile(0.99, DURATION, NODES, [], '$__range'), legend: 'p99', instant: true }],
           },
           LATENCY,
         ),
@@ -66,7 +71,7 @@ export const overview = board({
             title: 'Nodes down',
             description: 'Nodes that do not answer Prometheus. The others go on as long as they are a majority.',
             unit: 'short',
-            queries: [{ expr: `sum(1 - (up{${NODES}} >= 0))`, legend: 'down' }],
+            queries: [{ expr: `sum(${once(`1 - (up{${NODES}} >= 0)`)})`, legend: 'down' }],
           },
           ['green', [1, 'orange'], [2, 'red']],
         ),
@@ -90,7 +95,7 @@ export const overview = board({
             title: 'Connections',
             description: 'Sessions of clients, sockets and streams of peers, together.',
             unit: 'short',
-            queries: [{ expr: `sum(${current('distributed_active_connections', NODES)})`, legend: 'connections' }],
+            queries: [{ expr: `sum(${once(current('distributed_active_connections', NODES))})`, legend: 'connections' }],
           },
           NEUTRAL,
         ),
@@ -164,7 +169,9 @@ export const overview = board({
           title: 'Distribution',
           description: 'Requests by how long they took.',
           unit: 's',
-          queries: [{ expr: `sum by (le) (increase(${DURATION}_bucket{${NODES}}[$__rate_interval]))`, legend: '{{le}}' }],
+          queries: [
+            { expr: `sum by (le) (${once(`increase(${DURATION}_bucket{${NODES}}[$__rate_interval])`)})`, legend: '{{le}}' },
+          ],
         }),
       ],
     },

@@ -108,7 +108,7 @@ describe.skipIf(skipped !== undefined)('panels', () => {
   /** Returns the values of each line of a panel, or null where there were none. */
   async function shown(panel: string, from: number, to: number): Promise<Record<string, (number | null)[]>> {
     const query = [...panelQueries(overview), ...panelQueries(raft)].find(({ place }) => place.endsWith(` / ${panel} (A)`));
-    const all = { instance: '.*', scenario: '.*', run: '.*', __rate_interval: '4s' };
+    const all = { instance: '.*', scenario: '.*', run: '.*', __rate_interval: '4s', __range: '4s' };
     const lines = await prometheus.queryRange(fillIn(query?.expr ?? '', all), {
       startSeconds: startSeconds + from,
       endSeconds: startSeconds + to,

@@ -2,7 +2,7 @@
 
 import { board, current, graph, lines, mean, NODES, percentiles, rate, states } from './dashboard.ts';
 
-const role = (name: string) => `sum by (instance) (${current('distributed_raft_role', NODES, `role="${name}"`)})`;
+const role = (name: string) => `(max by (instance) (${current('distributed_raft_role', NODES, `role="${name}"`)}) == 1)`;
 
 export const raft = board({
   uid: 'windtunnel-raft',
@@ -18,7 +18,7 @@ export const raft = board({
             description: 'What each node takes itself for. Every change of leader costs an election without writes.',
             queries: [
               {
-                expr: `${role('follower')} + 2 * ${role('pre-candidate')} + 3 * ${role('candidate')} + 4 * ${role('leader')} or min by (instance) (up{${NODES}} == 0)`,
+                expr: `4 * ${role('leader')} or 3 * ${role('candidate')} or 2 * ${role('pre-candidate')} or ${role('follower')} or min by (instance) (up{${NODES}} == 0)`,
                 legend: '{{instance}}',
               },
             ],
@@ -45,7 +45,7 @@ export const raft = board({
           width: 6,
           queries: [
             {
-              expr: `sum by (instance) (increase(distributed_raft_leader_changes_total{${NODES}}[$__rate_interval]))`,
+              expr: `max by (instance) (increase(distributed_raft_leader_changes_total{${NODES}}[$__rate_interval]))`,
               legend: '{{instance}}',
             },
           ],

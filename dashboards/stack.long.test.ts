@@ -9,16 +9,18 @@ import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePortRow } from '../src/cli/testing/free-port-row.ts';
 import { installed, start } from '../src/cli/testing/windtunnel.ts';
+import { COMPOSE_PORTS } from '../src/harness/observe/stack/checkout-stack.ts';
 import { readRun } from '../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../src/harness/result/schema.ts';
 import { portsFrom, type Stack } from '../src/harness/observe/stack/stack.ts';
 import { systemClock } from '../src/runtime/clock.ts';
 import { closeNow, listen } from '../src/runtime/listen.ts';
 import { compare } from './compare.ts';
+import { harness } from './harness.ts';
 import { home } from './home.ts';
 import { type OtlpStandIn, otlpStandIn } from './testing/otlp-stand-in.ts';
 import { prometheusMissing, type Series } from './testing/prometheus.ts';
-import { emptyPanels, shownPanels } from './testing/shown.ts';
+import { emptyPanels, parseLink, shownPanels, shownTiles } from './testing/shown.ts';
 
 const EXAMPLES = installed().examples;
 const SHOP = join(EXAMPLES, 'slow-shop', 'express.scenario.ts');
@@ -110,7 +112,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
 
     await using prometheus = await pushed.loaded(folder);
     const panels = await shownPanels(home, prometheus, { ...head.range, chosen: { run: head.id } });
-    expect([panels.size, emptyPanels(panels)]).toEqual([24, ['Errors by code']]);
+    expect([panels.size, emptyPanels(panels)]).toEqual([25, ['Errors by code']]);
     expect(panels.get('Calls')?.[0]?.map(({ metric }) => metric['to'])).toContain('postgres');
     const memory = panels.get('Memory')?.[0] ?? [];
     expect(memory.map(({ metric }) => metric['member'])).toEqual(head.result.nodes.toSorted());
@@ -119,11 +121,58 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
 
     const both = await shownPanels(compare, prometheus, { ...head.range, chosen: { head: head.id } });
     expect([both.size, emptyPanels(both)]).toEqual([10, []]);
-    expect(both.get('Succeeded')?.map(lastOf)).toEqual([base.result.totals.ok, head.result.totals.ok]);
+    expect(both.get('Succeeded')?.map(lastOf)).toEqual([base, head].map(({ result }) => result.requests?.[0]?.count));
     const [before = 0, after = 0] = both.get('Successes')?.map(([series]) => series?.values[0]?.[0] ?? 0) ?? [];
     expect(Math.abs(before - after)).toBeLessThanOrEqual(2);
-    const ratio = (1_000 * lastOf(both.get('p50')?.[1])) / Number(head.result.headline?.[0]?.p50);
-    expect(Math.abs(Math.log(ratio))).toBeLessThan(Math.log(1.3));
+    expect(lastOf(both.get('p50')?.[1])).toBe(Number(head.result.requests?.[0]?.responseTime?.p50) / 1_000);
+  });
+
+  test("a run finds the stack of docker-compose.yml, and its links show the figures of run.json and the server's counts", async () => {
+    const headers: unknown[] = [];
+    const service = createServer((request, response) =>
+      response.writeHead(headers.push(request.headers['traceparent']) % 10 === 0 ? 500 : 200).end(),
+    );
+    servers.push(service);
+    const url = `http://127.0.0.1:${await listen(service)}/items`;
+    const variables = Object.entries(COMPOSE_PORTS).map(([program, [name]]) => [
+      name,
+      String(ports[program as keyof typeof ports]),
+    ]);
+    const { said, result } = await run(
+      ['http', url, '--rate', '20', '--duration', '3s', '--threshold', 'requests_failed:rate<0.5'],
+      {
+        ...Object.fromEntries(variables),
+        WINDTUNNEL_STACK: join(folder, 'none.json'),
+      },
+    );
+    await using prometheus = await pushed.loaded(folder);
+    const open = (dashboard: typeof home, link: RegExp) =>
+      shownPanels(dashboard, prometheus, parseLink(link.exec(said)?.[0] ?? said));
+    const [count, failed] = [headers.length, Math.floor(headers.length / 10)];
+    const { perSecond, responseTime } = result.requests?.[0] ?? {};
+    const [mean, p50, p95, p99, max] = (['mean', 'p50', 'p95', 'p99', 'max'] as const).map(
+      (name) => Number(responseTime?.[name]) / 1_000,
+    );
+    const common = { Errors: [failed / count], p50: [p50], p99: [p99] };
+    const panels = await open(home, /http\S+var-run\S+/);
+    expect(shownTiles(home, panels)).toEqual({ Rate: [perSecond], ...common });
+    expect(panels.get('Requests')?.map(lastOf)).toEqual([count, failed, perSecond, mean, p50, p95, p99, max]);
+    expect(panels.get('Errors by code')?.map(lastOf)).toEqual([failed]);
+    expect(shownTiles(harness, await open(harness, /http\S+var-run\S+/))).toMatchObject({
+      Succeeded: [count - failed],
+      Failed: [failed],
+      Dropped: [0],
+      p99: [p99],
+    });
+    // The scenario has had no other run, so there is no base.
+    expect(shownTiles(compare, await open(compare, /http\S+var-head\S+/))).toEqual({ Succeeded: [count - failed], ...common });
+
+    const [slowest] =
+      result.traces?.list.filter(({ outcome }) => outcome === 'ok').sort((a, b) => b.responseMs - a.responseMs) ?? [];
+    for (const bodies of [spans, pushed.bodies])
+      expect(Buffer.concat(bodies).includes(Buffer.from(slowest.traceId, 'hex'))).toBe(true);
+    // The service was running already, and nobody has asked it to trace.
+    expect(new Set(headers)).toEqual(new Set([undefined]));
   });
 
   test('--push-metrics needs no stack, and a receiver that takes nothing stops the run before it begins', async () => {

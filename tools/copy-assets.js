@@ -2,6 +2,10 @@
 import { cpSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 
-for (const file of globSync(['src/**/*.{proto,css,cjs}', 'dashboards/grafana/**/*.{json,yaml}'])) {
+for (const file of globSync([
+  'src/**/*.{proto,css,cjs}',
+  'dashboards/grafana/**/*.{json,yaml}',
+  'dashboards/prometheus/prometheus.yml',
+])) {
   if (!/\/(testing|testdata)\//.test(file)) cpSync(file, join('dist', file));
 }

@@ -39,7 +39,7 @@ jobs:
       # It may be too slow here for its thresholds, and shows its metrics all the same. Without a
       # result the next step fails.
       - continue-on-error: true
-        run: npm run --silent windtunnel -- run leader-crash --target compose --traces otlp=http://127.0.0.1:4318 --sample 0.2 --metrics-port 0.0.0.0:7409
+        run: npm run --silent windtunnel -- run leader-crash --target compose
       - run: npm run --silent check:stack
       - if: failure()
         run: docker compose logs --tail 100

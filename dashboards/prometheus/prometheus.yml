@@ -5,8 +5,14 @@ global:
   scrape_interval: 1s
   scrape_timeout: 900ms
   evaluation_interval: 1s
+  # Runs recognise the stack by this label, and push their metrics to it.
+  external_labels:
+    windtunnel_stack: 'true'
 
 storage:
+  tsdb:
+    # A scenario's first scrape is pushed after the warm-up, and several runs may push at once.
+    out_of_order_time_window: 10m
   exemplars:
     max_exemplars: 100000
 
@@ -22,9 +28,8 @@ scrape_configs:
         regex: '([^:]+):\d+'
         target_label: instance
 
-  # The harness of the profile `load`, or one that runs beside the containers, on the machine that carries them, with
-  # `--metrics-port 0.0.0.0:7409`. It serves its metrics while it runs: otherwise these targets are down.
+  # A run with `--metrics-port 0.0.0.0:7409` is scraped, and does not push. At other times this target is down.
   - job_name: windtunnel-harness
     static_configs:
-      - targets: ['harness:7409', 'host.docker.internal:7409']
+      - targets: ['host.docker.internal:7409']
     relabel_configs: *instance

@@ -51,7 +51,7 @@ export async function startFakeGrafana(prometheus: Prometheus, spans: string): P
     }
     if (datasource.uid !== 'windtunnel-prometheus') throw new Error('data source not found');
     const [fromSeconds, toSeconds] = [from, to].map((ms) => Math.floor(Number(ms) / 1_000)) as [number, number];
-    const lines = await prometheus.queryRange(expr.replaceAll('$__rate_interval', '4s'), {
+    const lines = await prometheus.queryRange(expr.replaceAll('$__rate_interval', '4s').replaceAll('$__range', '1h'), {
       startSeconds: fromSeconds,
       endSeconds: toSeconds,
       stepSeconds: intervalMs / 1_000,

@@ -16,6 +16,7 @@ import { type Prometheus, promtool, startPrometheus } from './prometheus.ts';
 export interface OtlpStandIn {
   /** Does not listen yet. */
   readonly server: Server;
+  readonly bodies: readonly Buffer[];
   /** Starts a Prometheus with everything that was pushed so far. */
   loaded(folder: string): Promise<Prometheus>;
 }
@@ -23,8 +24,10 @@ export interface OtlpStandIn {
 /** Samples get the time of their arrival. @param config text of prometheus.yml, which it shows */
 export function otlpStandIn(config: string): OtlpStandIn {
   const lines: string[] = [];
+  const bodies: Buffer[] = [];
   let atMs = 0;
   function keep(body: Buffer): void {
+    bodies.push(body);
     atMs = Math.max(atMs + 1, Math.round(systemClock.wallTime()));
     for (const { resource, items } of metricsIn(body, 'protobuf')) {
       const target = labelsText({ job: resource.get('service.name') ?? '', instance: resource.get('service.instance.id') ?? '' });
@@ -42,13 +45,13 @@ export function otlpStandIn(config: string): OtlpStandIn {
   });
   return {
     server,
+    bodies,
     async loaded(parent) {
       const folder = mkdtempSync(join(parent, 'prometheus-'));
       writeFileSync(join(folder, 'pushed.txt'), `${lines.join('')}# EOF\n`);
       mkdirSync(join(folder, 'data'));
       await promtool('tsdb', 'create-blocks-from', 'openmetrics', join(folder, 'pushed.txt'), join(folder, 'data'));
-      // Debian's Prometheus is too old to take its retention from the file.
-      return startPrometheus(folder, await freePortRow(1), config.replace(/^ +retention:\n.*\n/m, ''));
+      return startPrometheus(folder, await freePortRow(1), config);
     },
   };
 }

@@ -66,8 +66,27 @@ export const MEMBER_METRICS = {
   },
 } as const satisfies Record<string, MetricDefinition>;
 
+/** The figures of run.json, which a run pushes at the end of each scenario. The total has neither `load` nor `name`. */
+export const RESULT_METRICS = {
+  distributed_result_requests: { type: 'gauge', unit: 'count', help: 'Requests of a scenario that has ended.', labels: NAMED },
+  distributed_result_failed_requests: {
+    type: 'gauge',
+    unit: 'count',
+    help: 'Failed requests of a scenario that has ended.',
+    labels: NAMED,
+  },
+  distributed_result_request_rate: { type: 'gauge', unit: 'count', help: 'Requests a second after the warm-up.', labels: NAMED },
+  distributed_result_response_time_seconds: {
+    type: 'gauge',
+    unit: 'seconds',
+    help: 'Exact response times of the successes after the warm-up.',
+    labels: { ...NAMED, statistic: oneOf('mean', 'p50', 'p95', 'p99', 'max') },
+  },
+} as const satisfies Record<string, MetricDefinition>;
+
 export const HARNESS_METRICS = {
   ...MEMBER_METRICS,
+  ...RESULT_METRICS,
 
   distributed_fault_active: {
     type: 'gauge',
@@ -115,6 +134,7 @@ export const HARNESS_METRICS = {
     help: 'Time from the instant the schedule wanted an operation to its end, of those that succeeded.',
     labels: OPERATION,
     buckets: LATENCY_SECONDS,
+    exemplars: true,
   },
   distributed_load_service_time_seconds: {
     type: 'histogram',

@@ -47,7 +47,7 @@ function writeSpan(out: ProtobufWriter, span: Span): void {
   out.fixed32(16, HAS_IS_REMOTE | traceFlagsOf({ sampled: true, random })).end();
 }
 
-function writeAttributes(out: ProtobufWriter, field: number, attributes: Span['attributes']): void {
+export function writeAttributes(out: ProtobufWriter, field: number, attributes: Span['attributes']): void {
   for (const key in attributes) {
     const value = attributes[key];
     out.begin(field).text(1, key).begin(2);

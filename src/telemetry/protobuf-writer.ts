@@ -94,6 +94,25 @@ export class ProtobufWriter {
     return this;
   }
 
+  /** Writes a safe integer that is not negative. */
+  fixed64(field: number, value: number): this {
+    this.#tag(field, WIRE.fixed64, 0);
+    this.#twoWords(value);
+    return this;
+  }
+
+  packedFixed64(field: number, values: readonly number[]): this {
+    this.begin(field).#reserve(8 * values.length);
+    for (const value of values) this.#twoWords(value);
+    return this.end();
+  }
+
+  packedDoubles(field: number, values: readonly number[]): this {
+    this.begin(field).#reserve(8 * values.length);
+    for (const value of values) this.#at = this.#bytes.writeDoubleLE(value, this.#at);
+    return this.end();
+  }
+
   /** Writes whole microseconds as a fixed64 of nanoseconds, which a double could not hold. */
   nanoseconds(field: number, us: number): this {
     this.#tag(field, WIRE.fixed64, 0);
@@ -121,6 +140,11 @@ export class ProtobufWriter {
   /** Writes the lowest 32 bits. */
   #word(value: number): void {
     for (let shift = 0; shift < 32; shift += 8) this.#bytes[this.#at++] = value >>> shift;
+  }
+
+  #twoWords(value: number): void {
+    this.#word(value);
+    this.#word(Math.floor(value / WORD));
   }
 
   #reserve(bytes: number): void {

@@ -12,11 +12,11 @@ import {
   type OptionSpecs,
   parseInvocation,
 } from '../../src/cli/command.ts';
-import { metricsAddressOf } from '../../src/cli/options/metrics-option.ts';
 import { node } from '../../src/cli/commands/node.ts';
 import { run } from '../../src/cli/commands/run.ts';
 import { systemOf } from '../../src/cli/options/system-options.ts';
 import { tracesOf } from '../../src/cli/options/trace-options.ts';
+import { SCRAPED_PORT } from '../../src/harness/observe/stack/checkout-stack.ts';
 import { loadScenarios } from '../../src/harness/scenario/discover.ts';
 import { withOverrides } from '../../src/harness/scenario/validate.ts';
 
@@ -188,8 +188,7 @@ describe('Prometheus', () => {
     expect(join(here, path.slice(there.length + 1))).toBe('dashboards/prometheus/prometheus.yml');
     expect(config.rule_files).toEqual(['rules/*.yml']);
     expect(args).toContain('--enable-feature=exemplar-storage');
-    // Prometheus only scrapes. Nobody may write to it.
-    expect(args.filter((word) => word.includes('receiver') || word.includes('lifecycle') || word.includes('admin'))).toEqual([]);
+    expect(args.filter((word) => /receiver|lifecycle|admin/.test(word))).toEqual(['--web.enable-otlp-receiver']);
   });
 
   test('scrapes the nodes where they serve HTTP', () => {
@@ -197,10 +196,9 @@ describe('Prometheus', () => {
     expect(targets('windtunnel-node')).toEqual(NODES.map((id) => `${id}:${http(id)}`));
   });
 
-  test('scrapes the harness where it serves its metrics, inside and beside the containers', () => {
-    const { host, port } = metricsAddressOf(invocationOf('harness', run)) ?? {};
-    expect(host).toBe('0.0.0.0');
-    expect(targets('windtunnel-harness')).toEqual([`harness:${port}`, `host.docker.internal:${port}`]);
+  test('gets pushes from the harness inside, and scrapes one beside the containers', () => {
+    expect(option(invocationOf('harness', run), 'push-metrics')).toBe('http://prometheus:9090');
+    expect(targets('windtunnel-harness')).toEqual([`host.docker.internal:${SCRAPED_PORT}`]);
     expect(service('prometheus').extra_hosts).toEqual(['host.docker.internal:host-gateway']);
   });
 });

@@ -2,7 +2,7 @@ groups:
   - name: windtunnel-alerts
     rules:
       - alert: WindtunnelNodeDown
-        expr: up{job="windtunnel-node"} == 0
+        expr: up{job="windtunnel-node",run=""} == 0
         for: 10s
         labels: { severity: warning }
         annotations:
@@ -11,7 +11,7 @@ groups:
 
       - alert: WindtunnelNoLeader
         # Also when no node answers at all.
-        expr: absent(distributed_raft_role{job="windtunnel-node",role="leader"} == 1)
+        expr: absent(distributed_raft_role{job="windtunnel-node",run="",role="leader"} == 1)
         for: 5s
         labels: { severity: critical }
         annotations:
@@ -35,7 +35,7 @@ groups:
           description: The panel "p99 by node" shows whether it is one node. Look at its disk, its event loop and its links next.
 
       - alert: WindtunnelLeaderChangesOften
-        expr: max(increase(distributed_raft_leader_changes_total{job="windtunnel-node"}[5m])) > 5
+        expr: max(increase(distributed_raft_leader_changes_total{job="windtunnel-node",run=""}[5m])) > 5
         for: 0s
         labels: { severity: warning }
         annotations:
@@ -51,7 +51,7 @@ groups:
           description: No write is acknowledged before one, so the disk is what callers wait for.
 
       - alert: WindtunnelApplyLag
-        expr: distributed_raft_apply_lag_entries{job="windtunnel-node"} > 1000
+        expr: distributed_raft_apply_lag_entries{job="windtunnel-node",run=""} > 1000
         for: 10s
         labels: { severity: warning }
         annotations:
@@ -59,7 +59,7 @@ groups:
           description: Its store is slower than the log. Reads through it wait, and its memory grows.
 
       - alert: WindtunnelCommitLag
-        expr: distributed_raft_commit_lag_entries{job="windtunnel-node"} > 1000
+        expr: distributed_raft_commit_lag_entries{job="windtunnel-node",run=""} > 1000
         for: 10s
         labels: { severity: warning }
         annotations:
@@ -67,7 +67,7 @@ groups:
           description: A leader without a majority, or a follower that was cut off from its leader.
 
       - alert: WindtunnelReplicasDiffer
-        expr: distributed_store_differences_total{job="windtunnel-node"} > 0
+        expr: distributed_store_differences_total{job="windtunnel-node",run=""} > 0
         for: 0s
         labels: { severity: critical }
         annotations:
@@ -75,7 +75,7 @@ groups:
           description: Reads have been wrong on one of them. A node that a majority contradicts makes its database again; the events replicas-differ and store-rebuilt say which.
 
       - alert: WindtunnelStoreDamaged
-        expr: distributed_store_rebuilds_total{job="windtunnel-node"} > 0
+        expr: distributed_store_rebuilds_total{job="windtunnel-node",run=""} > 0
         for: 0s
         labels: { severity: warning }
         annotations:

@@ -10,7 +10,7 @@ import { runLinks } from '../../harness/observe/stack/links.ts';
 import { answering } from '../../harness/observe/stack/stack.ts';
 import type { RowLink } from '../../harness/result/documents/resilience.ts';
 import type { Run } from '../../harness/result/schema.ts';
-import { wantedTools } from '../../harness/run/plan/outside-tools.ts';
+import { findStack } from '../../harness/run/plan/outside-tools.ts';
 
 export interface PlayerOptions {
   /** The folder of the result. */
@@ -25,7 +25,7 @@ const PROGRESS_EVERY_MS = 9_000;
 
 export async function createPlayer({ folder, say, ...common }: PlayerOptions): Promise<Pick<ResilienceSession, 'play'>> {
   const seed = freshSeed();
-  const { stack } = await wantedTools(undefined, true);
+  const stack = await findStack([]);
   const answers = stack && (await answering(stack));
   const linksTo = ({ id, startedAt, finishedAt }: Run): RowLink[] => {
     if (stack === undefined || answers?.prometheus !== true) return [];

@@ -42,6 +42,8 @@ import { type SpanSource, SpanSources } from '../observe/traces/span-sources.ts'
 export interface TraceOptions {
   /** Receives sampled traces while the load runs, and the kept traces after it. */
   readonly destination: TraceDestination | undefined;
+  /** Whether the run has found the destination by itself. A system that was already running is then not asked to trace. */
+  readonly isUnasked?: boolean;
   /** Share of the requests that are sampled, 0 to 1. */
   readonly sample: number;
   /** Describes the process that runs the load: see `resourceFrom`. */
@@ -179,8 +181,9 @@ export class RunTraces {
    * user's destination. Otherwise the service would record spans that nobody receives.
    */
   get generatorTracing(): Omit<GeneratorTracing, 'seed'> {
-    const { scenario, destination, sample, resource, receive = [], readFrom } = this.#options;
-    const wantsSpans = factsOf(scenario.system).isLaunched || receive.length > 0 || (destination ?? readFrom) !== undefined;
+    const { scenario, destination, sample, resource, receive = [], readFrom, isUnasked = false } = this.#options;
+    const isAsked = !isUnasked && (destination ?? readFrom) !== undefined;
+    const wantsSpans = factsOf(scenario.system).isLaunched || receive.length > 0 || isAsked;
     const hasOurNodes = askedFor(scenario).protocol && factsOf(scenario.system).store?.protocol === 'sql';
     return { destination, sample, resource, sentContext: hasOurNodes ? 'as sampled' : wantsSpans ? 'always sampled' : 'none' };
   }
@@ -191,7 +194,8 @@ export class RunTraces {
   }
 
   get systemTracing(): LaunchContext['tracing'] {
-    const { destination } = this.#options;
+    const { isUnasked = false, sample } = this.#options;
+    const destination = isUnasked && sample === 0 ? undefined : this.#options.destination;
     return { destination, receiver: this.#collection.url, receiverAt: (host) => this.#collection.listenAt(host) };
   }
 

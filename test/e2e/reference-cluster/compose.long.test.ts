@@ -87,9 +87,14 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     chmodSync(folder, 0o755);
     const changes = join(folder, 'changes.yml');
     const jaeger = { image: `windtunnel:${tag}`, entrypoint: ['node', '-e', STANDS_IN_FOR_JAEGER] };
-    writeFileSync(changes, JSON.stringify({ services: { jaeger, harness: { volumes: [`${folder}:/scenarios:ro`] } } }));
+    const takesPushes = 'http.createServer((request, response) => request.resume().on("end", () => response.end())).listen(9090)';
+    const prometheus = { ...jaeger, entrypoint: ['node', '-e'], command: [takesPushes], stop_signal: 'SIGKILL' };
+    writeFileSync(
+      changes,
+      JSON.stringify({ services: { jaeger, prometheus, harness: { volumes: [`${folder}:/scenarios:ro`] } } }),
+    );
     files = ['docker-compose.yml', changes];
-    compose('up', '-d', '--no-build', 'jaeger', ...NODES);
+    compose('up', '-d', '--no-build', 'jaeger', 'prometheus', ...NODES);
     await ready();
   }, BUILD_TIMEOUT_MS);
   afterAll(() => {

@@ -19,6 +19,7 @@ import { createClient } from '../../../reference/rpc/client.ts';
 import { RpcError } from '../../../reference/rpc/errors.ts';
 import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
 import { ResourceWatch } from '../resources/resource-watch.ts';
+import { addResult } from '../stack/result-metrics.ts';
 import { type Family, parseExposition } from './exposition.ts';
 import { OWN_KINDS, STREAM_KINDS } from '../../workloads/measures.ts';
 import { HarnessMetrics } from './harness-metrics.ts';
@@ -63,6 +64,8 @@ test('every metric is written by somebody, and shown by whom it is of', async ()
   const client = await clientInTrouble(node.grpcPort, stack);
   const harness = await harnessOfAScenario();
 
+  const requests = [{ count: 1, failed: 1, perSecond: 1, responseTime: { p50: 1 } }];
+  const pushed = addResult(parseExposition((await harness.expose()).text), { requests });
   const expected = {
     node: { ...NODE_METRICS, ...SHARED_METRICS },
     client: { ...CLIENT_METRICS, ...SHARED_METRICS },
@@ -71,7 +74,7 @@ test('every metric is written by somebody, and shown by whom it is of', async ()
   const shown = {
     node: shownBy(parseExposition(await (await fetch(`http://127.0.0.1:${node.httpPort}/metrics`)).text())),
     client: shownBy(parseExposition((await client.expose()).text)),
-    harness: shownBy(parseExposition((await harness.expose()).text)),
+    harness: shownBy(pushed),
   };
   const missing = Object.entries(expected).flatMap(([who, metrics]) =>
     Object.keys(metrics)
@@ -81,7 +84,7 @@ test('every metric is written by somebody, and shown by whom it is of', async ()
   // The event loop and the spans of a client belong to its process.
   expect(missing.filter((each) => !/^client: distributed_(event_loop|trace_spans)/.test(each))).toEqual([]);
   const names = Object.keys(METRICS) as MetricName[];
-  const written = new Set([...writtenNames(), ...filled(parseExposition((await harness.expose()).text))]);
+  const written = new Set([...writtenNames(), ...filled(pushed)]);
   // Those of members exist only once they have a value, so being shown is being written.
   for (const name of Object.keys(MEMBER_METRICS)) written.add(name);
   // A generator's thread cannot be spied on. test/e2e/observe/metrics.long.test.ts sees its metrics.

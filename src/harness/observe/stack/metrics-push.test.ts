@@ -3,73 +3,71 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { closeNow, listen } from '../../../runtime/listen.ts';
 import { rememberSecrets } from '../../../runtime/secrets.ts';
 import { parseExposition } from '../metrics/exposition.ts';
+import { samplesOf } from '../otlp/metric-samples.ts';
+import { metricsIn } from '../otlp/requests.ts';
 import { MetricsPush } from './metrics-push.ts';
 import { findMetricsReceiver } from './metrics-receiver.ts';
-import { type OtlpMetrics, otlpMetricsOf } from './otlp-metrics.ts';
+import { encodeMetrics, type TargetSnapshot } from './otlp-metrics.ts';
 
 const TARGET = { job: 'api', instance: 'api-1' };
-const pointsOf = ({ scopeMetrics }: OtlpMetrics) =>
-  scopeMetrics.flatMap(({ metrics }) =>
-    metrics.flatMap(({ descriptor, dataPointType, dataPoints }) =>
-      dataPoints.map(({ attributes, value, endTime }) => ({ name: descriptor.name, dataPointType, attributes, value, endTime })),
-    ),
-  );
-const converted = (text: string) =>
-  pointsOf(otlpMetricsOf({ target: TARGET, families: parseExposition(text), labels: { run: 'r1' }, sinceMs: 0, atMs: 1_500 }));
+const encoded = (text: string) =>
+  Buffer.from(encodeMetrics({ target: TARGET, families: parseExposition(text), labels: { run: 'r1' }, sinceMs: 0, atMs: 1_500 }));
+const received = (text: string) =>
+  metricsIn(encoded(text), 'protobuf')
+    .flatMap(({ items }) => items.flatMap((metric) => samplesOf(metric) ?? []))
+    .flatMap(({ type, samples }) => samples.map(({ name, labels, value }) => `${type} ${name}{${labels}} ${value}`));
 
 describe('a scrape as OTLP', () => {
-  test('buckets count what lies between their bounds', () => {
-    const points = converted(`# TYPE took histogram
-took_bucket{le="+Inf",route="/a"} 10
-took_bucket{le="0.1",route="/a"} 3
-took_bucket{le="1",route="/a"} 9
-took_sum{route="/a"} 4.5
-took_count{route="/a"} 10
-took_bucket{route="/b",le="+Inf"} 2`);
-    expect(points).toMatchObject([
-      {
-        name: 'took',
-        attributes: { route: '/a', run: 'r1' },
-        endTime: [1, 5e8],
-        value: { count: 10, sum: 4.5, buckets: { boundaries: [0.1, 1], counts: [3, 6, 1] } },
-      },
-      { attributes: { route: '/b' }, value: { count: 2, buckets: { boundaries: [], counts: [2] } } },
+  test('buckets keep their counts, in any order and beyond 32 bits', () => {
+    const lines = received(`# TYPE took histogram
+took_bucket{le="+Inf"} 10000000000
+took_bucket{le="0.1"} 3
+took_bucket{le="1"} 9
+took_sum 4.5`);
+    expect(lines.map((line) => line.replace(/,?run="r1",?/, '')).sort()).toEqual([
+      'histogram took_bucket{le="+Inf"} 10000000000',
+      'histogram took_bucket{le="0.1"} 3',
+      'histogram took_bucket{le="1"} 9',
+      'histogram took_count{} 10000000000',
+      'histogram took_sum{} 4.5',
     ]);
   });
 
+  test('an exemplar keeps its time, its value and its trace', () => {
+    const traceId = 'ab'.repeat(16);
+    const body = encoded(`# TYPE took histogram\ntook_bucket{le="+Inf"} 1 # {span_id="1",trace_id="${traceId}"} 0.5 1`);
+    // Field 8 has 36 bytes: a billion nanoseconds, the double 0.5, and the id.
+    expect(body.toString('hex')).toContain(['4224', '1100ca9a3b00000000', '19000000000000e03f', '2a10', traceId].join(''));
+  });
+
   test('counters are sums, and summaries keep the names of their series', () => {
-    const points = converted('# TYPE hits_total counter\nhits_total 5\n# TYPE gc summary\ngc{quantile="0.5"} NaN\ngc_count 2');
-    expect(points.map(({ name, dataPointType, value }) => [name, dataPointType, value])).toEqual([
-      ['hits_total', 3, 5],
-      ['gc', 2, Number.NaN],
-      ['gc_count', 2, 2],
+    expect(received('# TYPE hits_total counter\nhits_total 5\n# TYPE gc summary\ngc{quantile="0.5"} NaN\ngc_count 2')).toEqual([
+      'counter hits_total{run="r1"} 5',
+      'gauge gc{quantile="0.5",run="r1"} NaN',
+      'gauge gc_count{run="r1"} 2',
     ]);
   });
 
   test("a member's labels cannot replace ours, and hold no secret", () => {
     rememberSecrets(['pushed-secret-4711']);
-    const [point] = converted('queue{run="own",job="mail",url="/?key=pushed-secret-4711"} 1');
-    expect(point?.attributes).toEqual({
-      run: 'r1',
-      exported_run: 'own',
-      exported_job: 'mail',
-      url: expect.stringContaining('***'),
-    });
+    expect(received('queue{run="own",job="mail",url="/?key=pushed-secret-4711"} 1')).toEqual([
+      expect.stringContaining('{exported_job="mail",exported_run="own",run="r1",url="/?key=***'),
+    ]);
   });
 });
 
 test('a slow receiver gets the latest scrape, then the end of the target, and failures are counted', async () => {
   const sent: unknown[] = [];
   const slow = Promise.withResolvers<string>();
-  const send = (metrics: OtlpMetrics) => {
-    sent.push(pointsOf(metrics).map(({ name, value, endTime }) => `${name} ${Number(value)} at ${endTime[0]}`));
+  const send = ({ families, atMs }: TargetSnapshot) => {
+    sent.push(families.map(({ name, samples }) => `${name} ${samples[0]?.value} at ${atMs / 1_000}`));
     return sent.length === 1 ? slow.promise : Promise.resolve(undefined);
   };
   const push = new MetricsPush({ shown: 'there', send }, 'r1');
   push.scraped('shop', TARGET, { atMs: 1_000, answer: { problem: 'refused' } });
   for (const at of [2, 3])
     push.scraped('shop', TARGET, { atMs: at * 1_000, answer: { families: parseExposition(`hits ${at}`), tookMs: 1 } });
-  const ended = push.scenarioEnded();
+  const ended = push.scenarioEnded({ startedAt: '' });
   slow.resolve('timed out');
   await ended;
   expect(sent).toEqual([['up 0 at 1'], ['hits 3 at 3', 'up 1 at 3', 'scrape_duration_seconds 0.001 at 3'], ['up NaN at 4']]);

@@ -3,9 +3,11 @@
 import type { Family } from '../metrics/exposition.ts';
 import { DURATION } from '../metrics/openmetrics.ts';
 import type { TargetName } from '../metrics/record.ts';
+import { HARNESS_JOB } from '../metrics/run-metrics.ts';
 import type { Scrape } from '../metrics/scraper.ts';
 import type { MetricsReceiver } from './metrics-receiver.ts';
-import { otlpMetricsOf, type TargetSnapshot } from './otlp-metrics.ts';
+import type { TargetSnapshot } from './otlp-metrics.ts';
+import { addResult, type PushedResult } from './result-metrics.ts';
 
 /** A target is marked as gone this long after its last scrape. Otherwise Prometheus would show it for five more minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
@@ -57,12 +59,15 @@ export class MetricsPush {
     this.#push(fresh, families, atMs);
   }
 
-  /** Sends the pending scrapes, and then reports that the targets are gone. Never rejects. */
-  async scenarioEnded(): Promise<void> {
+  /** Sends the pending scrapes and the result, and then reports that the targets are gone. Never rejects. */
+  async scenarioEnded(result: PushedResult): Promise<void> {
     const lines = [...this.#lines.values()];
     this.#lines.clear();
     await Promise.all(
       lines.map(async (line) => {
+        await line.sending;
+        const { target, families, atMs } = line.latest;
+        if (target.job === HARNESS_JOB) this.#push(line, addResult(families, result), atMs);
         await line.sending;
         this.#push(line, [up('NaN')], line.latest.atMs + FORGOTTEN_AFTER_MS);
         await line.sending;
@@ -80,7 +85,7 @@ export class MetricsPush {
   async #drain(line: Line): Promise<void> {
     while (line.isWaiting) {
       line.isWaiting = false;
-      const problem = await this.#receiver.send(otlpMetricsOf(line.latest));
+      const problem = await this.#receiver.send(line.latest);
       this.#sent++;
       if (problem !== undefined) this.#failed++;
       this.#problem ??= problem;

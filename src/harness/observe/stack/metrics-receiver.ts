@@ -8,7 +8,7 @@ import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { webPageError } from '../../../telemetry/web-page.ts';
-import { type OtlpMetrics, otlpMetricsOf } from './otlp-metrics.ts';
+import { encodeMetrics, type TargetSnapshot } from './otlp-metrics.ts';
 
 const OTLP_PATH = '/v1/metrics';
 /** Path prefix of Prometheus's OTLP endpoints. */
@@ -25,7 +25,7 @@ export interface MetricsReceiver {
   /** The address without its credentials, for messages. */
   readonly shown: string;
   /** Sends the metrics. Resolves with the reason if the receiver did not accept all of them. Never rejects. */
-  send(metrics: OtlpMetrics): Promise<string | undefined>;
+  send(metrics: TargetSnapshot): Promise<string | undefined>;
 }
 
 /**
@@ -34,7 +34,7 @@ export interface MetricsReceiver {
  * @throws MetricsReceiverError
  */
 export async function findMetricsReceiver(address: string): Promise<MetricsReceiver> {
-  const nothing = otlpMetricsOf({ target: { job: 'windtunnel', instance: '' }, families: [], labels: {}, sinceMs: 0, atMs: 0 });
+  const nothing = { target: { job: 'windtunnel', instance: '' }, families: [], labels: {}, sinceMs: 0, atMs: 0 };
   const problems = new Set<string>();
   for (const url of urlsAt(address)) {
     const receiver = receiverAt(url);
@@ -65,9 +65,9 @@ function receiverAt(url: URL): MetricsReceiver {
   };
   const options = { url: url.href, timeoutMillis: TIMEOUT_MS, concurrencyLimit: Infinity };
   const exporter = new OTLPExporterBase(
-    createOtlpHttpExportDelegate<OtlpMetrics, object>(
+    createOtlpHttpExportDelegate<TargetSnapshot, object>(
       convertLegacyHttpOptions(options, 'METRICS', 'v1/metrics', { 'Content-Type': 'application/x-protobuf' }),
-      { serializeRequest: (metrics) => ProtobufMetricsSerializer.serializeRequest(metrics), deserializeResponse },
+      { serializeRequest: encodeMetrics, deserializeResponse },
       'otlp_http_metric_exporter',
       { name: 'metric_data_point', countItems: () => 0 },
       undefined,

@@ -1,18 +1,22 @@
-// Converts a scrape to OpenTelemetry's metrics, in a way that lets Prometheus keep the original name of every series.
+// Encodes a scrape as OTLP in protobuf (opentelemetry-proto v1, metrics.proto), so that Prometheus keeps the original name of
+// every series. OpenTelemetry's own serializer cannot write exemplars.
 
-import type { ProtobufMetricsSerializer } from '@opentelemetry/otlp-transformer';
+import { writeAttributes } from '../../../telemetry/otlp-encoder.ts';
+import { ProtobufWriter } from '../../../telemetry/protobuf-writer.ts';
 import type { Family } from '../metrics/exposition.ts';
 import { shownLabelValue } from '../metrics/hidden-labels.ts';
 import type { TargetName } from '../metrics/record.ts';
-import { numberOf, parseLabels, type Sample } from '../metrics/sample-line.ts';
+import { numberOf, parseLabels } from '../metrics/sample-line.ts';
+import { toHistogramPoints } from './histogram-points.ts';
 
-export type OtlpMetrics = Parameters<typeof ProtobufMetricsSerializer.serializeRequest>[0];
 type Attributes = Readonly<Record<string, string>>;
 
-/** Values of the SDK's enumerations. */
-const KIND = { histogram: 0, gauge: 2, sum: 3 } as const;
-const CUMULATIVE = 1;
-const DOUBLE = 1;
+/** Field numbers of the messages Metric, NumberDataPoint, HistogramDataPoint and Exemplar. */
+const METRIC = { name: 1, description: 2, gauge: 5, sum: 7, histogram: 9 } as const;
+const NUMBER = { value: 4, attributes: 7 } as const;
+const HISTOGRAM = { count: 4, sum: 5, counts: 6, bounds: 7, exemplars: 8, attributes: 9 } as const;
+const EXEMPLAR = { time: 2, value: 3, traceId: 5 } as const;
+const CUMULATIVE = 2;
 
 export interface TargetSnapshot {
   readonly target: TargetName;
@@ -27,31 +31,59 @@ export interface TargetSnapshot {
   readonly atMs: number;
 }
 
-/**
- * Converts a scrape to OTLP metrics. They get no unit, because Prometheus would append the unit to names that already include it.
- */
-export function otlpMetricsOf({ target, families, labels, sinceMs, atMs }: TargetSnapshot): OtlpMetrics {
-  const times = { startTime: timeOf(sinceMs), endTime: timeOf(atMs) };
-  const attributesOf = (own: string): Attributes => attributes(own, labels);
-  const metric = (name: string, help: string, dataPointType: number, points: readonly { labels: string; value: unknown }[]) => ({
-    descriptor: { name, description: help, unit: '', valueType: DOUBLE },
-    aggregationTemporality: CUMULATIVE,
-    dataPointType,
-    isMonotonic: true,
-    dataPoints: points.map((point) => ({ ...times, attributes: attributesOf(point.labels), value: point.value })),
-  });
-  const metrics = families.flatMap(({ name, type, help, samples }) => {
-    if (type === 'histogram') return [metric(name, help, KIND.histogram, histogramsOf(name, samples))];
-    // A summary becomes gauges with the same names, because the serializer has no summaries.
-    return [...Map.groupBy(samples, (sample) => sample.name)].map(([series, same]) => {
-      const points = same.map((sample) => ({ labels: sample.labels, value: numberOf(sample.value) }));
-      return metric(series, help, type === 'counter' && series.endsWith('_total') ? KIND.sum : KIND.gauge, points);
-    });
-  });
+/** Returns an ExportMetricsServiceRequest. Metrics get no unit, because Prometheus would append it to their names again. */
+export function encodeMetrics(snapshot: TargetSnapshot): Uint8Array {
+  const { target, families } = snapshot;
+  const out = new ProtobufWriter(1 << 16).begin(1).begin(1);
   // Prometheus derives `job` and `instance` from these two attributes.
-  const resource = { attributes: { 'service.name': target.job, 'service.instance.id': target.instance } };
-  const scopeMetrics = [{ scope: { name: 'windtunnel' }, metrics: metrics.filter(({ dataPoints }) => dataPoints.length > 0) }];
-  return { resource, scopeMetrics } as unknown as OtlpMetrics;
+  writeAttributes(out, 1, { 'service.name': target.job, 'service.instance.id': target.instance });
+  out.end().begin(2).begin(1).text(1, 'windtunnel').end();
+  for (const family of families) {
+    if (family.type === 'histogram') writeHistogram(out, family, snapshot);
+    // A summary becomes gauges with the names of its series.
+    else
+      for (const [name, samples] of Map.groupBy(family.samples, (sample) => sample.name))
+        writeNumbers(out, { ...family, name, samples }, snapshot);
+  }
+  return out.end().end().finish();
+}
+
+function writeNumbers(out: ProtobufWriter, family: Family, snapshot: TargetSnapshot): void {
+  const isSum = family.type === 'counter' && family.name.endsWith('_total');
+  beginMetric(out, family, isSum ? METRIC.sum : METRIC.gauge);
+  for (const { labels, value } of family.samples) {
+    beginPoint(out, NUMBER.attributes, labels, snapshot);
+    out.double(NUMBER.value, numberOf(value)).end();
+  }
+  if (isSum) out.integer(2, CUMULATIVE).integer(3, 1);
+  out.end().end();
+}
+
+function writeHistogram(out: ProtobufWriter, family: Family, snapshot: TargetSnapshot): void {
+  const points = toHistogramPoints(family);
+  if (points.length === 0) return;
+  beginMetric(out, family, METRIC.histogram);
+  for (const { labels, count, sum, counts, bounds, exemplars } of points) {
+    beginPoint(out, HISTOGRAM.attributes, labels, snapshot);
+    out.fixed64(HISTOGRAM.count, count).packedFixed64(HISTOGRAM.counts, counts).packedDoubles(HISTOGRAM.bounds, bounds);
+    if (sum !== undefined) out.double(HISTOGRAM.sum, sum);
+    for (const { traceId, value, atMs = snapshot.atMs } of exemplars) {
+      out.begin(HISTOGRAM.exemplars).nanoseconds(EXEMPLAR.time, Math.round(atMs) * 1_000);
+      out.double(EXEMPLAR.value, value).hex(EXEMPLAR.traceId, traceId).end();
+    }
+    out.end();
+  }
+  out.integer(2, CUMULATIVE).end().end();
+}
+
+function beginMetric(out: ProtobufWriter, { name, help }: Family, dataField: number): void {
+  out.begin(2).text(METRIC.name, name).text(METRIC.description, help).begin(dataField);
+}
+
+function beginPoint(out: ProtobufWriter, attributesField: number, own: string, { labels, sinceMs, atMs }: TargetSnapshot): void {
+  out.begin(1);
+  out.nanoseconds(2, Math.floor(sinceMs) * 1_000).nanoseconds(3, Math.floor(atMs) * 1_000);
+  writeAttributes(out, attributesField, attributes(own, labels));
 }
 
 /**
@@ -62,38 +94,4 @@ function attributes(own: string, added: Attributes): Attributes {
   const isOurs = (name: string): boolean => name === 'job' || name === 'instance' || Object.hasOwn(added, name);
   const pairs = parseLabels(own).map(([name, value]) => [isOurs(name) ? `exported_${name}` : name, shownLabelValue(value)]);
   return { ...(Object.fromEntries(pairs) as Attributes), ...added };
-}
-
-const BOUND = /(^|,)le="([^"]*)"(?=,|$)/;
-
-/**
- * Converts histogram samples to OTLP points. Prometheus's buckets are cumulative, but each OTLP bucket counts only the values
- * between two bounds.
- */
-function histogramsOf(name: string, samples: readonly Sample[]): { labels: string; value: unknown }[] {
-  const bySeries = Map.groupBy(samples, ({ labels }) => labels.replace(BOUND, '').replace(/^,/, ''));
-  return [...bySeries].flatMap(([labels, own]) => {
-    const buckets = own
-      .filter((sample) => sample.name === `${name}_bucket`)
-      .map((sample) => ({ bound: numberOf(BOUND.exec(sample.labels)?.[2] ?? 'NaN'), below: numberOf(sample.value) }))
-      .filter(({ bound }) => !Number.isNaN(bound))
-      .sort((a, b) => a.bound - b.bound);
-    const valueOf = (suffix: string): number | undefined => {
-      const sample = own.find((each) => each.name === `${name}${suffix}`);
-      return sample && numberOf(sample.value);
-    };
-    const count = buckets.find(({ bound }) => bound === Infinity)?.below ?? valueOf('_count');
-    if (count === undefined) return [];
-    const finite = buckets.filter(({ bound }) => bound < Infinity);
-    const counts = [...finite.map(({ below }) => below), count].map((below, at) =>
-      Math.max(0, below - (finite[at - 1]?.below ?? 0)),
-    );
-    return [
-      { labels, value: { count, sum: valueOf('_sum'), buckets: { boundaries: finite.map(({ bound }) => bound), counts } } },
-    ];
-  });
-}
-
-function timeOf(ms: number): [seconds: number, nanoseconds: number] {
-  return [Math.floor(ms / 1_000), Math.floor(ms % 1_000) * 1e6];
 }

@@ -2,11 +2,12 @@
 
 import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { packageFolder } from '../../../runtime/package-files.ts';
+import { PACKAGE_ROOT, packageFolder } from '../../../runtime/package-files.ts';
 import { JAEGER_PAGE_PORT } from '../../../telemetry/jaeger-page.ts';
-import { addressOf, type Stack, StackError, STACK_LABEL } from './stack.ts';
+import { COMPOSE_PORTS } from './checkout-stack.ts';
+import { addressOf, type Stack, StackError } from './stack.ts';
 
 export const COMPOSE_FILE = 'compose.yaml';
 /** First line of the Compose file. It marks a folder that may be written again. */
@@ -18,19 +19,18 @@ const GRAFANA_FILES = join(packageFolder('dashboards'), 'grafana');
 /** The address to which the dashboards link traces. A stack replaces it with that of its own Jaeger. */
 export const DEFAULT_JAEGER_PAGE = `http://127.0.0.1:${JAEGER_PAGE_PORT}`;
 
-const PROMETHEUS = {
-  // Runs push their metrics, so there is nothing to scrape.
-  global: { external_labels: { [STACK_LABEL]: 'true' } },
-  // Accept late samples: a scenario's first scrape is sent after the warm-up, and several runs may push at once.
-  storage: { tsdb: { out_of_order_time_window: '10m', retention: { time: '30d' } } },
-};
+const SERVICES = ['prometheus', 'grafana', 'jaeger'] as const;
+
+interface ComposeService {
+  readonly ports: readonly string[];
+}
 
 /** @throws StackError if the folder holds other files, or cannot be written */
 export async function writeStack(stack: Stack): Promise<void> {
   const { folder } = stack;
   const files = new Map([
-    [COMPOSE_FILE, `${MARK}\n${stringify(composeOf(stack), { aliasDuplicateObjects: false, lineWidth: 0 })}`],
-    [join('prometheus', 'prometheus.yml'), stringify(PROMETHEUS)],
+    [COMPOSE_FILE, `${MARK}\n${stringify(await buildComposeFile(stack), { aliasDuplicateObjects: false, lineWidth: 0 })}`],
+    [join('prometheus', 'prometheus.yml'), stringify(await buildPrometheusConfig())],
   ]);
   for (const name of await readdir(GRAFANA_FILES, { recursive: true })) {
     if (!/\.(json|yaml)$/.test(name)) continue;
@@ -58,48 +58,28 @@ async function refuseForeign(folder: string): Promise<void> {
     throw new StackError(`${folder} already has files that windtunnel stack did not write: name a new or empty folder`);
 }
 
-/** Builds the Compose file. The programs require no password, so every port is published on loopback only. */
-function composeOf({ ports }: Stack): object {
-  const published = (outside: number, inside: number): string => `127.0.0.1:${outside}:${inside}`;
-  const confined = { cap_drop: ['ALL'], restart: 'unless-stopped' };
+/** Takes the three services from docker-compose.yml, and gives them the stack's ports and folder. */
+async function buildComposeFile({ ports }: Stack): Promise<object> {
+  let text = (await readFile(join(PACKAGE_ROOT, 'docker-compose.yml'), 'utf8')).replaceAll('./dashboards/', './');
+  for (const [program, [variable, usual]] of Object.entries(COMPOSE_PORTS))
+    text = text.replaceAll(`\${${variable}:-${usual}}`, String(ports[program as keyof typeof ports]));
+  const { services } = parse(text) as { services: Record<(typeof SERVICES)[number], ComposeService> };
+  const adapt = (service: ComposeService): object => ({
+    ...service,
+    // The stack has only four ports, and scrapes no program of the host.
+    ports: service.ports.filter((port) => !port.includes('$')),
+    extra_hosts: undefined,
+    restart: 'unless-stopped',
+  });
   return {
     name: 'windtunnel-stack',
-    services: {
-      prometheus: {
-        image: 'prom/prometheus:v3.13.5',
-        command: [
-          '--config.file=/etc/windtunnel/prometheus.yml',
-          '--storage.tsdb.path=/prometheus',
-          '--web.enable-otlp-receiver',
-        ],
-        ...confined,
-        ports: [published(ports.prometheus, 9_090)],
-        volumes: ['./prometheus:/etc/windtunnel:ro', 'prometheus:/prometheus'],
-      },
-      grafana: {
-        image: 'grafana/grafana:12.4.0',
-        environment: {
-          GF_AUTH_ANONYMOUS_ENABLED: 'true',
-          GF_AUTH_ANONYMOUS_ORG_ROLE: 'Viewer',
-          GF_AUTH_BASIC_ENABLED: 'false',
-          GF_AUTH_DISABLE_LOGIN_FORM: 'true',
-          GF_ANALYTICS_REPORTING_ENABLED: 'false',
-          GF_ANALYTICS_CHECK_FOR_UPDATES: 'false',
-          GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: 'false',
-          GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: '/var/lib/grafana/dashboards/home.json',
-          JAEGER_PAGE: `http://127.0.0.1:${ports.jaeger}`,
-        },
-        ...confined,
-        ports: [published(ports.grafana, 3_000)],
-        volumes: ['./grafana/provisioning:/etc/grafana/provisioning:ro', './grafana/dashboards:/var/lib/grafana/dashboards:ro'],
-      },
-      jaeger: {
-        image: 'jaegertracing/jaeger:2.20.0',
-        environment: { JAEGER_LISTEN_HOST: '0.0.0.0' },
-        ...confined,
-        ports: [published(ports.jaeger, 16_686), published(ports.otlp, 4_318)],
-      },
-    },
+    services: Object.fromEntries(SERVICES.map((name) => [name, adapt(services[name])])),
     volumes: { prometheus: {} },
   };
+}
+
+/** Leaves out the targets and the alerts, which are those of the nodes in docker-compose.yml. */
+async function buildPrometheusConfig(): Promise<object> {
+  const text = await readFile(join(packageFolder('dashboards'), 'prometheus', 'prometheus.yml'), 'utf8');
+  return { ...(parse(text) as object), scrape_configs: undefined, rule_files: undefined };
 }

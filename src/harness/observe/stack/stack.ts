@@ -14,7 +14,7 @@ import { writeWhole } from '../../result/storage/whole-file.ts';
  * A label in the configuration of the stack's Prometheus. It shows that the program on the port is this Prometheus, and not some
  * other program.
  */
-export const STACK_LABEL = 'windtunnel_stack';
+const STACK_LABEL = 'windtunnel_stack';
 export const FIRST_PORT = 7_430;
 const HOST = '127.0.0.1';
 const TIMEOUT_MS = 2_000;

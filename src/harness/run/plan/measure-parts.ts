@@ -59,10 +59,11 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
   });
   for (const scenario of plan.scenarios) {
     if (signal.aborted) break;
-    record.scenarios.push(await measureScenario(scenario, { ...plan, agents }, record, surroundings));
+    const result = await measureScenario(scenario, { ...plan, agents }, record, surroundings);
+    record.scenarios.push(result);
     record.underWay = undefined;
     ui?.scenarioEnded();
     record.saveUnfinished();
-    await surroundings.tools.scenarioEnded();
+    await surroundings.tools.scenarioEnded(result);
   }
 }

@@ -1,7 +1,11 @@
-// Connects a run to external tools: the receiver of --push-metrics, or `windtunnel stack` if it runs.
+// Connects a run to external tools: the receiver of --push-metrics, or a stack that is up.
 
+import { inspect } from 'node:util';
+import { PACKAGE_ROOT } from '../../../runtime/package-files.ts';
 import type { TargetName } from '../../observe/metrics/record.ts';
 import type { Scrape } from '../../observe/metrics/scraper.ts';
+import { describeCheckoutStack, isUp, SCRAPED_PORT } from '../../observe/stack/checkout-stack.ts';
+import { isInside } from '../../systems/namespaces/namespaces.ts';
 import type { TraceOptions } from '../run-traces.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { type Link, liveLink, runLinks } from '../../observe/stack/links.ts';
@@ -11,27 +15,56 @@ import { addressOf, type Answering, answering, readStackNote, type Stack, stackN
 import { factsOf } from '../../systems/registry.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { warnOnStandardError } from '../../../telemetry/otel-variables.ts';
+import type { Plan } from './plan.ts';
+import type { PushedResult } from '../../observe/stack/result-metrics.ts';
 import { DEFAULT_SAMPLE } from './trace-settings.ts';
 
-/** The tools that a run may send data to. Their availability has not been checked yet. */
+/** The tools that a run may send data to. */
 export interface WantedTools {
   readonly pushTo: string | undefined;
   readonly stack: Stack | undefined;
+  /** Whether the stack scrapes the run. Pushed metrics would then count twice. */
+  readonly isScraped: boolean;
   /** URLs that a run in a private network must be able to reach. */
   readonly addresses: readonly string[];
 }
 
-/**
- * Finds the stack through the state file that `windtunnel stack` writes; ports are never guessed.
- * @param pushTo the value of --push-metrics
- */
-export async function wantedTools(pushTo: string | undefined, hasScenarios: boolean): Promise<WantedTools> {
-  if (!hasScenarios) return { pushTo: undefined, stack: undefined, addresses: [] };
-  const note = stackNotePath(process.env);
-  // The user did not ask for a stack, so a corrupt state file causes only a warning.
-  const stack = note && (await readStackNote(note).catch(warnOf));
+/** Returns the receiver of --push-metrics, and the stack if one is up. */
+export async function wantedTools({ pushTo, scenarios, metricsAddress }: Plan): Promise<WantedTools> {
+  if (scenarios.length === 0) return { pushTo: undefined, stack: undefined, isScraped: false, addresses: [] };
+  const stack = await findStack(scenarios);
   const ofStack = stack ? (['prometheus', 'grafana', 'jaeger', 'otlp'] as const).map((each) => addressOf(stack, each)) : [];
-  return { pushTo, stack: stack || undefined, addresses: [...(pushTo === undefined ? [] : [pushTo]), ...ofStack] };
+  const isScraped = stack?.folder === PACKAGE_ROOT && metricsAddress?.port === SCRAPED_PORT;
+  return { pushTo, stack, isScraped, addresses: [...(pushTo === undefined ? [] : [pushTo]), ...ofStack] };
+}
+
+/** A run that restarts itself in a private network cannot look for the stack there, so it inherits the stack's folder. */
+const FOUND_STACK = 'WINDTUNNEL_FOUND_STACK';
+
+/** Returns the stack of `windtunnel stack` or that of docker-compose.yml, whichever is up. */
+export async function findStack(scenarios: readonly ValidScenario[]): Promise<Stack | undefined> {
+  const note = stackNotePath(process.env);
+  if (note === undefined) return undefined;
+  // The user did not ask for a stack, so a corrupt state file causes only a warning.
+  const stacks = [await readStackNote(note).catch(warnOf), await describeCheckoutStack(process.env)].flatMap(
+    (each) => each ?? [],
+  );
+  if (isInside('network')) return stacks.find(({ folder }) => folder === process.env[FOUND_STACK]);
+  // The nodes of docker-compose.yml send their spans to the Jaeger beside them.
+  if (scenarios.some(({ system }) => isReferenceIn('compose', system))) stacks.reverse();
+  const systems = inspect(scenarios, { depth: 6 });
+  for (const stack of stacks) {
+    // A system under test may use the port of Prometheus, and must get no request beyond its load.
+    if (new RegExp(`:${stack.ports.prometheus}\\b`).test(systems) || !(await isUp(stack))) continue;
+    process.env[FOUND_STACK] = stack.folder;
+    return stack;
+  }
+  return undefined;
+}
+
+function isReferenceIn(place: 'compose' | 'docker', system: ValidScenario['system']): boolean {
+  const { name, store } = factsOf(system);
+  return name === place && store?.protocol === 'sql';
 }
 
 function warnOf(error: unknown): undefined {
@@ -60,10 +93,10 @@ export class OutsideTools {
    * Checks which tools respond.
    * @throws MetricsReceiverError if the receiver of --push-metrics does not accept metrics
    */
-  static async connect({ pushTo, stack }: WantedTools): Promise<OutsideTools> {
+  static async connect({ pushTo, stack, isScraped }: WantedTools): Promise<OutsideTools> {
     const answers = stack && (await answering(stack));
     const running = stack && answers?.prometheus === true ? { stack, answers } : undefined;
-    if (pushTo === undefined && running === undefined) return new OutsideTools(undefined, undefined, false);
+    if (pushTo === undefined && (running === undefined || isScraped)) return new OutsideTools(running, undefined, false);
     // Import on demand, because OpenTelemetry's exporter is slow to load.
     const { findMetricsReceiver } = await import('../../observe/stack/metrics-receiver.ts');
     if (pushTo !== undefined) return new OutsideTools(running, await findMetricsReceiver(pushTo), false);
@@ -74,13 +107,12 @@ export class OutsideTools {
   /** Sends traces to the stack's Jaeger, unless tracing is off or already has a destination. */
   tracesOf(traces: TraceOptions | undefined, scenarios: readonly ValidScenario[]): TraceOptions | undefined {
     if (traces === undefined || this.#running?.answers.jaeger !== true) return traces;
-    // Do not export by default if the system was already running. Exporting would make that system trace every request, so the
-    // user must ask for it with a flag.
-    const hasSpans = traces.receive !== undefined || scenarios.every(({ system }) => factsOf(system).isLaunched);
-    if (!hasSpans || (traces.destination ?? traces.readFrom) !== undefined) return traces;
+    if ((traces.destination ?? traces.readFrom) !== undefined) return traces;
+    // Nodes in containers cannot reach a port on loopback. The run still exports their spans of the traces that it keeps.
+    const sample = scenarios.some(({ system }) => isReferenceIn('docker', system)) ? 0 : DEFAULT_SAMPLE;
     const { stack } = this.#running;
     const destination = { kind: 'otlp', url: `${addressOf(stack, 'otlp')}/v1/traces` } as const;
-    return { ...traces, destination, sample: DEFAULT_SAMPLE, page: `${addressOf(stack, 'jaeger')}/trace/{traceId}` };
+    return { ...traces, destination, sample, isUnasked: true, page: `${addressOf(stack, 'jaeger')}/trace/{traceId}` };
   }
 
   /**
@@ -96,8 +128,8 @@ export class OutsideTools {
     this.#run?.push.scraped(scenario, target, scrape);
   }
 
-  async scenarioEnded(): Promise<void> {
-    await this.#run?.push.scenarioEnded();
+  async scenarioEnded(result: PushedResult): Promise<void> {
+    await this.#run?.push.scenarioEnded(result);
   }
 
   /**

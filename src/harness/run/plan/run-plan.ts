@@ -28,7 +28,7 @@ import { RunRecord } from './run-record.ts';
  */
 export async function runPlan(given: Plan, display: RunDisplay): Promise<number> {
   const { plan, notes } = await checkPlan(given);
-  const wanted = await wantedTools(plan.pushTo, plan.scenarios.length > 0);
+  const wanted = await wantedTools(plan);
   const relay = await enterNamespaces({ ...plan, outside: wanted.addresses });
   await prepareFiles(plan.reports);
   const tools = await OutsideTools.connect(wanted);
