@@ -5,6 +5,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { CheckResult, FaultWindow, GeneratorInstrument, ScenarioResult, SkippedFault } from '../../result/schema.ts';
 import { boundOfLosses, loadsWithoutSuccess, nameOfCheck, promiseWords } from '../../result/evidence.ts';
 import { workloadKind, workloadKinds } from '../../workloads/registry.ts';
+import { markCount, plainTable } from './blocks/block.ts';
 import { memberFailureLines, diskTable } from './causes/disks.ts';
 import { failureRows, mostFrequentFailure, phasesOfFailures } from './figures/failures.ts';
 import { figureBlocks } from './blocks/figures.ts';
@@ -45,13 +46,13 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     ownMetricSection(scenario, style, width),
     requests(scenario, style, width),
     totals(scenario, style, width),
-    loadsTable(scenario, style, width),
+    terminalLines([loadsTable(scenario)], style, width),
     saturationTable(scenario, style, width),
     latencyTable(scenario, style, width),
     otherNamesHint(scenario).flatMap((hint) => hang('  ', hint, width)),
     networkTable(scenario, style, width),
     diskTable(scenario, style, width),
-    resourceTable(scenario, style, width),
+    terminalLines([resourceTable(scenario)], style, width),
     hottestLines(scenario, style, width),
     pathTable(scenario, style, width),
     timelineChart(asRequests(scenario), style, width),
@@ -198,18 +199,12 @@ function totals(scenario: ScenarioResult, style: Style, width: number): string[]
     ['ok', formatCount(all.ok)],
     ['ok/s', formatRate(all.okPerSecond)],
     ['fail', formatCount(all.fail)],
-    ['info', formatCount(all.info)],
-    ['dropped', formatCount(all.dropped)],
+    ['info', markCount(all.info, 'doubtful')],
+    ['dropped', markCount(all.dropped, 'doubtful')],
   ] as const;
-  const isTrouble = (name: string, text: string) => text !== '0' && (name === 'info' || name === 'dropped');
+  const [heads, cells] = [columns.map(([head]) => head), columns.map(([, cell]) => cell)];
   return [
-    ...table(
-      [
-        [{ text: title, paint: style.strong }, ...columns.map(([name]) => ({ text: name, paint: style.faint }))],
-        ['', ...columns.map(([name, text]) => ({ text, ...(isTrouble(name, text) ? { paint: style.doubtful } : {}) }))],
-      ],
-      { align: 'lrrrrrrr', indent: 2, width },
-    ),
+    ...terminalLines([plainTable(title, heads, [['', ...cells]])], style, width),
     ...hang('    ', conditionWords(all) ?? '', width).map(style.faint),
   ];
 }

@@ -1,28 +1,19 @@
 // The terminal summary of a run: the measurements in k6's order, the verdicts, and what to do next.
 
 import { medianOf } from '../../../runtime/median.ts';
+import { plainTable, type Row } from './blocks/block.ts';
 import { instructionsText } from './comparison/comparison-format.ts';
 import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './figures/headline.ts';
+import { terminalLines } from './layout/terminal-renderer.ts';
 import { type NextStep, nextSteps } from './verdict/next-steps.ts';
 import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
 import { observerSection } from './causes/observer-section.ts';
 import { outcomeOf } from './verdict/outcome.ts';
 import { reasonsOf } from './verdict/reasons.ts';
 import { scenarioSections } from './scenario-sections.ts';
-import {
-  type Cell,
-  hang,
-  joinSections,
-  layoutOf,
-  plainDeep,
-  rule,
-  type Style,
-  table,
-  type TextOptions,
-  wrapFacts,
-} from './layout/text.ts';
+import { hang, joinSections, layoutOf, plainDeep, rule, type Style, table, type TextOptions, wrapFacts } from './layout/text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 import { verdictLines } from './verdict/verdict-lines.ts';
 
@@ -83,21 +74,18 @@ export function commitText({ commit, branch, dirty }: { commit: string; branch?:
 function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: number): string[] {
   if (all.length === 0) return [];
   const isCounted = all.some(({ instructions }) => instructions !== undefined);
-  const heads = ['median', '±', 'ops/s', 'samples', 'heap/op', ...(isCounted ? ['instructions/op'] : [])].map((text) => ({
-    text,
-    paint: style.faint,
-  }));
-  const rows = all.map((each): (Cell | string)[] => {
+  const heads = ['median', '±', 'ops/s', 'samples', 'heap/op', ...(isCounted ? ['instructions/op'] : [])];
+  const rows = all.map((each): Row['cells'] => {
     const { id, nanoseconds, samples, operationsPerSecond = 0, heapBytesPerOperation } = each;
-    if (each.status === 'idle') return [`  ${id}`, { text: 'no work', paint: style.faint }];
+    if (each.status === 'idle') return [`  ${id}`, { text: 'no work', tone: 'faint' }];
     if (each.status === 'failed' || nanoseconds === undefined)
       return [
-        { text: `✗ ${id}`, paint: style.bad },
-        { text: 'failed', paint: style.bad },
+        { text: `✗ ${id}`, tone: 'bad' },
+        { text: 'failed', tone: 'bad' },
       ];
     return [
       `  ${id}`,
-      { text: formatNanoseconds(nanoseconds.median), paint: style.strong },
+      { text: formatNanoseconds(nanoseconds.median), tone: 'strong' },
       formatShare(spreadOf(nanoseconds)),
       formatRate(operationsPerSecond),
       formatCount(samples),
@@ -111,7 +99,7 @@ function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: nu
   );
   return [
     rule('microbenchmarks', style, width),
-    ...table([['', ...heads], ...rows], { align: 'lrrrrrr', indent: 2, width }),
+    ...terminalLines([plainTable('', heads, rows)], style, width),
     ...uncounted,
     ...failures.flatMap(({ id, error }) => hang('    ', `${id}: ${error ?? 'no reason given'}`, width).map(style.bad)),
     `  ${style.faint('± is the 95% interval of the median')}`,
@@ -139,7 +127,7 @@ function verdicts({ scenarios }: Run, style: Style, width: number): string[] {
     ...scenarios.flatMap((scenario) => [
       `  ${style.strong(fit(scenario.name, width - 2))}`,
       ...reasonsOf(scenario).flatMap((sentence) => hang('    ', sentence, width)),
-      ...headlineTable(scenario, style, width),
+      ...terminalLines([headlineTable(scenario)], style, width),
       ...verdictLines(scenario, style, width),
     ]),
   ];

@@ -1,18 +1,17 @@
 // Shows the simulated disks, and the members that did not survive a fault.
 
-import { memberFailureWords, DISK_COLUMNS, diskRows, neverSyncedWords, simulatedWords } from '../../text/causes/disks.ts';
+import { fsyncTable, memberFailureWords, neverSyncedWords, simulatedWords } from '../../text/causes/disks.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { blockTable } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
-import { dataTable, numberColumns } from '../html/tables.ts';
 
 export function diskPart(scenario: ScenarioResult, charts: Part): Part {
   const { simulatedDisks } = scenario;
   if (simulatedDisks === undefined) return undefined;
   const finding = neverSyncedWords(scenario);
-  const rows = diskRows(simulatedDisks).map((cells) => ({ cells }));
   return markup`<section class="part"><h3>Disks <span class="note">${simulatedWords(simulatedDisks)}</span></h3>
 ${finding !== undefined && markup`<div class="alarm doubtful" role="note"><p><strong>never synced</strong> ${finding}</p></div>`}
-<div class="columns">${dataTable('Fsyncs of each member', [{ head: 'member' }, ...numberColumns(DISK_COLUMNS)], rows)}${charts}</div></section>`;
+<div class="columns">${blockTable('Fsyncs of each member', fsyncTable(simulatedDisks))}${charts}</div></section>`;
 }
 
 export function memberFailurePart({ casualties = [] }: ScenarioResult): Part {

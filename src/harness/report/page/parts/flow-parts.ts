@@ -3,7 +3,10 @@
 import { formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { markCount, plainTable, type Row } from '../../text/blocks/block.ts';
+import { quote } from '../../text/blocks/phrase.ts';
 import { formatTrendValue } from '../../text/figures/own-metric-lines.ts';
+import { blockTable } from '../html/block-table.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
 
@@ -13,18 +16,18 @@ export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: Sc
   const table = <Kind extends OwnMetric['kind']>(
     kind: Kind,
     heads: readonly string[],
-    cells: (metric: Extract<OwnMetric, { kind: Kind }>) => Part[],
+    cells: (metric: Extract<OwnMetric, { kind: Kind }>) => Row['cells'],
   ): Part => {
     const own = ownMetrics.filter((metric): metric is Extract<OwnMetric, { kind: Kind }> => metric.kind === kind);
-    const rows = own.map((metric) => ({ cells: [named(metric.load, metric.name), ...cells(metric)] }));
-    return rows.length > 0 && dataTable(`Own metrics: ${kind}`, [{ head: kind }, ...numberColumns(heads)], rows);
+    const rows = own.map((metric) => [quote(named(metric.load, metric.name)), ...cells(metric)]);
+    return blockTable(`Own metrics: ${kind}`, plainTable(kind, heads, rows));
   };
   const share = ({ count, passed }: { count: number; passed: number }): string =>
     count === 0 ? '–' : formatShare(passed / count);
   return markup`<section class="part"><h3>Own metrics <span class="note">what the flows measured</span></h3><div class="columns tables">${[
     table('check', ['passed', 'failed', 'of'], (each) => [
       share(each),
-      failures(each.count - each.passed),
+      markCount(each.count - each.passed, 'bad'),
       formatCount(each.count),
     ]),
     table('rate', ['true', 'of'], (each) => [share(each), formatCount(each.count)]),
@@ -56,10 +59,6 @@ function streamTable(streams: readonly StreamResult[], named: (load: string, nam
     ...(rate ? [{ cells: ['events a second in a stream', ...trendCells(rate, formatRate)] }] : []),
   ]);
   return dataTable('Streams', [{ head: 'stream' }, ...numberColumns(['count', ...TREND])], rows);
-}
-
-function failures(count: number): Markup {
-  return count > 0 ? markup`<strong class="bad">${formatCount(count)}</strong>` : markup`0`;
 }
 
 /** Formats the value of a user-defined metric, whose unit is unknown. */

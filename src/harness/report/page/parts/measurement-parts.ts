@@ -5,10 +5,12 @@ import { failureRows, phasesOfFailures } from '../../text/figures/failures.ts';
 import { operationNoun } from '../../text/figures/figure-row.ts';
 import { countOf, groupsOf, listPercentiles, noteOf, numbers } from '../../text/figures/latency-table.ts';
 import { formatCount, formatLatency, formatRate } from '../../../../runtime/numbers.ts';
+import { loadsTable } from '../../text/figures/loads-table.ts';
 import { kneeWords } from '../../text/figures/saturation-table.ts';
 import { CERTAINTY } from '../../text/scenario-sections.ts';
 import { observedText, shownThresholds, thresholdNote } from '../../text/verdict/threshold-table.ts';
 import type { Instrument, Saturation, ScenarioResult } from '../../../result/schema.ts';
+import { blockTable } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
 import { showLoad, showOperation } from '../../../result/shown-names.ts';
@@ -37,20 +39,9 @@ export function latencyPart(scenario: ScenarioResult): Part {
 }
 
 /** Shows a table with a row for each load. Absent if there is only one load. */
-export function loadsPart({ loads = [] }: ScenarioResult): Part {
-  if (loads.length < 2) return undefined;
-  const columns = ['load', 'ok', 'of', 'failed', 'dropped', 'ok/s'].map((head) => ({ head, isNumber: head !== 'load' }));
-  const rows = loads.map(({ load, ok, ended, failed, dropped, okPerSecond }) => ({
-    cells: [
-      load,
-      formatCount(ok),
-      formatCount(ended),
-      markup`<strong class="${failed > 0 ? 'bad' : ''}">${formatCount(failed)}</strong>`,
-      markup`<strong class="${dropped > 0 ? 'doubtful' : ''}">${formatCount(dropped)}</strong>`,
-      formatRate(okPerSecond),
-    ],
-  }));
-  return markup`<section class="part"><h3>Loads</h3>${dataTable('Loads', columns, rows)}</section>`;
+export function loadsPart(scenario: ScenarioResult): Part {
+  const loads = loadsTable(scenario);
+  return loads.rows.length > 0 && markup`<section class="part"><h3>Loads</h3>${blockTable('Loads', loads)}</section>`;
 }
 
 /** Allows a line break in names such as 'response_time{phase:recovery}'. */

@@ -8,6 +8,7 @@ import { figureRows } from '../../text/figures/figure-rows.ts';
 import { warmUpLegend } from '../../text/figures/figures.ts';
 import { FEW_LEGEND, FEW_MARK, percentileText } from '../../text/figures/headline.ts';
 import { countStatuses, statusText } from '../../text/figures/statuses.ts';
+import { withHangingMark } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { type SortableColumn, sortableTable } from '../html/sortable-table.ts';
 import { dataTable } from '../html/tables.ts';
@@ -80,11 +81,6 @@ function columnsOf(scenario: ScenarioResult, rows: readonly FigureRow[]): Sortab
     time('max'),
     ...(hasStatuses ? [{ head: 'statuses', cell: (row: FigureRow) => statusCell(row, scenario) }] : []),
   ];
-}
-
-/** Lets the mark hang in the margin of its cell, so that the digits of a column stay aligned. */
-export function withHangingMark(text: string): Part {
-  return text.endsWith(FEW_MARK) ? markup`${text.slice(0, -1)}<span class="few">${FEW_MARK}</span>` : text;
 }
 
 function failureCell({ failed, ended }: FigureRow): Part {

@@ -1,15 +1,15 @@
 // Shows the members' resource use, as a table and as charts on the run's clock.
 
-import { resourceRows } from '../../text/causes/member-format.ts';
 import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
 import type { MemberFigure, MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { resourceTable } from '../../text/causes/member-sections.ts';
 import { anchorOf } from '../html/anchors.ts';
 import type { ChartData, ChartSeries } from '../client/chart-data.ts';
+import { blockTable } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
 import type { ScenarioContext } from './scenario-context.ts';
 import { seriesStyle } from '../charts/shades.ts';
-import { dataTable, numberColumns } from '../html/tables.ts';
 
 interface Drawing {
   readonly title: string;
@@ -49,7 +49,6 @@ const SOURCES: Readonly<Record<MemberResources['source'], string>> = {
 
 export function resourcePart(scenario: ScenarioResult, { charts, group, number, mostPoints }: ScenarioContext): Part {
   const { memberResources: all = [], machineUse } = scenario;
-  const { heads, rows } = resourceRows(scenario);
   const longest = all.reduce<readonly number[]>((most, { at }) => (at.length > most.length ? at : most), []);
   if (longest.length === 0) return undefined;
   const at = longest.filter((_, place) => place % Math.ceil(longest.length / mostPoints) === 0);
@@ -84,14 +83,7 @@ export function resourcePart(scenario: ScenarioResult, { charts, group, number, 
   const sources = [...new Set(all.map(({ source }) => SOURCES[source]))].join(' and ');
   const limits = all.flatMap(limitWords);
   return markup`<section class="part"><h3>Resources <span class="note">of the members, from ${sources}</span></h3>
-${
-  rows.length > 0 &&
-  dataTable(
-    'What each member used',
-    [{ head: 'member' }, ...numberColumns(heads)],
-    rows.map((cells) => ({ cells })),
-  )
-}
+${blockTable('What each member used', resourceTable(scenario))}
 ${limits.length > 0 && markup`<p class="note">Limits: ${limits.join('; ')}.</p>`}
 <div class="columns">${drawings}${machine}</div></section>`;
 }

@@ -1,6 +1,7 @@
 // A report is a list of blocks. The functions that build the lists for a run, a gate and a comparison decide what is said, and in
-// which words. One renderer lays the blocks out for the terminal, and another as Markdown.
+// which words. One renderer lays the blocks out for the terminal, another as Markdown, and a third puts tables on the page.
 
+import { formatCount } from '../../../../runtime/numbers.ts';
 import type { ScreenPart } from '../layout/fit-screen.ts';
 import type { Style } from '../layout/text.ts';
 import type { Phrase } from './phrase.ts';
@@ -110,6 +111,10 @@ export interface Table extends Placed {
   readonly caption?: string;
   /** Whether the first column has names of benchmarks, which the terminal never cuts. */
   readonly keepsNames?: boolean;
+  /** Whether the first column's heading names the whole table. The terminal emphasises it. */
+  readonly isNamed?: boolean;
+  /** The position of the column that the terminal cuts if the rows are too wide. Default 0. */
+  readonly elasticColumn?: number;
   /** Spaces before each row in the terminal. Default 2. */
   readonly indent?: number;
   /** Formats the names of the rows that share a note in the terminal. Default: their names, with commas. */
@@ -136,6 +141,8 @@ export interface Row {
   readonly detail?: string | undefined;
   /** Markdown moves the row into a closed section with this title. */
   readonly foldedUnder?: string | undefined;
+  /** The phase of a scenario, whose colour the page gives the row. */
+  readonly phase?: string;
 }
 
 export interface MarkedCell {
@@ -174,6 +181,17 @@ export function textColumn(head = ''): Column {
 
 export function numberColumn(head: string): Column {
   return { head, align: 'right' };
+}
+
+/** Returns a table with a name at the start of each row, and a figure below each of `heads`. */
+export function plainTable(name: string, heads: readonly string[], rows: readonly Row['cells'][]): Table {
+  const columns = [textColumn(name), ...heads.map(numberColumn)];
+  return { kind: 'table', isNamed: true, columns, rows: rows.map((cells) => ({ cells })) };
+}
+
+/** Colours a count unless it is 0. */
+export function markCount(count: number, tone: Tone): MarkedCell {
+  return { text: formatCount(count), tone: count > 0 ? tone : undefined };
 }
 
 export function asMarkedCell(cell: Phrase | MarkedCell): MarkedCell {

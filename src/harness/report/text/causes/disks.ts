@@ -2,18 +2,19 @@
 
 import type { MemberFailure, ScenarioResult, SimulatedDisksResult } from '../../../result/schema.ts';
 import { formatBytes, formatCount, formatRate, plural } from '../../../../runtime/numbers.ts';
-import { fold, hang, type Style, table } from '../layout/text.ts';
+import { plainTable, type Table } from '../blocks/block.ts';
+import { quote } from '../blocks/phrase.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import { fold, hang, type Style } from '../layout/text.ts';
 
-export const DISK_COLUMNS = ['fsyncs', 'fsyncs/s', 'written'] as const;
-
-/** A member's name, then a text for each of `DISK_COLUMNS`. */
-export function diskRows({ members }: SimulatedDisksResult): string[][] {
-  return members.map(({ member, fsyncs, fsyncsPerSecond, writtenBytes }) => [
-    member,
+export function fsyncTable({ members }: SimulatedDisksResult): Table {
+  const rows = members.map(({ member, fsyncs, fsyncsPerSecond, writtenBytes }) => [
+    quote(member),
     formatCount(fsyncs),
     formatRate(fsyncsPerSecond),
     formatBytes(writtenBytes),
   ]);
+  return plainTable('disks', ['fsyncs', 'fsyncs/s', 'written'], rows);
 }
 
 export function simulatedWords({ model }: SimulatedDisksResult): string {
@@ -41,10 +42,8 @@ export function neverSyncedWords({ simulatedDisks }: Pick<ScenarioResult, 'simul
 export function diskTable(scenario: ScenarioResult, style: Style, width: number): string[] {
   const { simulatedDisks } = scenario;
   if (simulatedDisks === undefined) return [];
-  const heads = [{ text: 'disks', paint: style.strong }, ...DISK_COLUMNS.map((text) => ({ text, paint: style.faint }))];
-  const rows = diskRows(simulatedDisks).map(([member, ...cells]) => [`  ${member}`, ...cells]);
   return [
-    ...table([heads, ...rows], { align: 'lrrr', indent: 2, width }),
+    ...terminalLines([fsyncTable(simulatedDisks)], style, width),
     ...hang('    ! ', neverSyncedWords(scenario) ?? '', width).map(style.doubtful),
     ...hang('    ', simulatedWords(simulatedDisks), width).map(style.faint),
   ];

@@ -2,22 +2,25 @@
 
 import { join } from 'node:path';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { plainTable, type Table } from '../blocks/block.ts';
+import { quote } from '../blocks/phrase.ts';
 import { RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { logTimesWords, placeOf, resourceRows } from './member-format.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
-import { hang, type Style, table } from '../layout/text.ts';
+import { hang, type Style } from '../layout/text.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
 
 const MAX_FUNCTIONS = 3;
 const MAX_PATTERNS = 5;
 const MAX_ON_SCREEN = 2;
 
-export function resourceTable(scenario: ScenarioResult, style: Style, width: number): string[] {
+export function resourceTable(scenario: ScenarioResult): Table {
   const { heads, rows } = resourceRows(scenario);
-  if (rows.length === 0) return [];
-  const top = [{ text: 'members', paint: style.strong }, ...heads.map((text) => ({ text, paint: style.faint }))];
-  const align = `l${'r'.repeat(heads.length)}`;
-  return table([top, ...rows.map(([member, ...cells]) => [`  ${member}`, ...cells])], { align, indent: 2, width });
+  return plainTable(
+    'members',
+    heads,
+    rows.map(([member = '', ...cells]) => [quote(member), ...cells]),
+  );
 }
 
 /**

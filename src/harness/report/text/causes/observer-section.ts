@@ -3,11 +3,13 @@
 import { medianOf } from '../../../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../../../result/schema.ts';
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
-import { rule, type Style, table, wrap } from '../layout/text.ts';
+import { numberColumn, textColumn } from '../blocks/block.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import { rule, type Style } from '../layout/text.ts';
 
 export function observerSection(cost: ObserverCost | undefined, style: Style, width: number): string[] {
   if (cost === undefined) return [];
-  const heads = ['ok/s', 'change'].map((text) => ({ text, paint: style.faint }));
+  const columns = [textColumn(), numberColumn('ok/s'), textColumn('change')];
   const rows = cost.observers.map(({ observer, okPerSecond, toOff }) => [
     OBSERVER_WORDS[observer],
     formatCount(Math.round(medianOf(okPerSecond))),
@@ -17,8 +19,7 @@ export function observerSection(cost: ObserverCost | undefined, style: Style, wi
   const note = `Medians of ${cost.rounds} rounds. Changes compare within a round, with ${formatShare(confidence)} intervals.`;
   return [
     rule('observer cost', style, width),
-    ...table([['', ...heads], ...rows], { align: 'lrl', indent: 2, width }),
-    ...wrap(note, width - 2).map((line) => `  ${style.faint(line)}`),
+    ...terminalLines([{ kind: 'table', columns, rows: rows.map((cells) => ({ cells })), caption: note }], style, width),
   ];
 }
 

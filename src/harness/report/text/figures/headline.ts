@@ -1,12 +1,12 @@
 // The most important numbers of a scenario: speed and failures before, during and after faults.
 
 import { restsOnFewSamples } from '../../../result/parts/latency.ts';
+import { numberColumn, textColumn, type Row, type Table } from '../blocks/block.ts';
 import { operationNoun } from './figure-row.ts';
 import type { Headline, Phase, ScenarioResult } from '../../../result/schema.ts';
 import { formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
-import { type Cell, type Style, table } from '../layout/text.ts';
 
-export const HEADLINE_COLUMNS = ['ok/s', 'failed', 'p50', 'p95', 'p99'] as const;
+const HEADLINE_COLUMNS = ['ok/s', 'failed', 'p50', 'p95', 'p99'] as const;
 
 export interface HeadlineRow {
   readonly name: string;
@@ -86,18 +86,15 @@ export function percentileText(
   return `${dropped > 0 ? '≥' : ''}${formatLatency(ms)}${restsOnFewSamples(timed, name) ? FEW_MARK : ''}`;
 }
 
-export function headlineTable(scenario: ScenarioResult, style: Style, width: number): string[] {
-  const rows = headlineRows(scenario);
-  if (rows.length === 0) return [];
-  const heads = HEADLINE_COLUMNS.map((text) => ({ text, paint: style.faint }));
-  return table(
-    [
-      [{ text: headlineTitle(scenario), paint: style.faint }, ...heads],
-      ...rows.map(({ name, values, hasFailures }): (Cell | string)[] => [
-        name,
-        ...values.map((text, at) => ({ text, ...(at === 1 && hasFailures && { paint: style.bad }) })),
-      ]),
-    ],
-    { align: 'lrrrrr', width },
-  );
+export function headlineTable(scenario: ScenarioResult): Table {
+  const rows = headlineRows(scenario).map(({ name, phase, values, hasFailures }): Row => ({
+    phase,
+    cells: [name, ...values.map((text, at) => (at === 1 && hasFailures ? ({ text, tone: 'bad' } as const) : text))],
+  }));
+  return {
+    kind: 'table',
+    indent: 4,
+    columns: [textColumn(headlineTitle(scenario)), ...HEADLINE_COLUMNS.map(numberColumn)],
+    rows,
+  };
 }

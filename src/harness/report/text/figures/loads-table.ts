@@ -2,22 +2,21 @@
 
 import type { LoadResult, ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate } from '../../../../runtime/numbers.ts';
-import { type Cell, type Style, table } from '../layout/text.ts';
+import { markCount, plainTable, type Row, type Table } from '../blocks/block.ts';
+import { quote } from '../blocks/phrase.ts';
 import { theLoad } from '../../../result/shown-names.ts';
 
 /** Returns a table with a row for each load. Empty for a single load. */
-export function loadsTable({ loads: all = [] }: ScenarioResult, style: Style, width: number): string[] {
-  if (all.length < 2) return [];
-  const heads = ['ok', 'of', 'failed', 'dropped', 'ok/s'].map((text) => ({ text, paint: style.faint }));
-  const rows = all.map(({ load, ok, ended, failed, dropped, okPerSecond }): (Cell | string)[] => [
-    { text: load, ...(failed > 0 && { paint: failed === ended ? style.bad : style.doubtful }) },
+export function loadsTable({ loads = [] }: ScenarioResult): Table {
+  const rows = (loads.length < 2 ? [] : loads).map(({ load, ok, ended, failed, dropped, okPerSecond }): Row['cells'] => [
+    { text: quote(load), tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful' },
     formatCount(ok),
     formatCount(ended),
-    { text: formatCount(failed), ...(failed > 0 && { paint: style.bad }) },
-    { text: formatCount(dropped), ...(dropped > 0 && { paint: style.doubtful }) },
+    markCount(failed, 'bad'),
+    markCount(dropped, 'doubtful'),
     formatRate(okPerSecond),
   ]);
-  return table([[{ text: 'loads', paint: style.strong }, ...heads], ...rows], { align: 'lrrrrr', indent: 2, width });
+  return plainTable('loads', ['ok', 'of', 'failed', 'dropped', 'ok/s'], rows);
 }
 
 export function noSuccessWords({ load, ended }: Pick<LoadResult, 'load' | 'ended'>): string {

@@ -3,11 +3,14 @@
 import type { NetworkResult, ScenarioResult } from '../../../result/schema.ts';
 import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
 import { restsOnFewSamples } from '../../../result/parts/latency.ts';
+import { plainTable, type Table } from '../blocks/block.ts';
+import { quote } from '../blocks/phrase.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
 import { FEW_MARK } from './headline.ts';
 import { countStatuses, statusText } from './statuses.ts';
-import { type Cell, type Style, table, wrapFacts } from '../layout/text.ts';
+import { type Style, wrapFacts } from '../layout/text.ts';
 
-export const NETWORK_PARTS = [
+const NETWORK_PARTS = [
   ['wait', 'wait in the client'],
   ['connect', 'connect'],
   ['tls', 'TLS'],
@@ -15,26 +18,28 @@ export const NETWORK_PARTS = [
   ['body', 'body'],
 ] as const satisfies readonly (readonly [keyof NetworkResult, string])[];
 
-/** Returns the table of network times. Empty for a scenario without HTTP or gRPC requests. */
-export function networkTable({ network = [] }: ScenarioResult, style: Style, width: number): string[] {
-  if (network.length === 0) return [];
+export function timingTable(network: readonly NetworkResult[]): Table {
   const rows = network.flatMap((load) =>
-    NETWORK_PARTS.flatMap(([part, name]): (Cell | string)[][] => {
+    NETWORK_PARTS.flatMap(([part, name]) => {
       const times = load[part];
       if (times === undefined) return [];
-      return [
-        [label(name, load, network), networkPercentile(times, 'p50'), networkPercentile(times, 'p99'), formatLatency(times.max)],
-      ];
+      const count = times.count === undefined ? '–' : formatCount(times.count);
+      const percentiles = (['p50', 'p95', 'p99'] as const).map((percentile) => networkPercentile(times, percentile));
+      return [[quote(label(name, load, network)), count, formatLatency(times.mean), ...percentiles, formatLatency(times.max)]];
     }),
   );
-  const heads = ['p50', 'p99', 'max'].map((text) => ({ text, paint: style.faint }));
+  return plainTable('network', ['count', 'mean', 'p50', 'p95', 'p99', 'max'], rows);
+}
+
+/** Returns the table of network times. Empty for a scenario without HTTP or gRPC requests. */
+export function networkTable({ network = [] }: ScenarioResult, style: Style, width: number): string[] {
   return [
-    ...table([[{ text: 'network', paint: style.strong }, ...heads], ...rows], { align: 'lrrr', indent: 2, width }),
+    ...terminalLines([timingTable(network)], style, width),
     ...network.flatMap((load) => wrapFacts(factsOf(load, network), ' ·', width - 2).map((line) => `  ${line}`)),
   ];
 }
 
-export function networkPercentile(times: NonNullable<NetworkResult['connect']>, name: 'p50' | 'p95' | 'p99'): string {
+function networkPercentile(times: NonNullable<NetworkResult['connect']>, name: 'p50' | 'p95' | 'p99'): string {
   return formatLatency(times[name]) + (restsOnFewSamples(times.count ?? 0, name) ? FEW_MARK : '');
 }
 

@@ -3,27 +3,29 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import type { Saturation, ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatLatency, formatRate } from '../../../../runtime/numbers.ts';
-import { type Cell, hang, type Style, table } from '../layout/text.ts';
+import { numberColumn, textColumn, type Row } from '../blocks/block.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import { hang, type Style } from '../layout/text.ts';
 import { showLoad, showOperation } from '../../../result/shown-names.ts';
 
 /** Returns the table of saturation steps. Empty if the scenario does not look for the highest sustained rate (the knee). */
 export function saturationTable({ saturation }: ScenarioResult, style: Style, width: number): string[] {
   if (saturation === undefined) return [];
   const { load, operation, limitMs, steps } = saturation;
-  const heads = ['rate', 'offered', 'achieved', 'p50', 'p99', 'errors', ''].map((text) => ({ text, paint: style.faint }));
-  const rows = steps.map((step): (Cell | string)[] => {
+  const columns = [textColumn(), ...['rate', 'offered', 'achieved', 'p50', 'p99', 'errors'].map(numberColumn), textColumn()];
+  const rows = steps.map((step): Row['cells'] => {
     // Doubts about the generator come first, because a narrow terminal cuts off the end.
     const doubt = step.generator === undefined || step.held ? [] : [`generator ${step.generator}`];
     const why = [...doubt, ...step.reasons].join(', ');
     return [
-      { text: step.held ? '✓' : '✗', paint: step.held ? style.good : style.bad },
+      { text: step.held ? '✓' : '✗', tone: step.held ? 'good' : 'bad' },
       formatRate(step.rate),
       formatRate(step.offered),
       formatRate(step.achieved),
       formatLatency(step.p50),
       formatLatency(step.p99),
       formatCount(step.errors),
-      { text: why, paint: step.generator === undefined ? style.faint : style.doubtful },
+      { text: why, tone: step.generator === undefined ? 'faint' : 'doubtful' },
     ];
   });
   const of = operation === undefined ? showLoad(load) : `${showOperation(operation)} of ${showLoad(load)}`;
@@ -31,7 +33,11 @@ export function saturationTable({ saturation }: ScenarioResult, style: Style, wi
   const isGood = saturation.outcome === 'found' || saturation.outcome === 'not-reached';
   return [
     title,
-    ...table([['', ...heads], ...rows], { align: 'lrrrrrrl', width, elastic: 7 }),
+    ...terminalLines(
+      [{ kind: 'table', indent: 4, elasticColumn: 7, columns, rows: rows.map((cells) => ({ cells })) }],
+      style,
+      width,
+    ),
     ...hang('    knee  ', kneeWords(saturation), width).map(isGood ? (line) => line : style.doubtful),
   ];
 }

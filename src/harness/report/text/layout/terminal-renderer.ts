@@ -106,7 +106,10 @@ function layOutTable(block: Table, style: Style, width: number): ScreenPart[] {
   if (rows.length === 0) return [];
   const fits = (_: unknown, at: number): boolean => (columns[at]?.minScreenWidth ?? 0) <= width;
   const shown = columns.filter(fits);
-  const heads = shown.map(({ head }): Cell => ({ text: head, paint: style.faint }));
+  const heads = shown.map(({ head }, at): Cell => ({
+    text: head,
+    paint: at === 0 && block.isNamed === true ? style.strong : style.faint,
+  }));
   const cells = rows.map((row) =>
     row.cells
       .filter(fits)
@@ -114,7 +117,7 @@ function layOutTable(block: Table, style: Style, width: number): ScreenPart[] {
       .map(({ text, tone }): Cell => ({ text: safeText(text), paint: paintWith(tone, style) })),
   );
   const align = shown.map((column) => (column.align === 'left' ? 'l' : 'r')).join('');
-  const [all, layout] = [[heads, ...cells], { align, indent, width }];
+  const [all, layout] = [[heads, ...cells], { align, indent, width, elastic: block.elasticColumn ?? 0 }];
   const [head = [], ...items] = block.keepsNames === true ? nameTable(all, layout) : table(all, layout).map((line) => [line]);
   const fixedRows = shortening?.fixedRows ?? rows.length;
   const margin = ' '.repeat(indent);
