@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { CLIENT_METRICS, type MetricName, METRICS, NODE_METRICS, SHARED_METRICS } from '../../../telemetry/catalogue.ts';
-import { GENERATOR_METRICS, HARNESS_METRICS, MEMBER_METRICS } from '../../../telemetry/harness-metrics.ts';
+import { GENERATOR_METRICS, HARNESS_METRICS, MEMBER_METRICS, RESULT_METRICS } from '../../../telemetry/harness-metrics.ts';
 import { DistributedMetrics } from '../../../telemetry/metrics.ts';
 import { ActorSystem } from '../../../reference/actor/system.ts';
 import { NodeMetrics } from '../../../reference/node/node-metrics.ts';
@@ -85,8 +85,8 @@ test('every metric is written by somebody, and shown by whom it is of', async ()
   expect(missing.filter((each) => !/^client: distributed_(event_loop|trace_spans)/.test(each))).toEqual([]);
   const names = Object.keys(METRICS) as MetricName[];
   const written = new Set([...writtenNames(), ...filled(pushed)]);
-  // Those of members exist only once they have a value, so being shown is being written.
-  for (const name of Object.keys(MEMBER_METRICS)) written.add(name);
+  // Those of members and of the result exist only once they have a value, so being shown is being written.
+  for (const name of Object.keys({ ...MEMBER_METRICS, ...RESULT_METRICS })) written.add(name);
   // A generator's thread cannot be spied on. test/e2e/observe/metrics.long.test.ts sees its metrics.
   expect(names.filter((name) => !written.has(name) && !(name in GENERATOR_METRICS))).toEqual([]);
 }, 60_000);

@@ -4,6 +4,7 @@
 import { RESULT_METRICS } from '../../../telemetry/harness-metrics.ts';
 import type { KeptTrace } from '../../result/parts/traces.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { roundNumber } from '../../result/storage/layout.ts';
 import { type Family, labelsText } from '../metrics/exposition.ts';
 import { numberOf, parseLabels, type Sample } from '../metrics/sample-line.ts';
 
@@ -35,9 +36,9 @@ function buildFigures({ requests = [] }: PushedResult): Family[] {
   return [
     gauge('distributed_result_requests', ({ labels, count }) => [[labels, count]]),
     gauge('distributed_result_failed_requests', ({ labels, failed }) => [[labels, failed]]),
-    gauge('distributed_result_request_rate', ({ labels, perSecond }) => [[labels, perSecond]]),
+    gauge('distributed_result_request_rate', ({ labels, perSecond }) => [[labels, roundNumber(perSecond)]]),
     gauge('distributed_result_response_time_seconds', ({ labels, responseTime }) =>
-      Object.entries(responseTime ?? {}).map(([statistic, ms]) => [{ ...labels, statistic }, Number(ms.toFixed(3)) / 1_000]),
+      Object.entries(responseTime ?? {}).map(([statistic, ms]) => [{ ...labels, statistic }, roundNumber(ms) / 1_000]),
     ),
   ];
 }
