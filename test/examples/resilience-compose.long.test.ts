@@ -57,7 +57,7 @@ describe.skipIf(!canRunGo)('the shop in Go, from its compose file', { timeout: T
     ['--openapi', 'dies', 'db:restart'],
     ['--openapi', 'none', 'db:restart,pricing:reset'],
   ] as const)("the README's command with %s, and WEAKNESS=%s in the rows %s", async ([flag, weakness, rows]) => {
-    const [command, ...args] = commandsIn(readRepositoryFile('README.md')).find((each) => each.includes(flag)) ?? [];
+    const [command, ...args] = commandsIn(readRepositoryFile('README.md')).findLast((each) => each.includes(flag)) ?? [];
     expect(command).toBe('resilience');
     await expectMatrix(args, weakness, rows);
   });

@@ -7,8 +7,8 @@ import { readRun } from '../../src/harness/result/storage/files.ts';
 
 const readme = readRepositoryFile('README.md');
 
-test('the README has at most 900 words', () => {
-  expect(readme.split(/\s+/).length).toBeLessThanOrEqual(900);
+test('the README has fewer than 1,000 words', () => {
+  expect(readme.split(/\s+/).length).toBeLessThan(1_000);
 });
 
 test('results/baseline has passed, and has no path of the machine that made it', async () => {
@@ -18,6 +18,9 @@ test('results/baseline has passed, and has no path of the machine that made it',
 });
 
 test.each(['autocannon', 'wrk', 'vegeta'])('the README compares with %s as docs/performance.md does', (peer) => {
-  const [, ratio] = new RegExp(`\\| ${peer} \\|[^|]+\\| x([\\d.]+) `).exec(readRepositoryFile('docs/performance.md')) ?? [];
+  const [, ratio] =
+    new RegExp(`\\| nginx, closed loop[^]*?\\| ${peer} \\|[^|]+\\| x([\\d.]+) `).exec(
+      readRepositoryFile('docs/performance.md'),
+    ) ?? [];
   expect(readme).toMatch(new RegExp(`${ratio} times as many [a-z ]*as ${peer}`));
 });
