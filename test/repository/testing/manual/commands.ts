@@ -1,7 +1,7 @@
 // The generated parts of docs/reference/cli.md.
 
 import type { Command, OptionSpec } from '../../../../src/cli/command.ts';
-import { blocks, code, linkTo, linkToHeading, prose, sentence, table } from './markdown.ts';
+import { blocks, code, groupedTable, linkTo, linkToHeading, prose, sentence, table } from './markdown.ts';
 
 /** One flag, as a command declares it. */
 interface Flag {
@@ -57,19 +57,17 @@ function commandSection(command: Command, level: string, allShared: readonly Sha
   const own = flags.filter((flag) => !shared.some((each) => each.name === flag.name));
   const usage = [name, args, flags.length > 0 ? '[options]' : ''].filter((part) => part !== '').join(' ');
   const tables = byGroup(own).map(([group, some]) =>
-    table(
+    groupedTable(
       [group === NO_GROUP ? 'flag' : `flag (${group.toLowerCase()})`, 'default', 'meaning'],
       some.map(({ cells }) => cells),
     ),
   );
-  const links = byGroup(shared).map(
-    ([group, some]) => `- ${linkToHeading(sharedHeading(group))} (${some.map((flag) => code(`--${flag.name}`)).join(', ')})`,
-  );
+  const links = byGroup(shared).map(([group]) => linkToHeading(sharedHeading(group)).replace('[Shared flags: ', '['));
   return blocks(
     `${level} ${code(name)}`,
     `${prose(sentence(summary))} Usage: ${code(usage)}`,
     ...tables,
-    links.join('\n'),
+    links.length === 0 ? '' : `Shared flags: ${links.join(', ')}.`,
     ...notesOf(notes),
     ...notesOf(moreNotes),
   );
@@ -81,9 +79,11 @@ function sharedSection(shared: readonly SharedFlag[]): string {
     '## Flags of several commands',
     ...byGroup(shared).flatMap(([group, some]) => [
       `### ${sharedHeading(group)}`,
-      table(
-        ['flag', 'default', 'meaning', 'commands'],
-        some.map(({ cells, commands }) => [...cells, commands.map(code).join(', ')]),
+      ...[...Map.groupBy(some, ({ commands }) => commands.map(code).join(', '))].map(([commands, flags]) =>
+        groupedTable(
+          [`flag of ${commands}`, 'default', 'meaning'],
+          flags.map(({ cells }) => cells),
+        ),
       ),
     ]),
   );

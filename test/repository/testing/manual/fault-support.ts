@@ -12,7 +12,7 @@ import {
 } from '../../../../src/harness/scenario/scenario.ts';
 import { impossibleOn } from '../../../../src/harness/scenario/system-consistency.ts';
 import { systemKinds, systemSchema } from '../../../../src/harness/systems/registry.ts';
-import { blocks, code, linkTo, table } from './markdown.ts';
+import { blocks, code, groupedTable, linkTo } from './markdown.ts';
 
 interface Column {
   /** As a scenario writes it. */
@@ -73,7 +73,7 @@ function tableOf(columns: readonly Column[]): string {
     const options = Object.entries(more).flatMap(([option, input]) => (allows(input) ? [code(option)] : []));
     return options.length === 0 ? 'no' : `with ${options.join(' or ')}`;
   };
-  return table(
+  return groupedTable(
     ['fault', ...columns.map(({ call }) => code(call))],
     faultKinds.all().map(({ kind }) => [linkTo(kind), ...columns.map((column) => cell(kind, column))]),
   );

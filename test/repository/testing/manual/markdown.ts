@@ -11,6 +11,15 @@ export function table(heads: readonly string[], rows: readonly (readonly string[
   return [line(heads), `|${heads.map(() => '---').join('|')}|`, ...rows.map(line)].join('\n');
 }
 
+/** Like `table`, but rows that differ only in their first cell become one row. */
+export function groupedTable(heads: readonly string[], rows: readonly (readonly string[])[]): string {
+  const groups = [...Map.groupBy(rows, (cells) => cells.slice(1).join('\n')).values()];
+  return table(
+    heads,
+    groups.map((same) => [same.map(([name]) => name).join(', '), ...(same[0]?.slice(1) ?? [])]),
+  );
+}
+
 /** Joins the blocks that are not empty. */
 export function blocks(...all: readonly string[]): string {
   return all.filter((block) => block !== '').join('\n\n');

@@ -6,7 +6,7 @@ import { runInThisContext } from 'node:vm';
 import { type Type, TypeFlags } from 'typescript/unstable/sync';
 import type { z } from 'zod';
 import type { Declarations, Field } from './declarations.ts';
-import { blocks, code, linkTo, prose, table } from './markdown.ts';
+import { blocks, code, groupedTable, linkTo, prose, table } from './markdown.ts';
 import { demandOf, innerOf, kindsOf, shapeOf } from './schemas.ts';
 
 export interface Row {
@@ -210,7 +210,7 @@ function weightRow(operation: string, schema: z.ZodType | undefined): Row {
     path: `mix.${operation}`,
     type: demandOf(schema) ?? '',
     byDefault,
-    meaning: `Weight of ${code(operation)}.`,
+    meaning: 'Weight of that operation.',
     uses: [],
   };
 }
@@ -228,5 +228,5 @@ function isOpenText(type: Type): boolean {
 
 export function optionTable(rows: readonly Row[]): string {
   const cells = rows.map(({ path, type, byDefault, meaning }) => [code(path), type, byDefault, meaning]);
-  return rows.length === 0 ? '' : table(['option', 'type', 'default', 'meaning'], cells);
+  return rows.length === 0 ? '' : groupedTable(['option', 'type', 'default', 'meaning'], cells);
 }

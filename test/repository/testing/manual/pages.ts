@@ -258,11 +258,31 @@ export class Pages {
     return blocks(
       ...sections.flatMap(({ name, text, rows }, at) => {
         const own = [...(used[at] ?? [])].flatMap(([each, type]) => (shared.has(each) ? [] : [type]));
-        return [`## ${code(name)}`, text, optionTable(rows), ...this.#interfaces(own, '###')];
+        return [`## ${code(name)}`, text, describeOptions(rows, sections.slice(0, at)), ...this.#interfaces(own, '###')];
       }),
       ...(shared.size === 0 ? [] : ['## Shared types', ...this.#interfaces(shared.values(), '###')]),
     );
   }
+}
+
+/** An option that an earlier section of the page has with the same type, default and meaning is only named. */
+function describeOptions(rows: readonly Row[], earlier: readonly Section[]): string {
+  const findSection = (row: Row): string | undefined =>
+    row.byDefault === '**required**'
+      ? undefined
+      : earlier.find((each) => each.rows.some((other) => isSameOption(row, other)))?.name;
+  const bySection = Map.groupBy(rows, findSection);
+  const repeated = [...bySection].flatMap(([name, own]) =>
+    name === undefined ? [] : `${own.map(({ path }) => code(path)).join(', ')} as in ${linkTo(name)}`,
+  );
+  return blocks(
+    optionTable(bySection.get(undefined) ?? []),
+    repeated.length === 0 ? '' : `Shared options: ${repeated.join('; ')}.`,
+  );
+}
+
+function isSameOption(one: Row, other: Row): boolean {
+  return (['path', 'type', 'byDefault', 'meaning'] as const).every((column) => one[column] === other[column]);
 }
 
 function overview(what: string, says: string, kinds: readonly Descriptor[]): string {
