@@ -36,7 +36,7 @@ import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from './both-sides.ts';
 import { CallCounter } from './call-counter.ts';
 import { costFigures } from './cost-figures.ts';
-import { type CountedRoute, isCompared, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
+import { type CountedRoute, isCompared, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { playPassApart, playPassTogether } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figure.ts';
@@ -164,7 +164,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       const readings = await (session === undefined
         ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => judge(soFar).needsMore, surroundings));
-      return (this.#counts = judge(readings));
+      this.#counts = judge(readings);
+      for (const { load, operation } of this.#counts.routes.filter(isMuchSlower))
+        this.#metrics.suspect(`${load}: ${operation} p50`);
+      return this.#counts;
     } catch (error) {
       if (error instanceof ExperimentError) this.#failure = error;
       throw error;

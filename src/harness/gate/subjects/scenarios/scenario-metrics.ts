@@ -27,6 +27,7 @@ export class ScenarioMetrics {
   readonly #thresholds: readonly Threshold[];
   readonly #entries = new Map<string, Entry>();
   readonly #omitted = new Set<string>();
+  readonly #suspected = new Set<string>();
   #timedRounds = 0;
   #doubt: string | undefined;
   #metrics: readonly Metric[] = [];
@@ -61,6 +62,11 @@ export class ScenarioMetrics {
   /** Number of figures beyond `MAX_METRICS`. */
   get omitted(): number {
     return this.#omitted.size;
+  }
+
+  /** Records independent evidence that a time is much slower. Few samples in a round then suffice for the usual rule, `HUGE`. */
+  suspect(name: string): void {
+    this.#suspected.add(hideSecrets(`${this.#scenario} ${name}`));
   }
 
   /**
@@ -106,7 +112,7 @@ export class ScenarioMetrics {
       const fewSamples = `${Math.floor(10 * perRound) / 10} in a round, and it needs ${needed}`;
       return {
         ...metric,
-        ...(isFew && { fewSamples, leap: LEAP_OF_FEW_SAMPLES }),
+        ...(isFew && { fewSamples, leap: this.#suspected.has(metric.id) ? HUGE : LEAP_OF_FEW_SAMPLES }),
         ...(metric.measure === 'time' && !isFew && { doubt: this.#doubt }),
       };
     });

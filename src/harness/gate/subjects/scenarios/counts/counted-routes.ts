@@ -1,6 +1,6 @@
 // Pairs the single requests of both sides by route, and decides whether a count of a route has changed.
 
-import { quantileOf } from '../../../../../runtime/intervals.ts';
+import { lengthOf, quantileOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import type { CountedQuantity } from '../../../../benchmarks/compare/count-rule.ts';
 import { mannWhitney } from '../../../../benchmarks/compare/mann-whitney.ts';
@@ -31,7 +31,7 @@ export interface CountChange extends Readonly<Record<Side, number>> {
 /** A count repeats if its range is within this share of its median. Ids and dates change the size of a response a little. */
 const MAX_SPREAD = 0.05;
 /** Two-sided significance level for values that do not repeat. */
-export const VARYING_LEVEL = 0.001;
+const VARYING_LEVEL = 0.001;
 
 const VALUES: Readonly<Record<CountedQuantity, (request: SingleRequest) => number | undefined>> = {
   statements: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'statement').length,
@@ -64,6 +64,12 @@ export function isCompared({ base, head }: CountedRoute): boolean {
 
 export function alwaysFails({ sent, failed }: RouteSide): boolean {
   return sent > 0 && failed === sent;
+}
+
+/** Whether the single requests take twice as long in HEAD: both the typical one, and the fastest, which noise affects least. */
+export function isMuchSlower(route: CountedRoute): boolean {
+  const timeAt = (side: Side, share: number): number => quantileOf(route[side].requests.map(lengthOf), share);
+  return isCompared(route) && [0, 0.5].every((share) => timeAt('head', share) > 2 * timeAt('base', share));
 }
 
 export function findChanges(route: CountedRoute): CountChange[] {

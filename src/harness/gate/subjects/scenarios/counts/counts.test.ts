@@ -7,7 +7,8 @@ import type { PassReading } from '../../../../run/single-pass.ts';
 import { accept } from '../../../lists/accepted.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
 import type { RunningSide } from '../running-side.ts';
-import { pairRoutes } from './counted-routes.ts';
+import { ScenarioMetrics } from '../scenario-metrics.ts';
+import { isMuchSlower, pairRoutes } from './counted-routes.ts';
 import { judgeCounts } from './judge-counts.ts';
 import { playPassApart, playPassTogether } from './play-pass.ts';
 import { findSlowerCalls } from './slower-calls.ts';
@@ -125,6 +126,21 @@ test.for<[string, Parameters<typeof read>[0], ...string[]]>([
 ])('the slower statements of %s', ([, behaviour, ...expected]) => {
   const causes = pairRoutes({ base: read(), head: read(behaviour) }).flatMap(findSlowerCalls);
   expect(causes.map(({ name, base, head }) => `${name} ${base} ${head}`)).toEqual(expected);
+});
+
+test.for<[string, Parameters<typeof read>[0], boolean]>([
+  ['all', { ordersMs: 4 }, true],
+  ['only most', (round) => ({ ordersMs: round === 0 ? 1 : 4 }), false],
+])('four slow rounds of a rare route, after %s single requests were slow', ([, behaviour, isClear]) => {
+  const metrics = new ScenarioMetrics('shop', [], []);
+  if (pairRoutes({ base: read(), head: read(behaviour) }).some(isMuchSlower)) metrics.suspect('p50');
+  const figure = {
+    name: 'p50',
+    rule: { measure: 'time', unit: 'ms', better: 'lower' },
+    samples: { count: 2, needed: 5 },
+  } as const;
+  for (let round = 0; round < 4; round++) metrics.pair([{ ...figure, value: 2 }], [{ ...figure, value: 5 }]);
+  expect(metrics.hasClearSlowdown(0)).toBe(isClear);
 });
 
 test('both sides get equally many rounds, however slow one is', async () => {
