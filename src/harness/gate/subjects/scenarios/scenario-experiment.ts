@@ -214,7 +214,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       for (const [side, round] of rounds) check(side, round);
     }
     const [base = [], head = []] = SIDES.map((side) => this.#figuresOf(side, rounds.get(side) as SideRound, doubts.length === 0));
-    return this.#metrics.pair(base, head, doubts.at(-1));
+    const pairs = this.#metrics.pair(base, head, doubts.at(-1));
+    // The heaps of two processes can differ widely by chance, so the first processes cannot confirm their own difference.
+    const hasFirstProcesses = which === 'rerun' && session !== undefined && this.#starts === 1;
+    return pairs.map((pair, at) => (hasFirstProcesses && this.metrics[at]?.measure === 'resident' ? undefined : pair));
   }
 
   /**

@@ -46,7 +46,8 @@ test('one more statement in the spans is listed, and passes', async () => {
 });
 
 test('a route that is five times slower ends a busy gate early, without new systems', async () => {
-  const { worse, starts, subjects } = await simulateGate({ seed: 2, head: { slowdown: 5 }, noise: BUSY });
+  const { worse, starts, subjects } = await simulateGate({ seed: 2, head: { slowdown: 5, heapBytes: 200e6 }, noise: BUSY });
+  expect(subjects.find(({ measure }) => measure === 'resident')?.verdict).toBe('undecided');
   expect(worse).toContain('shop web: r0 p50');
   expect(starts).toEqual(['base', 'head']);
   expect(subjects.find(({ id }) => id === 'shop web: r0 p50')?.first.rounds.length).toBeLessThanOrEqual(10);

@@ -26,6 +26,7 @@ export interface Behaviour {
   readonly statements?: number;
   readonly leakBytes?: number;
   readonly cpuFactor?: number;
+  readonly heapBytes?: number;
   /** Mean number of requests in a turn. Default 12, like the other routes. */
   readonly requests?: number;
 }
@@ -90,7 +91,7 @@ export async function simulateGate({ seed, base = {}, head = {}, noise = QUIET, 
 }
 
 function simulatedSide(
-  { slowdown = 1, failing = 0, statements = 3, leakBytes = 0, cpuFactor = 1, requests = 12 }: Behaviour,
+  { slowdown = 1, failing = 0, statements = 3, leakBytes = 0, cpuFactor = 1, heapBytes = 80e6, requests = 12 }: Behaviour,
   noise: typeof QUIET,
   random: Random,
   count: { turns: number; running: number },
@@ -99,7 +100,7 @@ function simulatedSide(
     Math.exp(deviation * Math.sqrt(-2 * Math.log(1 - random.float())) * Math.cos(2 * Math.PI * random.float()));
   const lucks = Array.from({ length: 10 }, () => scatter(noise.process));
   const luck = scatter(noise.process);
-  let memoryBytes = 80e6 * scatter(0.1);
+  let memoryBytes = heapBytes * scatter(0.1);
   let last: ScenarioResult | undefined;
   count.running++;
   return {
