@@ -1,11 +1,13 @@
-// Usage: client DRIVER PORT. drivers.long.test.ts says what every client does.
+// Usage: client DRIVER PORT [shell]. drivers.long.test.ts says what every client does.
 package main
 
 import (
+	"bufio"
 	"context"
 	"database/sql"
 	"fmt"
 	"os"
+	"strings"
 
 	_ "github.com/go-sql-driver/mysql"
 	_ "github.com/jackc/pgx/v5/stdlib"
@@ -19,8 +21,32 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+// Returns whether the program was started as a shell.
+func runShell(run func(line string) error) bool {
+	if len(os.Args) < 4 {
+		return false
+	}
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		if err := run(lines.Text()); err != nil {
+			fmt.Printf("%q\n", err)
+		} else {
+			fmt.Println("ok")
+		}
+	}
+	return true
+}
+
 func useSQL(db *sql.DB, placeholder string) {
 	defer db.Close()
+	connection := must(db.Conn(context.Background()))
+	if runShell(func(line string) error {
+		values := []any{1}[:strings.Count(line, "?")]
+		_, err := connection.ExecContext(context.Background(), strings.ReplaceAll(line, "?", placeholder), values...)
+		return err
+	}) {
+		return
+	}
+	connection.Close()
 	for id := 1; id <= 20; id++ {
 		must(db.Query("SELECT id AS case_one FROM items WHERE id = "+placeholder, id)).Close()
 	}
@@ -35,6 +61,12 @@ func useSQL(db *sql.DB, placeholder string) {
 func useRedis(client *redis.Client) {
 	defer client.Close()
 	ctx := context.Background()
+	if runShell(func(line string) error {
+		command, key, _ := strings.Cut(line, " ")
+		return client.Do(ctx, command, key).Err()
+	}) {
+		return
+	}
 	for id := range 20 {
 		client.Get(ctx, fmt.Sprint("one:", id))
 	}

@@ -1,4 +1,6 @@
-// Usage: node client.mjs DRIVER PORT. drivers.long.test.ts says what every client does.
+// Usage: node client.mjs DRIVER PORT [shell]. drivers.long.test.ts says what every client does.
+
+import { createInterface } from 'node:readline';
 
 const [driver, port] = [process.argv[2], Number(process.argv[3])];
 const host = '127.0.0.1';
@@ -56,4 +58,21 @@ async function useIoredis(protocol) {
   await Promise.all([redis.quit(), listener.quit()]);
 }
 
-await { pg: usePg, mysql2: useMysql2, 'ioredis-resp2': () => useIoredis(2), 'ioredis-resp3': () => useIoredis(3) }[driver]();
+async function openShell() {
+  if (driver === 'pg') {
+    const db = new (await import('pg')).Client({ host, port, user: 'postgres' }).on('error', ignore);
+    await db.connect();
+    return (line) => db.query(line.replace('?', '$1'), line.includes('?') ? [1] : []);
+  }
+  if (driver === 'mysql2') {
+    const db = await (await import('mysql2/promise')).createConnection({ host, port, user: 'root', database: 'shop' });
+    return (line) => (line.includes('?') ? db.execute(line, [1]) : db.query(line));
+  }
+  const redis = new (await import('ioredis')).Redis({ host, port, protocol: Number(driver.at(-1)) }).on('error', ignore);
+  return (line) => redis.call(...line.split(' '));
+}
+
+if (process.argv[4] === 'shell') {
+  const run = await openShell();
+  for await (const line of createInterface(process.stdin)) process.stdout.write(`${await run(line).then(() => 'ok', String)}\n`);
+} else await { pg: usePg, mysql2: useMysql2, 'ioredis-resp2': () => useIoredis(2), 'ioredis-resp3': () => useIoredis(3) }[driver]();

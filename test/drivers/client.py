@@ -1,4 +1,4 @@
-"""Usage: python client.py DRIVER PORT. drivers.long.test.ts says what every client does."""
+"""Usage: python client.py DRIVER PORT [shell]. drivers.long.test.ts says what every client does."""
 
 import asyncio
 import sys
@@ -52,6 +52,31 @@ def use_redis():
         client.incr("write:secret")
     client.lrange("all:items", 0, -1)
 
+
+def open_shell(driver):
+    if driver == "redis-py":
+        client = redis.Redis(single_connection_client=True, **ADDRESS)
+        return lambda line, _: client.execute_command(*line.split())
+    if driver == "asyncpg":
+        wait = asyncio.new_event_loop().run_until_complete
+        db = wait(asyncpg.connect(user="postgres", **ADDRESS))
+        return lambda line, values: wait(db.execute(line.replace("?", "$1"), *values))
+    if driver == "psycopg":
+        db = psycopg.connect(user="postgres", autocommit=True, **ADDRESS)
+    else:
+        db = pymysql.connect(user="root", database="shop", autocommit=True, **ADDRESS)
+    return lambda line, values: db.cursor().execute(line.replace("?", "%s"), values)
+
+
+if sys.argv[3:] == ["shell"]:
+    run = open_shell(sys.argv[1])
+    for line in sys.stdin:
+        try:
+            run(line.strip(), [1] * line.count("?"))
+            print("ok", flush=True)
+        except Exception as error:
+            print(repr(error), flush=True)
+    sys.exit()
 
 {
     "psycopg": lambda: use_db_api(psycopg.connect(user="postgres", **ADDRESS)),

@@ -1,11 +1,15 @@
 // Compares what links read with the counts of the databases themselves. `install` beside this file installs the drivers.
 // Every client reads one row 20 times, makes one mistake, writes in a transaction, and reads all rows. Its values are 'secret'.
+// As a shell, it runs each line of its input with 1 for `?`, and prints 'ok' or the error. That tests the faults on statements.
 
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { until } from '../../src/harness/systems/links/requests/testing/lab.ts';
+import type { LinkRule } from '../../src/harness/systems/links/rule.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 import { launchSystem } from '../../src/harness/systems/processes/launch.ts';
 import { processes, processesSchema, type Service } from '../../src/harness/systems/processes/options.ts';
@@ -52,6 +56,7 @@ beforeAll(async () => {
     random: new Random(freshSeed()),
     links: { seed: 1 },
     observesCalls: true,
+    callReading: { includesLoad: false, keepsCalls: true },
   });
 });
 
@@ -70,9 +75,7 @@ function addUp(counts: readonly Count[]): Record<string, number> {
   return sums;
 }
 
-test
-  .runIf(canRun)
-  .each([
+const DRIVERS = [
     ['pg', 'node', 'postgresql'],
     ['mysql2', 'node', 'mysql'],
     ['ioredis-resp2', 'node', 'redis'],
@@ -90,10 +93,17 @@ test
       ['mariadb-java', 'java', 'mysql'],
       ['jedis', 'java', 'redis'],
     ),
-  ] as const)('a link counts the calls of %s (%s) as %s does', async (driver, language, protocol) => {
-  const server = SERVERS[protocol];
+  ] as const;
+
+/** Returns the server's own port, and that of the link to it. */
+function findPorts(protocol: string): string[] {
   const direct = system.members.find(({ id }) => id === protocol)?.directEndpoint;
-  const [port = '', linkPort = ''] = [direct, linkTo(protocol)].map((address) => address?.split(':')[1]);
+  return [direct, linkTo(protocol)].map((address) => address?.split(':')[1] ?? '');
+}
+
+test.runIf(canRun).each(DRIVERS)('a link counts the calls of %s (%s) as %s does', async (driver, language, protocol) => {
+  const server = SERVERS[protocol];
+  const [port = '', linkPort = ''] = findPorts(protocol);
   const [program, ...args] = CLIENTS[language];
   const source = known(system.calls, 'the links read calls');
   await source.take();
@@ -110,4 +120,93 @@ test
   expect(named(/case_write|^SET/)[0]?.transaction).toBeGreaterThan(0);
   expect(work.flatMap(({ error }) => error ?? [])).toEqual([ERRORS[protocol]]);
   expect(JSON.stringify(report)).not.toContain('secret');
+});
+
+const READ_ONLY: LinkRule = { statements: [{ action: 'read-only' }] };
+const LOSE: LinkRule = { requests: [{ effects: [{ action: 'lose', mode: 'reset' }], share: 1, turnMs: 1 }] };
+const lock = (durationMs: number): LinkRule => ({ statements: [{ action: 'lock', table: 'payments', durationMs }] });
+const TIMEOUTS = {
+  postgresql: ['SET lock_timeout = 50', 'SET statement_timeout = 300'],
+  mysql: ['SET lock_wait_timeout = 1', 'SET max_statement_time = 0.3'],
+};
+const CANCELLATIONS = {
+  postgresql: "SELECT 'SELECT pg_cancel_backend(' || pid || ')' FROM pg_stat_activity WHERE wait_event = 'PgSleep'",
+  mysql: "SELECT concat('KILL QUERY ', id) FROM information_schema.processlist WHERE state = 'User sleep'",
+};
+
+function openShell(driver: string, language: keyof typeof CLIENTS, protocol: keyof typeof SERVERS) {
+  const [port = '', linkPort = ''] = findPorts(protocol);
+  const [program, ...args] = CLIENTS[language];
+  const child = spawn(program, [...args, driver, linkPort, 'shell'], { cwd: import.meta.dirname });
+  onTestFinished(() => void child.kill());
+  const output = createInterface(child.stdout)[Symbol.asyncIterator]();
+  return {
+    ask: (text: string) => SERVERS[protocol].ask(port, text).join(),
+    async run(...lines: string[]): Promise<string> {
+      const results: unknown[] = [];
+      child.stdin.write(`${lines.join('\n')}\n`);
+      while (results.length < lines.length) results.push((await output.next()).value);
+      return results.join();
+    },
+    async during<Result>(rule: LinkRule, work: () => Promise<Result>): Promise<Result> {
+      const applied = await known(system.network, 'it has links').apply([{ from: 'api', to: protocol, rule }]);
+      return work().finally(() => applied.lift());
+    },
+  };
+}
+
+test.runIf(canRun).each(DRIVERS.filter((each) => each[2] !== 'redis'))('faults act on the statements of %s (%s) to %s', async (driver, language, protocol) => {
+  const { ask, run, during } = openShell(driver, language, protocol);
+  const [read, write] = ['SELECT id FROM payments WHERE id = ?', 'INSERT INTO payments VALUES (?)'];
+  const countRows = () => Number(ask('SELECT count(*) FROM payments'));
+  ask('DROP TABLE IF EXISTS payments');
+  ask('CREATE TABLE payments (id int)');
+  expect(await run(write)).toBe('ok');
+
+  expect(await during(lock(300), () => run(write, read))).toBe('ok,ok');
+  expect(await during(lock(300), () => run('INSERT INTO payments VALUES (2)'))).toBe('ok');
+  expect(countRows()).toBe(3);
+  await during(lock(600_000), async () => {
+    const server = protocol as keyof typeof TIMEOUTS;
+    expect(await run('SELECT id FROM items WHERE id = ?')).toBe('ok');
+    const cancelled = run(write);
+    await until(() => expect(ask(CANCELLATIONS[server])).not.toBe(''));
+    ask(ask(CANCELLATIONS[server]));
+    expect(await cancelled).toMatch(/user request|interrupted|Lock wait timeout/);
+    for (const setting of TIMEOUTS[server])
+      expect(await run(setting, write, setting.replace(/= .*/, '= DEFAULT'))).toMatch(/^ok,.*(timeout|time exceeded).*,ok$/);
+  });
+  expect(await during(READ_ONLY, () => run(read, write, 'BEGIN', 'DELETE FROM payments', 'ROLLBACK', read))).toMatch(
+    /^ok,.*read-only.*,ok,.*read-only.*,ok,ok$/,
+  );
+  expect(countRows()).toBe(3);
+
+  expect(await during(LOSE, () => run(read, 'BEGIN', write, 'ROLLBACK', 'BEGIN', write, 'COMMIT'))).toMatch(/^(ok,){6}(?!ok)/);
+  expect(countRows()).toBe(4);
+  const { statements = [] } = await known(system.requests, 'the links read calls').calls();
+  expect(statements.filter(({ digest }) => digest !== undefined).slice(-2).map(({ fault, isCumulative }) => [fault, isCumulative])).toEqual([[undefined, undefined], ['lost', true]]);
+  expect(JSON.stringify(statements)).not.toContain('secret');
+});
+
+test.runIf(canRun).each(DRIVERS.filter((each) => each[2] === 'redis'))('faults act on the commands of %s (%s) to %s', async (driver, language, protocol) => {
+  const { ask, run, during } = openShell(driver, language, protocol);
+  const countApplied = async () => (await system.requests?.calls())?.statements?.filter(({ isCumulative }) => isCumulative).length ?? 0;
+  const earlier = await countApplied();
+  ask('DEL paid');
+  expect(await run('INCR paid')).toBe('ok');
+  // go-redis reconnects after this error, and repeats the command.
+  const reconnects = driver === 'go-redis';
+  expect(await during(READ_ONLY, () => run('INCR paid', 'GET paid'))).toMatch(reconnects ? /^ok,ok$/ : /read only replica.*,ok$/);
+  const before = Number(ask('GET paid'));
+  expect(before).toBe(reconnects ? 2 : 1);
+
+  const { result } = await during(LOSE, async () => {
+    const pending = run('INCR paid');
+    await until(async () => expect(await countApplied()).toBeGreaterThan(earlier + before));
+    return { result: pending };
+  });
+  // A driver that reports a success has repeated the command.
+  const least = before + ((await result) === 'ok' ? 2 : 1);
+  expect(Number(ask('GET paid'))).toBeGreaterThanOrEqual(least);
+  expect((await countApplied()) - earlier).toBe(Number(ask('GET paid')));
 });

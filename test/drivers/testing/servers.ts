@@ -11,6 +11,8 @@ export type Count = readonly [text: string, calls: number];
 
 export interface CountingServer {
   readonly service: Service;
+  /** Runs a statement or command, and returns its output. */
+  ask(port: string, text: string): string[];
   reset(port: string): void;
   readCounts(port: string): Count[];
   /** Returns how many of these calls the server counts. */
@@ -45,6 +47,7 @@ const postgresql: CountingServer = {
         `CREATE EXTENSION pg_stat_statements; CREATE TABLE items AS SELECT generate_series(1, ${ROWS}) id, 'secret' note`,
       ),
   },
+  ask: psql,
   reset: (port) => void psql(port, 'SELECT pg_stat_statements_reset()'),
   readCounts: (port) =>
     psql(
@@ -78,6 +81,7 @@ const mysql: CountingServer = {
         `CREATE DATABASE shop// CREATE TABLE shop.items (id int PRIMARY KEY, note text) SELECT seq id, 'secret' note FROM shop.seq_1_to_${ROWS}`,
       ),
   },
+  ask: (port, text) => mariadb(port, `USE shop// ${text}`),
   reset: (port) => truncateSync(findGeneralLog(port)),
   readCounts: (port) =>
     [
@@ -97,6 +101,7 @@ const redis: CountingServer = {
     command: ({ port }) => ['redis-server', '--bind', '127.0.0.1', '--port', String(port), '--save', ''],
     setup: ({ port }) => void redisCli(port, 'EVAL', `for i = 1, ${ROWS} do redis.call('RPUSH', 'all:items', 'secret') end`, '0'),
   },
+  ask: (port, text) => redisCli(port, ...text.split(' ')),
   reset: (port) => void redisCli(port, 'CONFIG', 'RESETSTAT'),
   readCounts: (port) =>
     [

@@ -20,11 +20,13 @@ import { lostResponse } from './lost-response.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { powerFailure } from './power-failure.ts';
+import { readOnly } from './read-only.ts';
 import { reset } from './reset.ts';
 import { restart } from './restart.ts';
 import { slowClose } from './slow-close.ts';
 import { slowDisk } from './slow-disk.ts';
 import { stutter } from './stutter.ts';
+import { tableLock } from './table-lock.ts';
 import { wipe } from './wipe.ts';
 
 const BUILT_IN = [
@@ -45,6 +47,8 @@ const BUILT_IN = [
   deadConnections,
   errorStatus,
   lostResponse,
+  readOnly,
+  tableLock,
   clockSkew,
   powerFailure,
   slowDisk,

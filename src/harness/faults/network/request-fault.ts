@@ -11,6 +11,7 @@ import type { Direction } from '../../systems/links/rule.ts';
 import type { BegunFault, FaultContext } from '../fault-kind.ts';
 import { type Evidence, evidence, remark } from '../proofs/evidence.ts';
 import { type DirectionReading, disturb, withRule } from './disturbance.ts';
+import { countStatements, riseByStatement } from './statement-fault.ts';
 
 const ROUTE = "a method, a path or both, such as 'POST', '/orders/*' or 'POST /orders/{id}/pay', without a query";
 const MAX_NAMED_ROUTES = 5;
@@ -29,7 +30,7 @@ export const REQUEST_OPTIONS = {
   share: share().default(1),
   /**
    * The requests to act on, or a list of them: 'POST', '/orders/*', 'POST /orders/{id}/pay' or '/shop.Payments/Charge'. `*` stands
-   * for any text, and `{id}` for one segment. Default: all requests.
+   * for any text, and `{id}` for one segment. A database's write is chosen by its first word, such as 'INSERT' or 'INCR'. Default: all requests.
    */
   route: oneOrList(route, ROUTE).optional(),
 };
@@ -41,7 +42,7 @@ interface RequestOptions {
 }
 
 /** Returns the directions in which requests go to the `target`, or from the first side of `between` to the second. */
-function callDirections({ options, members, directions }: FaultContext<object, 'network'>): Direction[] {
+export function callDirections({ options, members, directions }: FaultContext<object, 'network'>): Direction[] {
   // `directions` has each pair from the first side to the second, and then back.
   if ('between' in options && options.between !== undefined) return directions.filter((_, at) => at % 2 === 0);
   return directions.filter(({ to }) => members.includes(to));
@@ -75,15 +76,29 @@ function proveByCounts(
     riseByRoute(readings, 'repeats'),
   ];
   const total = (counts: ReadonlyMap<string, number>): number => sum(counts.values(), (count) => count);
-  if (total(hits) === 0) return [evidence(false, '', explainMiss(readings, calls, routes))];
-  const unread = describeUnreadLinks(readings);
+  const hasStatements = (reading: DirectionReading): boolean => counter === 'lost' && countStatements([reading], 'calls') > 0;
+  const [ofDatabases, others] = [readings.filter(hasStatements), readings.filter((each) => !hasStatements(each))];
+  const replies = ofDatabases.length === 0 ? [] : [proveLostReplies(ofDatabases)];
+  if (total(hits) === 0 && replies.some(({ holds }) => holds || calls.size === 0)) return replies;
+  if (total(hits) === 0) return [evidence(false, '', explainMiss(others, calls, routes))];
+  const unread = describeUnreadLinks(others);
   return [
-    remark(`${formatCount(total(hits))} of ${plural(total(calls), 'request')} ${outcome}: ${listRoutes(hits)}`),
+    remark(`${formatCount(total(hits))} of ${plural(total(calls), 'request')} ${outcome}: ${listCounts(hits)}`),
     ...(total(repeats) > 0
       ? [remark(`${plural(total(repeats), 'request')} had the method, path and body of an earlier one`)]
       : []),
+    ...replies.filter(({ holds }) => holds),
     ...unread.map(remark),
   ];
+}
+
+function proveLostReplies(readings: readonly DirectionReading[]): Evidence {
+  const [lost, writes] = [countStatements(readings, 'lost'), countStatements(readings, 'writes')];
+  return evidence(
+    lost > 0,
+    `${formatCount(lost)} of ${plural(Math.max(lost, writes), 'write')} were committed and lost the reply: ${listCounts(riseByStatement(readings, 'lost'), 'statement')}`,
+    `no write was chosen and committed during it. The links carried ${listCounts(riseByStatement(readings, 'calls'), 'statement')}`,
+  );
 }
 
 function explainMiss(
@@ -93,7 +108,7 @@ function explainMiss(
 ): string {
   if (calls.size > 0) {
     const cause = routes === undefined ? 'no request was chosen' : `no request of the route ${routes.join(' or ')} was chosen`;
-    return `${cause}, or none of them was completed during it. The links carried ${listRoutes(calls)}`;
+    return `${cause}, or none of them was completed during it. The links carried ${listCounts(calls)}`;
   }
   const unread = describeUnreadLinks(readings);
   if (unread.length > 0) return unread.join('; ');
@@ -104,7 +119,7 @@ function describeUnreadLinks(readings: readonly DirectionReading[]): string[] {
   return readings.flatMap(({ direction: { from, to }, last: { calls } }) => {
     if (calls?.protocols.includes('tls') === true)
       return [
-        `the traffic from ${from} to ${to} is encrypted, so faults on requests do not apply to it: use plain HTTP in the test`,
+        `the traffic from ${from} to ${to} is encrypted, so faults on requests do not apply to it: connect without TLS in the test`,
       ];
     const isOnlyOther = calls?.protocols.length === 1 && calls.protocols[0] === 'other';
     return isOnlyOther ? [`the traffic from ${from} to ${to} is not HTTP or gRPC, so faults on requests do not apply to it`] : [];
@@ -123,10 +138,10 @@ function riseByRoute(readings: readonly DirectionReading[], counter: Exclude<key
   return rises;
 }
 
-function listRoutes(counts: ReadonlyMap<string, number>): string {
+export function listCounts(counts: ReadonlyMap<string, number>, noun = 'route'): string {
   const all = [...counts]
     .toSorted(([, a], [, b]) => b - a)
     .map(([name, count]) => `${hideSecrets(name)} (${formatCount(count)})`);
-  const more = all.length > MAX_NAMED_ROUTES ? [`and ${plural(all.length - MAX_NAMED_ROUTES, 'more route')}`] : [];
+  const more = all.length > MAX_NAMED_ROUTES ? [`and ${plural(all.length - MAX_NAMED_ROUTES, `more ${noun}`)}`] : [];
   return [...all.slice(0, MAX_NAMED_ROUTES), ...more].join(', ');
 }

@@ -8,7 +8,6 @@ import {
   type CheckSample,
   type Details,
   DETAILS_FILE,
-  type LinkCall,
   type TrafficReading,
 } from '../../result/documents/details.ts';
 import type { DirectionCounters } from '../../systems/links/rule.ts';
@@ -78,24 +77,33 @@ export class DetailLog implements Listener {
     // A network that has failed makes the run invalid elsewhere.
     await this.readTraffic().catch(() => {});
     const traffic = this.#traffic.toSorted((a, b) => a.atMs - b.atMs);
-    const linkCalls = await this.#readLinkCalls().catch(() => undefined);
-    const details: Details = { calls: this.#calls, traffic, linkCalls, checks: this.#checks, ...members, isCut: this.#isCut };
+    const ofLinks = await this.#readLinkCalls().catch(() => undefined);
+    const details: Details = { calls: this.#calls, traffic, ...ofLinks, checks: this.#checks, ...members, isCut: this.#isCut };
     await writeFile(join(folder, DETAILS_FILE), JSON.stringify(details));
   }
 
-  async #readLinkCalls(): Promise<LinkCall[] | undefined> {
+  async #readLinkCalls(): Promise<Pick<Details, 'linkCalls' | 'statements'>> {
     // The links read their clock as soon as they are asked, while a long response takes its time.
     const askedMs = this.#elapsedMs();
     const recorded = await this.#witness?.calls();
+    if (recorded === undefined) return {};
+    const { calls, statements = [], nowMs } = recorded;
     const round = (ms: number): number => Number(ms.toFixed(1));
-    const routes = new Map([...new Set(recorded?.calls.map(({ route }) => route))].map((route) => [route, hideSecrets(route)]));
-    return recorded?.calls.map(({ route, startMs, endMs, pauseMs, ...call }) => ({
-      ...call,
-      route: routes.get(route) as string,
-      startMs: round(askedMs + startMs - recorded.nowMs),
-      endMs: endMs && round(askedMs + endMs - recorded.nowMs),
-      pauseMs: pauseMs && round(pauseMs),
-    }));
+    const shift = (startMs: number, endMs: number | undefined) => ({
+      startMs: round(askedMs + startMs - nowMs),
+      endMs: endMs && round(askedMs + endMs - nowMs),
+    });
+    const names = new Set([...calls.map(({ route }) => route), ...statements.map(({ name }) => name)]);
+    const shown = new Map([...names].map((name) => [name, hideSecrets(name)]));
+    return {
+      linkCalls: calls.map(({ route, startMs, endMs, pauseMs, ...call }) => ({
+        ...call,
+        route: shown.get(route) as string,
+        ...shift(startMs, endMs),
+        pauseMs: pauseMs && round(pauseMs),
+      })),
+      statements: statements.map((each) => ({ ...each, name: shown.get(each.name) as string, ...shift(each.startMs, each.endMs) })),
+    };
   }
 
   #addCall({ load, operation, outcome, code = 'unknown', message, sentMs, atMs, pausedMs = 0 }: Ended, kind: Call['kind']): void {

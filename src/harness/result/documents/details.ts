@@ -84,10 +84,34 @@ const linkCall = z.strictObject({
 });
 export type LinkCall = z.infer<typeof linkCall>;
 
+const linkStatement = z.strictObject({
+  from: z.string(),
+  to: z.string(),
+  protocol: z.string().describe("'postgresql', 'mysql' or 'redis'"),
+  name: z.string().describe('The statement or command without its values'),
+  tables: z.array(z.string()),
+  connection: count.describe('Numbers the connections between the two members'),
+  driver: z.string().optional().describe("The caller's driver, if its traffic has revealed it"),
+  startMs: z.number(),
+  endMs: z.number().optional().describe('Absent if no reply came'),
+  digest: z.string().optional().describe('Present for a write, and equal for those with the same values. Salted in each run'),
+  isCumulative: z.boolean().optional().describe('Present for a committed write: whether it added something, as an INCR does'),
+  error: z.string().optional().describe("The database's error code"),
+  fault: z
+    .enum(['lost', 'refused', 'blocked'])
+    .optional()
+    .describe("Whether the reply to its commit was lost, it was refused as read-only, or it waited for a table's lock"),
+});
+export type LinkStatement = z.infer<typeof linkStatement>;
+
 export const detailsSchema = z.strictObject({
   calls: z.array(call),
   traffic: z.array(trafficReading).describe('One reading a second, and one at each edge of a fault'),
   linkCalls: z.array(linkCall).optional().describe('The first 50,000 HTTP and gRPC calls between members, if links carried them'),
+  statements: z
+    .array(linkStatement)
+    .optional()
+    .describe('Up to 50,000 statements to databases: the writes, those that a fault acted on, and the first read of each name'),
   checks: z.array(checkSample).optional().describe('Every check of a flow'),
   exits: z.array(memberExit).optional().describe('Every exit of a member until the end of the load, also by a fault'),
   readiness: z

@@ -158,6 +158,7 @@ export class DirectionState {
     const before = this.#rule;
     this.#rule = combineRules([...this.#layers.values()]);
     this.#idle = Object.keys(this.#rule).length === 0;
+    this.calls?.statements.setRules(this.#rule.statements ?? []);
     if (before.bytesPerSecond !== this.#rule.bytesPerSecond) {
       this.#bandwidthEpoch++;
       this.#takenUntilMs = 0;

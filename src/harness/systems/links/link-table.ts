@@ -93,7 +93,7 @@ export class LinkTable {
   }
 
   calls(): RecordedCalls {
-    return { nowMs: this.#clock.now(), calls: this.#callLog.calls };
+    return { nowMs: this.#clock.now(), calls: this.#callLog.calls, statements: this.#callLog.statements };
   }
 
   /** Makes the links report the calls on the connections that are opened from now on. Unlike `readCalls`, it serves no fault. */

@@ -1,6 +1,7 @@
 import { sum } from '../../../runtime/sum.ts';
 import type { CallCounters } from './requests/calls.ts';
 import type { RequestRule } from './requests/request-rule.ts';
+import type { StatementRule } from './statements/statements.ts';
 
 /** The name that stands for all load generators in a `Direction`. Members use their IDs. */
 export const CLIENT = 'client';
@@ -39,6 +40,8 @@ export interface LinkRule {
   readonly killsOpenConnections?: true;
   /** Only on links that read calls. Effects on the sender's single requests. */
   readonly requests?: readonly RequestRule[];
+  /** Only on links that read calls. Effects on the sender's statements to a database. */
+  readonly statements?: readonly StatementRule[];
 }
 
 export interface DirectedRule extends Direction {
@@ -137,11 +140,12 @@ export function directionKey({ from, to }: Direction): string {
  * lost if any rule loses it.
  */
 export function combineRules(rules: readonly LinkRule[]): LinkRule {
-  const given = (name: Exclude<keyof LinkRule, 'block' | 'killsOpenConnections' | 'requests'>) =>
+  const given = (name: Exclude<keyof LinkRule, 'block' | 'killsOpenConnections' | 'requests' | 'statements'>) =>
     rules.map((rule) => rule[name]).filter((value) => value !== undefined);
   const blocks = rules.map((rule) => rule.block);
   const lossProbability = 1 - given('lossProbability').reduce((passes, probability) => passes * (1 - probability), 1);
   const requests = rules.flatMap((rule) => rule.requests ?? []);
+  const statements = rules.flatMap((rule) => rule.statements ?? []);
   const combined = {
     block: blocks.includes('cut') ? ('cut' as const) : blocks.includes('hold') ? ('hold' as const) : undefined,
     delayMs: sum(given('delayMs')),
@@ -153,6 +157,7 @@ export function combineRules(rules: readonly LinkRule[]): LinkRule {
     closeDelayMs: Math.max(0, ...given('closeDelayMs')),
     killsOpenConnections: rules.some((rule) => rule.killsOpenConnections) || undefined,
     requests: requests.length > 0 ? requests : undefined,
+    statements: statements.length > 0 ? statements : undefined,
   };
   // Drop unset and zero values, because callers take an empty object to mean that no rule applies.
   return Object.fromEntries(Object.entries(combined).filter(([, value]) => value !== undefined && value !== 0));

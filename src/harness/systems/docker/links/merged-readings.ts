@@ -1,8 +1,9 @@
 // The traffic from one member to another passes two link containers: requests that of the receiver, and responses that of the sender.
 
 import { sum } from '../../../../runtime/sum.ts';
-import type { RecordedCalls } from '../../links/requests/calls.ts';
+import type { RecordedCall, RecordedCalls } from '../../links/requests/calls.ts';
 import { type DirectionCounters, directionKey } from '../../links/rule.ts';
+import type { RecordedStatement } from '../../links/statements/statements.ts';
 
 /** @param readings the counters of each link container, always in the same order */
 export function mergeCounters(readings: readonly (readonly DirectionCounters[])[]): DirectionCounters[] {
@@ -16,17 +17,20 @@ export function mergeCounters(readings: readonly (readonly DirectionCounters[])[
 
 /** Moves the calls of all link containers to one clock, on which their readings were taken at `nowMs`. */
 export function mergeCalls(nowMs: number, readings: readonly RecordedCalls[]): RecordedCalls {
-  const calls = readings.flatMap((reading) => {
-    const shiftMs = nowMs - reading.nowMs;
-    return reading.calls
-      .filter(({ from, to }) => from !== to)
-      .map((call) => ({
-        ...call,
-        startMs: call.startMs + shiftMs,
-        ...(call.endMs !== undefined && { endMs: call.endMs + shiftMs }),
-      }));
-  });
-  return { nowMs, calls: calls.toSorted((a, b) => a.startMs - b.startMs) };
+  const merge = <Call extends RecordedCall | RecordedStatement>(list: (reading: RecordedCalls) => readonly Call[]): Call[] =>
+    readings
+      .flatMap((reading) => {
+        const shiftMs = nowMs - reading.nowMs;
+        return list(reading)
+          .filter(({ from, to }) => from !== to)
+          .map((call) => ({
+            ...call,
+            startMs: call.startMs + shiftMs,
+            ...(call.endMs !== undefined && { endMs: call.endMs + shiftMs }),
+          }));
+      })
+      .toSorted((a, b) => a.startMs - b.startMs);
+  return { nowMs, calls: merge(({ calls }) => calls), statements: merge(({ statements = [] }) => statements) };
 }
 
 function added(a: unknown, b: unknown): unknown {

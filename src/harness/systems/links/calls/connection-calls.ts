@@ -5,6 +5,7 @@ import {
   type CallDecoder,
   type CallLabel,
   type CallSink,
+  createPendingCall,
   type PendingCall,
   StopReading,
   type UnreadReason,
@@ -73,17 +74,7 @@ export class ConnectionCalls implements CallSink {
   }
 
   begin(label: CallLabel, requestBytes: number): PendingCall {
-    return {
-      label,
-      startMs: this.#nowMs,
-      endMs: undefined,
-      queuedMs: 0,
-      error: undefined,
-      rows: undefined,
-      requestBytes,
-      responseBytes: 0,
-      transaction: undefined,
-    };
+    return createPendingCall(label, requestBytes, this.#nowMs);
   }
 
   endTurn(call: PendingCall, isBatched = false): void {

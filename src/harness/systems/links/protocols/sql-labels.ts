@@ -18,7 +18,7 @@ export class SqlLabels {
   readonly #protocol: string;
   readonly #byMaskedText = cacheByText((masked): CallLabel => {
     const isControl = masked.split(';').every((statement) => CONTROL.test(statement.trim().replace(/\s+/, ' ')));
-    return this.#create(nameMaskedSql(masked) || '(empty)', isControl ? 'control' : undefined);
+    return this.#create(nameMaskedSql(masked) || '(empty)', isControl ? 'control' : undefined, masked);
   });
 
   constructor(protocol: 'postgresql' | 'mysql') {
@@ -42,8 +42,8 @@ export class SqlLabels {
     return this.control(`PREPARE ${name}`);
   }
 
-  #create(name: string, role: CallLabel['role']): CallLabel {
-    return { protocol: this.#protocol, kind: 'statement', name, role, trace: undefined };
+  #create(name: string, role: CallLabel['role'], sql?: string): CallLabel {
+    return { protocol: this.#protocol, kind: 'statement', name, role, trace: undefined, sql };
   }
 }
 

@@ -7,6 +7,8 @@ import type { CallName, EdgeTotals } from '../call-report.ts';
 export interface CallLabel extends Pick<CallName, 'protocol' | 'kind' | 'name' | 'role'> {
   /** 'TRACE_ID-SPAN_ID' of a W3C trace context. */
   readonly trace?: string | undefined;
+  /** An SQL statement without its values. Unlike `name`, it is not shortened. */
+  readonly sql?: string | undefined;
 }
 
 /** A call in progress. The fields mean the same as in `ObservedCall`. */
@@ -20,6 +22,23 @@ export interface PendingCall {
   requestBytes: number;
   responseBytes: number;
   transaction: number | undefined;
+  /** Whether the response says that a write has changed no row, or that a commit has become a rollback. */
+  hasNoEffect: boolean | undefined;
+}
+
+export function createPendingCall(label: CallLabel, requestBytes: number, startMs: number): PendingCall {
+    return {
+      label,
+      startMs,
+      endMs: undefined,
+      queuedMs: 0,
+      error: undefined,
+      rows: undefined,
+      requestBytes,
+      responseBytes: 0,
+      transaction: undefined,
+hasNoEffect: undefined,
+    };
 }
 
 /** Receives the events of one connection. Each happens at the time of the chunk that is being decoded. */

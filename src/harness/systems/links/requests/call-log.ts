@@ -1,4 +1,5 @@
 import { createHash, type Hash, randomBytes } from 'node:crypto';
+import type { RecordedStatement } from '../statements/statements.ts';
 import type { RecordedCall } from './calls.ts';
 
 const MAX_CALLS = 50_000;
@@ -7,11 +8,16 @@ const DIGEST_LENGTH = 11;
 /** The single calls that all links of a process keep, and the salt of their digests. */
 export class CallLog {
   readonly calls: RecordedCall[] = [];
+  readonly statements: RecordedStatement[] = [];
   /** The salt never leaves the process, so nobody can test a guessed body or key against a stored digest. */
   readonly #salt = randomBytes(16);
 
   add(call: RecordedCall): void {
     if (this.calls.length < MAX_CALLS) this.calls.push(call);
+  }
+
+  addStatement(statement: RecordedStatement): void {
+    if (this.statements.length < MAX_CALLS) this.statements.push(statement);
   }
 
   startHash(text: string): Hash {

@@ -3,7 +3,7 @@
 import type { Hash } from 'node:crypto';
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Random } from '../../../../runtime/random.ts';
-import type { Direction } from '../rule.ts';
+import { StatementRecorder, type StatementRecorderOptions } from '../statements/statement-recorder.ts';
 import { type CallLog, finishHash } from './call-log.ts';
 import type { CallCounters, LinkProtocol, RecordedCall, RouteCounters } from './calls.ts';
 import { matchesRoute, type RequestEffect, type RequestRule } from './request-rule.ts';
@@ -18,17 +18,14 @@ const SAMPLE_BYTES = 16_384;
 
 type MutableRouteCounters = { -readonly [Name in keyof RouteCounters]: RouteCounters[Name] };
 
-export interface CallRecorderOptions {
-  readonly direction: Direction;
+export interface CallRecorderOptions extends StatementRecorderOptions {
   /** Returns the rules that are in force now. */
   readonly rules: () => readonly RequestRule[];
-  readonly log: CallLog;
-  readonly keepsCalls: boolean;
-  readonly clock: Clock;
   readonly random: Random;
 }
 
 export class CallRecorder {
+  readonly statements: StatementRecorder;
   readonly #options: CallRecorderOptions;
   readonly #protocols = new Set<LinkProtocol>();
   readonly #routes = new Map<string, MutableRouteCounters>();
@@ -39,6 +36,7 @@ export class CallRecorder {
 
   constructor(options: CallRecorderOptions) {
     this.#options = options;
+    this.statements = new StatementRecorder(options);
   }
 
   get hasRules(): boolean {
@@ -51,11 +49,18 @@ export class CallRecorder {
 
   /** Draws what happens to a request. The first rule that selects it wins. */
   drawEffect(head: RequestHead): RequestEffect | undefined {
+    return this.#draw(({ routes }) => routes?.some((route) => matchesRoute(route, head.method, requestPath(head))) ?? true);
+  }
+
+  /** Draws whether the reply that commits these statements is lost. A statement's first word counts as its method. */
+  drawLostReply(statements: readonly string[]): RequestEffect | undefined {
+    const selects = (route: string): boolean => statements.some((name) => `${name.toUpperCase()} `.startsWith(`${route} `));
+    return this.#draw(({ effects, routes }) => effects[0]?.action === 'lose' && (routes?.some(selects) ?? true));
+  }
+
+  #draw(selects: (rule: RequestRule) => boolean): RequestEffect | undefined {
     const { rules, random, clock } = this.#options;
-    const rule = rules().find(
-      ({ routes, share }) =>
-        (routes?.some((route) => matchesRoute(route, head.method, requestPath(head))) ?? true) && random.chance(share),
-    );
+    const rule = rules().find((each) => selects(each) && random.chance(each.share));
     if (rule === undefined) return undefined;
     const nowMs = clock.now();
     const startMs = this.#ruleStarts.get(rule) ?? nowMs;
@@ -79,7 +84,7 @@ export class CallRecorder {
   }
 
   counters(): CallCounters {
-    return { protocols: [...this.#protocols], routes: [...this.#routes.values()].map((counters) => ({ ...counters })) };
+    return { protocols: [...this.#protocols], routes: [...this.#routes.values()].map((counters) => ({ ...counters })), statements: this.statements.counters() };
   }
 
   #countersFor(wanted: string): MutableRouteCounters {

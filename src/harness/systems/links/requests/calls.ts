@@ -1,6 +1,8 @@
 // The data that links report about the calls that they carry. A call is one HTTP request or gRPC call, with its response.
 
-/** `tls` and `other` are protocols whose calls a link cannot see. */
+import type { RecordedStatement, StatementCounters } from '../statements/statements.ts';
+
+/** `tls` and `other` have no such calls that a link can see. The protocols of databases are among `other`. */
 export type LinkProtocol = CallProtocol | 'tls' | 'other';
 export type CallProtocol = 'http1' | 'http2' | 'grpc';
 
@@ -29,6 +31,8 @@ export interface CallCounters {
   /** The protocols that the caller has spoken so far. */
   readonly protocols: readonly LinkProtocol[];
   readonly routes: readonly RouteCounters[];
+  /** Present if the member is a database. */
+  readonly statements?: readonly StatementCounters[] | undefined;
 }
 
 /** One call. Digests are salted anew in each run, so they tell only which values were equal. */
@@ -60,4 +64,5 @@ export interface RecordedCalls {
   /** The time of this reading, on the clock of the calls. */
   readonly nowMs: number;
   readonly calls: readonly RecordedCall[];
+  readonly statements?: readonly RecordedStatement[];
 }

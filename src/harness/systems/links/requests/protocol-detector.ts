@@ -1,4 +1,6 @@
 import { PREFACE } from '../../../../runtime/http2/numbers.ts';
+import { DATABASE_PROTOCOLS } from '../protocols/registry.ts';
+import { DatabaseReader } from '../statements/database-reader.ts';
 import { Http1Reader } from './http1-reader.ts';
 import { endsWithWholeFrame } from './http2-frames.ts';
 import { Http2Reader } from './http2-reader.ts';
@@ -59,6 +61,12 @@ export class ProtocolDetector implements Reader {
     }
     if (REQUEST_LINE.test(text) && greeting.length === 0) {
       this.#reader = new Http1Reader(context, earlier, () => new ProtocolDetector(context));
+      return this.#reader.fromCaller.push(bytes);
+    }
+    const database = DATABASE_PROTOCOLS.find((each) => each.matches(text, greeting.toString('latin1')));
+    if (database !== undefined && earlier.length === 0) {
+      context.recorder.noteProtocol('other');
+      this.#reader = new DatabaseReader(context, database, greeting);
       return this.#reader.fromCaller.push(bytes);
     }
     const mayBeHttp = PREFACE.startsWith(text) || (START_OF_REQUEST_LINE.test(text) && all.length < MAX_FIRST_BYTES);

@@ -1,7 +1,9 @@
 // Reads the statements of a connection to MySQL or MariaDB.
 
 import { RingQueue } from '../../../../../runtime/ring-queue.ts';
+import type { DatabaseProtocol } from '../interceptor.ts';
 import { rememberPrepared, SqlLabels } from '../sql-labels.ts';
+import { describeSql } from '../sql-traits.ts';
 import {
   type CallDecoder,
   type CallLabel,
@@ -11,26 +13,14 @@ import {
   parseTrace,
   type PendingCall,
   StopReading,
-  type WireProtocol,
 } from '../wire-protocol.ts';
 import { type MysqlCapabilities, readGreeting, readHandshakeResponse, type ServerOffer } from './handshake.ts';
-import { createPacketFramer, MARKER, type Packet, readQueryAttributes, STATUS } from './packets.ts';
+import { MysqlInterceptor } from './interceptor.ts';
+import { COMMAND, createPacketFramer, MARKER, type Packet, readQueryAttributes, STATUS } from './packets.ts';
 import { MysqlResponse, type ResponsePhase } from './response.ts';
 
 const LABELS = new SqlLabels('mysql');
 const LOGIN = LABELS.control('CONNECT');
-
-const COMMAND = {
-  quit: 0x01,
-  query: 0x03,
-  binlog: 0x12,
-  prepare: 0x16,
-  execute: 0x17,
-  longData: 0x18,
-  close: 0x19,
-  binlogByGtid: 0x1e,
-  bulkExecute: 0xfa,
-};
 
 /** The commands that run no statement, each with the start of its response. */
 const CONTROL_COMMANDS: Readonly<Record<number, readonly [name: string, phase: ResponsePhase]>> = {
@@ -51,10 +41,11 @@ const CONTROL_COMMANDS: Readonly<Record<number, readonly [name: string, phase: R
 /** MariaDB's drivers execute a statement under this ID before they know its own. */
 const LAST_PREPARED = 0xffff_ffff;
 
-export const mysql: WireProtocol = {
+export const mysql: DatabaseProtocol = {
   // The first packet is short, and begins with the protocol's version 10 and the server's version, or is an error.
   matches: (_request, greeting) => greeting.startsWith('\0\0\0', 1) && /^(?:\n\d|\xff)/.test(greeting.slice(4)),
   createDecoder: (sink) => new MysqlDecoder(sink),
+  describe: describeSql, createInterceptor: (host, greeting) => new MysqlInterceptor(host, greeting),
 };
 
 class MysqlDecoder implements CallDecoder {

@@ -3,9 +3,22 @@
 import { MessageFramer } from '../message-framer.ts';
 import { expectReadable, type PendingCall } from '../wire-protocol.ts';
 
-const HEADER_BYTES = 4;
+export const HEADER_BYTES = 4;
 /** A packet of this size is continued by the next one. */
 export const FULL_PACKET_BYTES: number = HEADER_BYTES + 0xff_ffff;
+
+/** The first byte of a command's packet. */
+export const COMMAND = {
+  quit: 0x01,
+  query: 0x03,
+  binlog: 0x12,
+  prepare: 0x16,
+  execute: 0x17,
+  longData: 0x18,
+  close: 0x19,
+  binlogByGtid: 0x1e,
+  bulkExecute: 0xfa,
+};
 
 /** The first byte of a response's packet. */
 export const MARKER = { ok: 0, localFile: 0xfb, eof: 0xfe, error: 0xff };
@@ -29,6 +42,11 @@ export class Packet {
     this.sequence = bytes[start + 3] as number;
     this.size = size;
     this.marker = size > HEADER_BYTES ? bytes[this.#at] : undefined;
+  }
+
+  /** Whether this is an OK packet with no affected rows. */
+  get isEmptyOk(): boolean {
+    return this.marker === MARKER.ok && this.#bytes[this.#at + 1] === 0;
   }
 
   skip(count: number): this {

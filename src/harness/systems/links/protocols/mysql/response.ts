@@ -75,6 +75,7 @@ export class MysqlResponse {
 
   #beginResult(packet: Packet): ResponsePhase {
     this.call.rows ??= 0;
+    if (this.call.label.role === undefined && packet.isEmptyOk) this.call.hasNoEffect = true;
     if (packet.marker === MARKER.ok) return this.#endResult(packet);
     if (packet.marker === MARKER.localFile) return 'result';
     this.#missingPackets = packet.lengthEncoded();

@@ -54,3 +54,11 @@ export function readErrorCode(bytes: Buffer, start: number, end: number): string
   const fields = bytes.toString('latin1', start, end).split('\0');
   return fields.find((field) => /^C[\dA-Z]{5}$/.test(field))?.slice(1) ?? 'error';
 }
+
+/** Reads `PendingCall.hasNoEffect` from the tag of a CommandComplete. Undefined unless the tag is that of a write or a rollback. */
+export function hasNoEffect(bytes: Buffer, start: number, end: number): boolean | undefined {
+  // Most tags are those of a SELECT, which need no string.
+  if (readType(bytes, start) === 'S') return undefined;
+  const tag = readName(bytes, start, end);
+  return /^(?:INSERT|UPDATE|DELETE|MERGE) /.test(tag) ? tag.endsWith(' 0') : tag === 'ROLLBACK' || undefined;
+}

@@ -1,6 +1,8 @@
 // Reads the statements of a PostgreSQL connection. Source: "Message Flow" in PostgreSQL's manual.
 
+import type { DatabaseProtocol } from '../interceptor.ts';
 import { MessageFramer } from '../message-framer.ts';
+import { describeSql } from '../sql-traits.ts';
 import {
   type CallDecoder,
   type CallLabel,
@@ -8,9 +10,10 @@ import {
   expectReadable,
   type PendingCall,
   StopReading,
-  type WireProtocol,
 } from '../wire-protocol.ts';
+import { PostgresInterceptor } from './interceptor.ts';
 import {
+  hasNoEffect,
   HEADER_BYTES,
   measureMessage,
   readErrorCode,
@@ -24,10 +27,11 @@ import { LABELS, PostgresSession } from './session.ts';
 
 const TLS_REMEDY = 'Connect with sslmode=disable in the test, or start PostgreSQL with ssl=off.';
 
-export const postgresql: WireProtocol = {
+export const postgresql: DatabaseProtocol = {
   matches: (request, greeting) =>
     greeting === '' && request.startsWith('\0\0') && ['\0\x03\0', '\x04\xd2\x16'].includes(request.slice(4, 7)),
   createDecoder: (sink) => new PostgresDecoder(sink),
+  describe: describeSql, createInterceptor: (host) => new PostgresInterceptor(host),
 };
 
 class PostgresDecoder implements CallDecoder {
@@ -120,6 +124,7 @@ class PostgresDecoder implements CallDecoder {
       case '1':
         return session.onParseComplete();
       case 'C':
+        return session.onCommandComplete(hasNoEffect(bytes, start, end));
       case 'I':
         return session.onCommandComplete();
       case 's':

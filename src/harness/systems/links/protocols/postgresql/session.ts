@@ -102,10 +102,12 @@ export class PostgresSession {
   }
 
   /** A simple query may have several statements, whose responses come together. It is one call, up to ReadyForQuery. */
-  onCommandComplete(): void {
-    if (this.#pending.first?.type === 'query') return;
-    const request = this.#pending.shift();
-    expectReadable(request?.type === 'execute');
+  onCommandComplete(hasNoEffect?: boolean): void {
+    const request = this.#pending.first;
+    expectReadable(request?.type === 'execute' || request?.type === 'query');
+    request.call.hasNoEffect ||= hasNoEffect;
+    if (request.type === 'query') return;
+    this.#pending.shift();
     if (request.portal.state !== 'done') this.#complete(request.call);
     request.portal.state = 'done';
   }

@@ -2,6 +2,7 @@
 
 import { RingQueue } from '../../../../../runtime/ring-queue.ts';
 import { nameCommand } from '../../../../../telemetry/literals.ts';
+import type { DatabaseProtocol } from '../interceptor.ts';
 import { cacheByText } from '../text-cache.ts';
 import {
   type CallDecoder,
@@ -11,8 +12,9 @@ import {
   MAX_PENDING_CALLS,
   type PendingCall,
   StopReading,
-  type WireProtocol,
 } from '../wire-protocol.ts';
+import { describeRedisCommand } from './command-traits.ts';
+import { createRedisInterceptor } from './interceptor.ts';
 import { RespParser, type RespValue } from './resp-parser.ts';
 
 /** Commands that a client sends before it hands a new connection to its user. */
@@ -37,9 +39,10 @@ const describeCommand = cacheByText((name): Command => {
   return { label, verb: name.replace(/ .*/, ''), isSubscription };
 });
 
-export const redis: WireProtocol = {
+export const redis: DatabaseProtocol = {
   matches: (request, greeting) => greeting === '' && /^(?:\*\d+\r\n\$|PING\r?\n)/i.test(request),
   createDecoder: (sink) => new RedisDecoder(sink),
+  describe: describeRedisCommand, createInterceptor: createRedisInterceptor,
 };
 
 class RedisDecoder implements CallDecoder {
@@ -120,6 +123,7 @@ class RedisDecoder implements CallDecoder {
     call.responseBytes = reply.bytes;
     if (isError(reply)) call.error = /^[A-Z]{2,20}(?= |$)/.exec(reply.words[0] ?? '')?.[0] ?? 'ERR';
     else call.rows = reply.type === '+' ? 0 : reply.elements;
+    if (verb === 'EXEC') call.hasNoEffect = call.rows === 0;
     this.#sink.endTurn(call, verb === 'MULTI' && this.#pending.length > 0);
     if (verb === 'MULTI' && call.error === undefined) this.#sink.setTransaction(true, call);
     if (verb === 'EXEC' || verb === 'DISCARD' || verb === 'RESET') this.#sink.setTransaction(false, call);

@@ -1,0 +1,47 @@
+import { formatCount, plural } from '../../../runtime/numbers.ts';
+import { text } from '../../options/options.ts';
+import { normaliseTable } from '../../systems/links/protocols/sql-traits.ts';
+import { defineFault, type ValidFault } from '../fault-kind.ts';
+import { type DirectionReading, disturb, withRule } from '../network/disturbance.ts';
+import { callDirections, listCounts } from '../network/request-fault.ts';
+import { countStatements, riseByStatement, whyNoStatements } from '../network/statement-fault.ts';
+import { evidence, remark } from '../proofs/evidence.ts';
+
+const MAX_NAMED_TABLES = 20;
+
+export const tableLock = defineFault({
+  kind: 'table-lock',
+  summary: "statements on one table of PostgreSQL or MySQL wait in the server, as behind a migration's lock",
+  provenBy: 'how many statements waited, and how many of them a timeout ended',
+  befalls: 'links',
+  links: 'all',
+  needs: ['network', 'proxies', 'requests'],
+  options: {
+    /** The table as statements name it. Its schema and its case are ignored. */
+    table: text("the name of a table, such as 'orders'"),
+  },
+  async begin(context) {
+    const { table: given, durationMs } = context.options as typeof context.options & ValidFault;
+    const table = normaliseTable(given);
+    const rules = withRule(callDirections(context), { statements: [{ action: 'lock', table, durationMs }] });
+    const disturbance = await disturb(context.system.network, rules);
+    return {
+      end: () => disturbance.end(),
+      proof() {
+        const readings = disturbance.readings();
+        const [blocked, timedOut] = [countStatements(readings, 'blocked'), countStatements(readings, 'timedOut')];
+        if (blocked === 0) return [evidence(false, '', whyNoStatements(readings) ?? explainMiss(table, readings))];
+        return [
+          remark(`${plural(blocked, 'statement')} waited for ${table}: ${listCounts(riseByStatement(readings, 'blocked'), 'statement')}`),
+          ...(timedOut > 0 ? [remark(`the database ended ${formatCount(timedOut)} of them by a timeout or a cancellation`)] : []),
+        ];
+      },
+    };
+  },
+});
+
+function explainMiss(table: string, readings: readonly DirectionReading[]): string {
+  const seen = new Set(readings.flatMap(({ last }) => last.calls?.statements ?? []).flatMap(({ tables }) => tables));
+  const names = [...seen].slice(0, MAX_NAMED_TABLES).join(', ') || 'no table';
+  return `no statement named the table ${table} during it. The statements so far have named ${names}`;
+}
