@@ -1,27 +1,15 @@
 // The page of `windtunnel resilience`: the matrix with a link to each run, and the weaknesses.
 
+import { plural } from '../../../runtime/numbers.ts';
 import { piecesOf } from '../../result/parts/findings.ts';
 import type { MatrixRow, Resilience, Weakness } from '../../result/documents/resilience.ts';
-import {
-  cellText,
-  groupWeaknesses,
-  matrixCells,
-  matrixHeadings,
-  resilienceFacts,
-  resilienceNotes,
-  resilienceOutcome,
-  rowMark,
-  type ShownCell,
-  untestedRows,
-  type WeaknessGroup,
-} from '../text/blocks/resilience.ts';
+import { resilienceFacts, resilienceNotes, resilienceOutcome, untestedRows } from '../text/blocks/resilience.ts';
+import { describeImitation, groupWeaknesses, HARM_TEXTS, oneOfEachKind, type WeaknessGroup } from '../text/blocks/weakness-groups.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
 import { type Markup, markup, type Part } from './html/markup.ts';
-import { dataTable } from './html/tables.ts';
-
-const MOODS: Readonly<Record<ShownCell['mark'], string>> = { '': '', '✓': 'good', '✗': 'bad', '!': 'doubtful', '?': 'doubtful' };
+import { marked, matrixPart } from './resilience-matrix.ts';
 
 /**
  * Text from the result cannot become markup or script.
@@ -37,24 +25,21 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
     ...links.filter(({ url }) => /^https?:\/\//.test(url)).map(({ name, url }) => markup`, <a href="${url}">${name}</a>`),
   ];
   const { symbol, words, exitCode } = resilienceOutcome(result);
-  const rows = result.rows.map((row) => ({
-    cells: [
-      row.subject,
-      marked({ mark: rowMark(row), text: row.failure }),
-      ...matrixCells(result, row).map(marked),
-      runLinks(row),
-    ],
-  }));
-  const columns = ['dependency', 'failure', ...matrixHeadings(result), 'evidence'].map((head) => ({ head }));
+  const groups = groupWeaknesses(result);
+  const numberOf = (weakness: Weakness): number => groups.findIndex(({ all }) => all.includes(weakness)) + 1;
+  const summary = groups.map(
+    (group, at) => markup`<li><a href="#finding-${at + 1}">${nameGroup(group)}</a>: ${withNames(group.first.sentence)}</li>`,
+  );
   const body = markup`<header class="page"><h1><span>Windtunnel</span> Resilience of ${result.scenario}</h1>
 <ul class="facts">${[result.id, ...resilienceFacts(result)].map((fact) => markup`<li>${fact}</li>`)}</ul></header>
 <main id="matrix">
 <section><h2>${marked({ mark: symbol, text: words })} <span class="note">${result.status === 'running' ? 'still running' : `exit code ${exitCode}`}</span></h2>
-${rows.length > 0 && dataTable('What each operation did in each failure', columns, rows)}
+${groups.length > 1 && markup`<ol aria-label="Findings, the most harmful first">${summary}</ol>`}
+${result.rows.length > 0 && matrixPart(result, { toRuns: runLinks, numberOf })}
 <p class="note">Each failure ran on a fresh system. A quick error while a required dependency fails is no weakness. Times with an arrow are medians. ${result.survey !== undefined && markup`The dependencies are those of ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
 ${untestedRows(result).map(({ rows: which, problem }) => markup`<p class="alarm doubtful">${which}: ${withNames(problem)}</p>`)}
 ${resilienceNotes(result).map((note) => markup`<p class="note">${withNames(note)}</p>`)}</section>
-${groupWeaknesses(result).map((group) => weaknessPart(group, link))}
+${groups.map((group, at) => weaknessPart(group, at + 1, link))}
 </main>`.text;
   return renderDocument(
     { title: `Resilience of ${result.scenario} · Windtunnel`, body, data: new ChartPlaces().data },
@@ -62,17 +47,24 @@ ${groupWeaknesses(result).map((group) => weaknessPart(group, link))}
   );
 }
 
-function weaknessPart({ first, rows, all }: WeaknessGroup, link: (path: string, text: Part) => Markup): Markup {
-  const entry = (row: MatrixRow, { sentence, evidence, repeat }: Weakness) => markup`<h3>${row.id}</h3>
-<p>${withNames(sentence)}</p><ul>${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>
-<p class="note">To repeat it with ${link(repeat.file, 'its scenario')}: <code>${repeat.command}</code></p>`;
-  const title = marked({ mark: first.isAccepted ? '!' : '✗', text: `${first.kind}${first.isAccepted ? ' (accepted)' : ''}` });
-  return markup`<section><h2>${title}</h2><p><strong>Remedy:</strong> ${first.remedy}</p>
-${rows.map((row) => row.weaknesses.filter((each) => all.includes(each)).map((each) => entry(row, each)))}</section>`;
+function weaknessPart(group: WeaknessGroup, number: number, link: (path: string, text: Part) => Markup): Markup {
+  const { first, rows, all, operations } = group;
+  const shown = oneOfEachKind(group);
+  const describe = ({ sentence, evidence }: Weakness) =>
+    markup`<p>${withNames(sentence)}</p><ul>${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
+  const repeat = ({ repeat: { file, command } }: Weakness) =>
+    markup`<p class="note">To repeat it with ${link(file, 'its scenario')}: <code>${command}</code></p>`;
+  const others = all.filter((each) => !shown.includes(each));
+  const reach = `${operations.length > 0 ? `${plural(operations.length, 'operation')} in ` : ''}${rows.map(({ id }) => id).join(', ')}`;
+  const title = marked({ mark: first.isAccepted ? '!' : '✗', text: `${number}. ${nameGroup(group)}` });
+  return markup`<section class="weakness" id="finding-${number}"><h2>${title} <span class="note">${first.harm && HARM_TEXTS[first.harm]}</span></h2>
+<p class="note">${reach}. ${describeImitation(group)}</p>${shown.map(describe)}
+<p><strong>Remedy:</strong> ${withNames(first.remedy)}</p>${repeat(first)}
+${others.length > 0 && markup`<details><summary>${others.length} more with this cause</summary>${others.map((each) => [describe(each), repeat(each)])}</details>`}</section>`;
 }
 
-function marked(cell: ShownCell): Part {
-  return cell.mark === '' ? cell.text : markup`<strong class="${MOODS[cell.mark]}">${cellText(cell)}</strong>`;
+function nameGroup({ first }: WeaknessGroup): string {
+  return `${first.kind}${first.isAccepted ? ' (accepted)' : ''}`;
 }
 
 function withNames(sentence: string): Part {

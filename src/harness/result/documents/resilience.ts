@@ -9,6 +9,9 @@ export const RESILIENCE_FILE = 'resilience.json';
 /** The folder below `results` that has these results. */
 export const RESILIENCE_FOLDER = 'resilience';
 
+/** The harms of weaknesses, the worst first. */
+export const HARMS = ['wrong-data', 'lasting-outage', 'wider-outage', 'failed-requests', 'waste'] as const;
+
 const weakness = z.strictObject({
   kind: z.string().describe('Such as hangs. docs/guides/resilience.md lists them'),
   operation: z.string().optional().describe('Absent if the weakness is that of a member'),
@@ -16,6 +19,7 @@ const weakness = z.strictObject({
   sentence: z.string().describe('The conclusion. Names are in backticks'),
   evidence: z.array(z.string()).describe('The observations that it rests on'),
   remedy: z.string(),
+  harm: z.enum(HARMS).optional().describe('Reports rank weaknesses in the order of these values'),
   isAccepted: z.boolean(),
   repeat: z.strictObject({
     file: z.string().describe('A scenario that repeats it, relative to resilience.json'),
@@ -40,6 +44,7 @@ const row = z.strictObject({
   id: z.string().describe("Such as 'api:db:silent', 'api-1:deploy', or the name of a scenario's own row"),
   subject: z.string().describe("Such as 'api -> db' or 'api-1'"),
   failure: z.string().describe('Such as silent. docs/guides/resilience.md lists them, and a scenario may add its own'),
+  imitates: z.string().optional().describe('The real failure that the row stands for'),
   outcome: z.enum(['passed', 'weak', 'accepted', 'untested']).describe('accepted: all its weaknesses are accepted'),
   problem: z.string().optional().describe('Why the row, or a part of it, was not tested'),
   cells: z.array(cell).describe('Empty if the row was not tested'),

@@ -34,6 +34,7 @@ function readAssets(hasFlames: boolean): Assets {
     readFileSync(sourcePath('harness/report/page/html/traces.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/members.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/calls.css'), 'utf8'),
+    readFileSync(sourcePath('harness/report/page/html/resilience.css'), 'utf8'),
   ].join('\n');
   // uPlot's licence requires that its text is included with the code.
   const script = [

@@ -6,7 +6,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { fit, plain } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { piecesOf } from '../../../result/parts/findings.ts';
-import type { CellChange, MatrixRow, Resilience, ResilienceComparison, Weakness } from '../../../result/documents/resilience.ts';
+import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../../result/documents/resilience.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import {
   type Block,
@@ -21,18 +21,12 @@ import {
   type Tone,
 } from './block.ts';
 import { type Phrase, phrase, quote, quoteName } from './phrase.ts';
+import { describeImitation, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
 
 /** A cell or a row's verdict, as all formats show it. */
 export interface ShownCell {
   readonly mark: '' | '✓' | '✗' | '!' | '?';
   readonly text: string;
-}
-
-/** The weaknesses of one kind and remedy, in the rows of one dependency or deployment. */
-export interface WeaknessGroup {
-  readonly first: Weakness;
-  readonly rows: readonly MatrixRow[];
-  readonly all: readonly Weakness[];
 }
 
 /** Heading of the column with the weaknesses that belong to no operation. */
@@ -72,21 +66,6 @@ export function rowMark({ outcome, problem }: MatrixRow): Outcome['symbol'] {
   if (outcome === 'weak') return '✗';
   if (problem !== undefined) return '?';
   return outcome === 'accepted' ? '!' : '✓';
-}
-
-/** Groups the weaknesses, with those that are not accepted first. */
-export function groupWeaknesses({ rows }: Resilience): WeaknessGroup[] {
-  const found = rows.flatMap((row) => row.weaknesses.map((weakness) => ({ row, weakness })));
-  const groups = Map.groupBy(found, ({ row, weakness: { kind, isAccepted, remedy } }) =>
-    JSON.stringify([kind, remedy, isAccepted, row.failure === 'deploy' ? '' : row.subject]),
-  );
-  return [...groups.values()]
-    .map((same) => ({
-      first: (same[0] as (typeof same)[number]).weakness,
-      rows: [...new Set(same.map(({ row }) => row))],
-      all: same.map(({ weakness }) => weakness),
-    }))
-    .toSorted((a, b) => Number(a.first.isAccepted) - Number(b.first.isAccepted));
 }
 
 export function resilienceOutcome(result: Resilience): Outcome {
@@ -179,12 +158,16 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
   ];
 }
 
-function weaknessItem({ first, rows }: WeaknessGroup): Item {
-  const { sentence, evidence, remedy, isAccepted } = first;
-  const where = phrase` (${quote(rows.map(({ id }) => id).join(', '))})`;
-  if (isAccepted) return { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', withNames(sentence), where] };
-  const detail = [quote(evidence.join('; ').replaceAll('`', '').replace(/\.$/, '')), '. ', remedy];
-  return { markerTone: 'bad', text: [withNames(sentence), where], detail };
+function weaknessItem(group: WeaknessGroup): Item {
+  const { first, rows, operations } = group;
+  const shown = oneOfEachKind(group);
+  const sentences = withNames(shown.map(({ sentence }) => sentence).join(' '));
+  const reach = operations.length > shown.length ? `${plural(operations.length, 'operation')} in ` : '';
+  const where = phrase` (${reach}${quote(rows.map(({ id }) => id).join(', '))})`;
+  if (first.isAccepted) return { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', sentences, where] };
+  const evidence = [...new Set(shown.flatMap((each) => each.evidence))].join('; ').replaceAll('`', '').replace(/\.$/, '');
+  const detail = [quote(evidence), '. ', `${describeImitation(group)} ${first.remedy}`.trim()];
+  return { markerTone: 'bad', text: [sentences, where], detail };
 }
 
 /** The terminal gets each command on one line, so that it can be copied. */
