@@ -33,6 +33,7 @@ def serve(routes: dict, threads: int = 64) -> None:
     for route in routes:
         method, path = route.split()
         app.add_url_rule(path, route, respond, methods=[method])
-    server = waitress.create_server(app, host="127.0.0.1", port=int(os.environ["PORT"]), threads=threads, connection_limit=900)
+    host = os.environ.get("LISTEN", "127.0.0.1")
+    server = waitress.create_server(app, host=host, port=int(os.environ["PORT"]), threads=threads, connection_limit=900)
     log("started")
     server.run()

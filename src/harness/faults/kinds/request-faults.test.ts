@@ -1,7 +1,9 @@
 import { createServer } from 'node:http';
+import { createServer as createTcpServer, type Server } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
+import { pg } from '../../systems/links/protocols/testing/messages.ts';
 import { CALLS, openLab, until } from '../../systems/links/requests/testing/lab.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 import { faultTemplate } from '../fault-options.ts';
@@ -9,15 +11,17 @@ import { beginFault } from '../scheduling/begin-fault.ts';
 import { membersOf } from '../testing/world.ts';
 
 /** Begins a fault on a real link from `api` to `pay`. A connection is open already. */
-async function begin(written: object) {
-  const lab = await openLab(createServer((_, response) => response.end('{}')));
+async function begin(written: object, member: Server = createServer((_, response) => response.end('{}')), login = '') {
+  const lab = await openLab(member);
   const caller = await lab.dial();
   await until(() => expect(lab.counters()?.connectionsOpen).toBe(1));
+  caller.socket.write(login);
+  await until(() => expect(caller.text === '').toBe(login === ''));
   const network = {
     counters: async () => lab.table.counters(),
     apply: async (rules) => (lab.table.apply('fault', rules), { lift: async () => lab.lift() }),
   } as Pick<NetworkControl, 'counters' | 'apply'> as NetworkControl;
-  const fault = await beginFault(faultTemplate.parse(written), {
+  const fault = await beginFault({ ...faultTemplate.parse(written), durationMs: 60_000 }, {
     clock: systemClock,
     everybody: membersOf({ api: 1, pay: 1 }),
     signal: new AbortController().signal,
@@ -87,6 +91,23 @@ describe('the proof', () => {
       'true: 1 open connection went silent; their callers wrote to 1, closed 0, and opened 1 new connection',
     );
   });
+});
+
+test.each([
+  [{ kind: 'lost-response' }, 'DELETE FROM t', 'true: 1 of 1 write lost the reply to the commit: DELETE FROM t (1)'],
+  [{ kind: 'lost-response' }, 'SELECT 1', 'false: no write was chosen and committed during it. The links carried SELECT ? (1)'],
+  [{ kind: 'error-status' }, 'DELETE FROM t', 'false: the traffic from api to pay is not HTTP or gRPC'],
+  [{ kind: 'read-only' }, 'DELETE FROM t', 'true: old connections refused 1 statement: DELETE FROM t (1)'],
+  [{ kind: 'read-only' }, 'SELECT 1', 'false: no statement was a write'],
+  [{ kind: 'read-only', between: between.toReversed() }, 'DELETE FROM t', 'from the first side of `between` to the second'],
+  [{ kind: 'table-lock', table: 'public."T"' }, 'SELECT a FROM t', 'true: 1 statement waited for t: SELECT a FROM t (1)'],
+  [{ kind: 'table-lock', table: 'order' }, 'SELECT a FROM orders', 'false: no statement named the table order during it. The statements so far have named orders'],
+])('%j on a database that gets %s', async (options, statement, proof) => {
+  const database = createTcpServer((socket) => socket.on('data', () => socket.write(pg.ready())).on('error', () => {}));
+  const { caller, finish } = await begin({ between, ...options }, database, pg.login[0]);
+  caller.socket.write(pg.query(statement));
+  await until(() => expect(caller.text + caller.events.join()).not.toBe(pg.ready()));
+  expect(await finish()).toContain(proof);
 });
 
 test('statuses take turns, and only 429 has Retry-After', async () => {

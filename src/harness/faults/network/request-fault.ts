@@ -96,7 +96,7 @@ function proveLostReplies(readings: readonly DirectionReading[]): Evidence {
   const [lost, writes] = [countStatements(readings, 'lost'), countStatements(readings, 'writes')];
   return evidence(
     lost > 0,
-    `${formatCount(lost)} of ${plural(Math.max(lost, writes), 'write')} were committed and lost the reply: ${listCounts(riseByStatement(readings, 'lost'), 'statement')}`,
+    `${formatCount(lost)} of ${plural(Math.max(lost, writes), 'write')} lost the reply to the commit: ${listCounts(riseByStatement(readings, 'lost'), 'statement')}`,
     `no write was chosen and committed during it. The links carried ${listCounts(riseByStatement(readings, 'calls'), 'statement')}`,
   );
 }

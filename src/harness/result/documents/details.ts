@@ -91,7 +91,7 @@ const linkStatement = z.strictObject({
   name: z.string().describe('The statement or command without its values'),
   tables: z.array(z.string()),
   connection: count.describe('Numbers the connections between the two members'),
-  driver: z.string().optional().describe("The caller's driver, if its traffic has revealed it"),
+  drivers: z.array(z.string()).optional().describe("In a link's first statement: the libraries that its traffic has revealed"),
   startMs: z.number(),
   endMs: z.number().optional().describe('Absent if no reply came'),
   digest: z.string().optional().describe('Present for a write, and equal for those with the same values. Salted in each run'),

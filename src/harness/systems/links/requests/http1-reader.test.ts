@@ -149,7 +149,7 @@ test.each([
   const caller = await dial();
   caller.socket.write(bytes, 'latin1');
   await until(() => expect(caller.text).toBe(bytes));
-  expect(counters()?.calls).toEqual({ protocols: [protocol], routes: [] });
+  expect(counters()?.calls).toMatchObject({ protocols: [protocol], routes: [] });
 });
 
 test('links that were not asked to read calls only copy bytes', async () => {

@@ -117,7 +117,7 @@ function drawHttp2(random: Random): Script {
 
 function drawOther(random: Random): Script {
   const [side, first] = random.pick<[Side, string]>([
-    ['fromCaller', '*1\r\n$4\r\nPING\r\n'],
+    ['fromCaller', 'get key\r\n'],
     ['fromCaller', 'GET /key\r\n'],
     ['fromCaller', 'PRI * other'],
     ['fromCaller', '\x16\x03\x01'],

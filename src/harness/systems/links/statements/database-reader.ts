@@ -6,13 +6,10 @@ import { type CallDecoder, type PendingCall, StopReading } from '../protocols/wi
 import type { Inlet, Reader, ReaderContext } from '../requests/reader.ts';
 import type { RequestEffect } from '../requests/request-rule.ts';
 import { CommitTracker } from './commit-tracker.ts';
-import { recogniseDriver } from './driver-names.ts';
 import { markFault } from './statement-recorder.ts';
 
 /** A silence polls its rule at this interval. */
 const POLL_MS = 100;
-/** The driver's name is sought in this many messages of each connection. */
-const MAX_SEARCHED_MESSAGES = 100;
 
 export class DatabaseReader implements Reader {
   readonly fromCaller: Inlet;
@@ -28,7 +25,6 @@ export class DatabaseReader implements Reader {
   #state: 'open' | 'silent' | 'closed' = 'open';
   /** Whether a fault has changed any request. */
   #isChanged = false;
-  #messages = 0;
   #cancelPoll: Cancel | undefined;
 
   /** @param greeting the member's first bytes, which the caller has got already */
@@ -88,7 +84,7 @@ export class DatabaseReader implements Reader {
 
   #decodeRequest(message: Buffer): PendingCall | undefined {
     const earlier = this.#tracker.lastCall;
-    if (this.#messages++ < MAX_SEARCHED_MESSAGES) this.#context.recorder.statements.driver ??= recogniseDriver(message);
+    this.#context.recorder.statements.search(message);
     this.#decoder.fromCaller(message);
     return this.#tracker.lastCall === earlier ? undefined : this.#tracker.lastCall;
   }

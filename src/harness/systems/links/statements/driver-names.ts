@@ -1,15 +1,13 @@
-/** The marks that drivers leave in a login, or in the names of their prepared statements. */
-const MARKS: Readonly<Record<string, readonly string[]>> = {
-  asyncpg: ['__asyncpg_'],
-  pgx: ['stmtcache_'],
-  psycopg: ['_pg3_'],
-  ioredis: ['\r\nioredis'],
-  'redis-py': ['\r\nredis-py'],
-  'go-redis': ['\r\ngo-redis'],
+/** The marks that libraries leave in a login, in their first statements, or in the names of prepared statements. */
+const MARKS = {
+  SQLAlchemy: /select pg_catalog\.version\(\)/,
+  psycopg: /_pg3_\d|SELECT t\.oid, typarray\n/,
+  ioredis: /lib-name\r\n\$\d+\r\nioredis/i,
+  'go-sql-driver/mysql': /Go-MySQL-Driver/,
 };
-const MAX_SEARCHED_BYTES = 100;
+const MAX_SEARCHED_BYTES = 400;
 
-export function recogniseDriver(message: Buffer): string | undefined {
+export function recogniseDrivers(message: Buffer): string[] {
   const text = message.toString('latin1', 0, MAX_SEARCHED_BYTES);
-  return Object.entries(MARKS).find(([, marks]) => marks.some((mark) => text.includes(mark)))?.[0];
+  return Object.entries(MARKS).flatMap(([name, mark]) => (mark.test(text) ? [name] : []));
 }

@@ -5,9 +5,11 @@ import type { StatementEffect, StatementTraits } from '../protocols/interceptor.
 import type { CallLabel } from '../protocols/wire-protocol.ts';
 import { type CallLog, finishHash } from '../requests/call-log.ts';
 import type { Direction } from '../rule.ts';
+import { recogniseDrivers } from './driver-names.ts';
 import type { RecordedStatement, StatementCounters, StatementFault, StatementRule } from './statements.ts';
 
 const MAX_NAMES = 500;
+const MAX_SEARCHED_MESSAGES = 2_000;
 const OTHER = '(other)';
 
 export interface StatementRecorderOptions {
@@ -25,8 +27,9 @@ export interface OpenStatement {
 }
 
 export class StatementRecorder {
-  /** The caller's driver, once a connection has revealed it. */
-  driver: string | undefined;
+  /** The first record shares this list, and so gets the drivers that show later. */
+  readonly #drivers: string[] = [];
+  #searchedMessages = 0;
   readonly #options: StatementRecorderOptions;
   readonly #counters = new Map<string, StatementCounters>();
   /** The rules in force, each with the time and the last connection's number when it was applied. */
@@ -42,6 +45,12 @@ export class StatementRecorder {
     return ++this.#connections;
   }
 
+  /** Looks for the marks of the caller's drivers. */
+  search(message: Buffer): void {
+    if (this.#searchedMessages++ < MAX_SEARCHED_MESSAGES)
+      this.#drivers.push(...recogniseDrivers(message).filter((name) => !this.#drivers.includes(name)));
+  }
+
   setRules(rules: readonly StatementRule[]): void {
     const now = { atMs: this.#options.clock.now(), connection: this.#connections };
     this.#rules = new Map(rules.map((rule) => [rule, this.#rules.get(rule) ?? now]));
@@ -50,10 +59,11 @@ export class StatementRecorder {
   begin({ protocol, name }: CallLabel, traits: StatementTraits, values: Buffer, connection: number): OpenStatement {
     const { direction, log, keepsCalls, clock } = this.#options;
     const isWrite = traits.write !== undefined;
+    const isFirst = this.#counters.size === 0;
     const counters = this.#countersFor(name, traits.tables);
     const digest = isWrite && keepsCalls ? finishHash(log.startHash(name).update(values)) : undefined;
     const tables = [...traits.tables];
-    const record = { ...direction, protocol, name, tables, connection, driver: this.driver, startMs: clock.now(), digest };
+    const record = { ...direction, protocol, name, tables, connection, startMs: clock.now(), digest, ...(isFirst && { drivers: this.#drivers }) };
     const statement = { traits, record, counters, effect: this.#findEffect(traits, connection) };
     counters.calls++;
     if (isWrite) counters.writes++;

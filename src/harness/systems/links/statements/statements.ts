@@ -27,7 +27,7 @@ export interface RecordedStatement {
   readonly name: string;
   readonly tables: string[];
   readonly connection: number;
-  readonly driver?: string | undefined;
+  readonly drivers?: string[];
   readonly startMs: number;
   endMs?: number | undefined;
   readonly digest?: string | undefined;
