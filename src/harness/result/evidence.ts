@@ -100,3 +100,8 @@ export function isAboutFailures({ metric, script }: Pick<ThresholdResult, 'metri
   // A script's own metric may have the name of one of ours, such as 'errors'.
   return script === undefined ? countsFailures(metricNameOf(metric)) : /^\s*(http_req_failed|checks)\b/.test(metric);
 }
+
+/** Returns the entry of `invalid` for a fault without a proof. */
+export function describeUnproven({ kind, target, proof }: ScenarioResult['faults'][number]): string {
+  return `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`;
+}

@@ -50,6 +50,7 @@ import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SpanSource } from '../observe/traces/span-sources.ts';
 import { workloadKind } from '../workloads/registry.ts';
+import { describeUnproven } from '../result/evidence.ts';
 
 export interface ScenarioProgress {
   readonly elapsedMs: number;
@@ -459,9 +460,7 @@ class Measurement {
     const { others } = findMemberFailures(this.#parts.system.events, faults, this.#startedWallMs);
     return [
       ...skipProblems(this.#scenario, faults.length, skipped, isAborted),
-      ...unproven.map(
-        ({ kind, target, proof }) => `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`,
-      ),
+      ...unproven.map(describeUnproven),
       ...new SystemWatch(others).surprises,
     ];
   }

@@ -1,22 +1,12 @@
 // Judges the exits of a caller that starts while its dependency is down. Such an exit is fine if a restart policy brings the
 // caller back.
 
-import type { MemberExit } from '../../result/documents/details.ts';
-import type { FaultWindow, MemberFailure, ScenarioResult } from '../../result/schema.ts';
-import type { Member } from '../../systems/running-system.ts';
-import type { Row } from './rows.ts';
+import type { MemberFailure } from '../../result/schema.ts';
 import { membersOf } from './traffic.ts';
+import type { RunEvidence } from './run-evidence.ts';
 
 /** The part of `RowEvidence` that is known before its casualties are chosen. */
-interface Run {
-  readonly row: Row;
-  readonly result: ScenarioResult;
-  readonly members: readonly Member[];
-  readonly fault: FaultWindow;
-  readonly exits: readonly MemberExit[];
-  readonly recoveryMs: number;
-  readonly mayRecoverLater: boolean;
-}
+type Run = Pick<RunEvidence, 'row' | 'result' | 'members' | 'fault' | 'stopped' | 'exits' | 'recoveryMs' | 'mayRecoverLater'>;
 
 /** restarted: the member is back for good. undecided: it is being restarted, and only a longer run can tell. */
 type ExitOutcome = 'restarted' | 'undecided' | 'failed';
@@ -24,7 +14,7 @@ type ExitOutcome = 'restarted' | 'undecided' | 'failed';
 /** Returns undefined if the casualty is not a caller that the row has started. */
 export function judgeCallerExit({ member, what, atMs }: MemberFailure, run: Run): ExitOutcome | undefined {
   const { row, result, members, fault, exits, recoveryMs, mayRecoverLater } = run;
-  if (!row.failure.restartsCaller || !membersOf(row.from, members).includes(member) || atMs < fault.startMs) return undefined;
+  if (!run.stopped.includes(row.from) || !membersOf(row.from, members).includes(member) || atMs < fault.startMs) return undefined;
   const returns = result.roles.filter((change) => change.node === member && change.role !== 'down' && change.atMs > atMs);
   const lastExitMs = exits.findLast((exit) => exit.member === member)?.atMs ?? atMs;
   if (lastExitMs < fault.endMs + recoveryMs && returns.some((change) => change.atMs > lastExitMs)) return 'restarted';

@@ -3,21 +3,22 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatShare } from '../../../runtime/numbers.ts';
 import type { MatrixCell } from '../../result/documents/resilience.ts';
-import type { ObservedOperation, RowEvidence } from './evidence.ts';
+import type { RowEvidence } from './evidence.ts';
+import type { ObservedOperation } from './run-evidence.ts';
 import { failuresAmong, tookMs } from './operations.ts';
 import { ROUND_TRIP_MS } from './failures/slow.ts';
 
 /** @param labels the operation's weaknesses in this row */
 export function describeCell(
   observed: ObservedOperation,
-  { row, fault, survey }: RowEvidence,
+  { row, fault, survey, resumeMs }: RowEvidence,
   labels: readonly string[],
 ): MatrixCell {
   const { name: operation, before, during, after, late } = observed;
   const cell = (state: MatrixCell['state'], text: string): MatrixCell => ({ operation, state, text });
   if (labels.length > 0) return cell('weak', labels.join('; '));
   // A flow whose request fails does not reach its later checks.
-  if ((row.failure.isIdle ? after : during).length === 0 && observed.assertion === undefined)
+  if ((resumeMs === undefined ? during : after).length === 0 && observed.assertion === undefined)
     return cell('unknown', 'not known: not sent');
   const failures = failuresAmong(during);
   // The load itself goes on calling a stopped replica.
@@ -34,7 +35,7 @@ export function describeCell(
       `${meanwhile}, ${isBack ? `back after ${formatDuration(lastFailure.startMs - fault.endMs)}` : 'errors afterwards'}`,
     );
   }
-  if (observed.assertion !== undefined || row.failure.isIdle) return cell('ok', 'ok');
+  if (observed.assertion !== undefined || resumeMs !== undefined) return cell('ok', 'ok');
   const [usualMs, nowMs] = [tookMs(before, 0.5), tookMs(during, 0.5)];
   if (nowMs - usualMs < Math.max(ROUND_TRIP_MS / 2, usualMs / 4)) return cell('ok', 'ok');
   return cell('slower', `${formatDuration(usualMs)} -> ${formatDuration(nowMs)}`);

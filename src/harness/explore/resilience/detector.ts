@@ -42,6 +42,9 @@ export interface Suspicion extends Scope {
   readonly needs: LongerRun | 'control' | 'counted';
 }
 
+/** unproven: a fault has no proof. too-short: the load ended before the time for recovery. */
+export type RunFlaw = 'unproven' | 'too-short';
+
 export interface WeaknessDetector {
   /** Name in reports and in --accept. */
   readonly kind: string;
@@ -54,7 +57,10 @@ export interface WeaknessDetector {
   names?(reason: Reason, detection: Detection, evidence: RowEvidence): boolean;
   /** Set if its evidence comes from the time after the failure, when a backlog may keep the machine busy. */
   readonly watchesAfterwards?: true;
-  detect(evidence: RowEvidence): readonly (Detection | Suspicion)[];
+  /** Flaws of a run that the weakness itself causes, and that another run would have too. */
+  readonly excuses?: readonly RunFlaw[];
+  /** @param unnamed the run's failing reasons that no earlier detector has named */
+  detect(evidence: RowEvidence, unnamed: readonly Reason[]): readonly (Detection | Suspicion)[];
 }
 
 /** Returns the key of a threshold on one operation's failures or response times. */

@@ -3,18 +3,14 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { NO_EARLIER_SUCCESS } from '../../faults/scheduling/begin-fault.ts';
-import type { MemberExit } from '../../result/documents/details.ts';
-import type { ScenarioResult } from '../../result/schema.ts';
-import type { ScenarioData } from '../../scenario/valid-scenario.ts';
-import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';
+import { describeUnproven } from '../../result/evidence.ts';
 import { judgeCallerExit } from './caller-exits.ts';
 import { isFailedRestart } from './detectors/dies.ts';
-import { ARRIVAL_MS } from './detectors/drops-requests.ts';
-import { type RowEvidence, unanswered } from './evidence.ts';
+import type { RowEvidence } from './evidence.ts';
+import { bytesOnLink } from './run-evidence.ts';
 import { observeLink } from './link-use.ts';
-import { countCalls, describeFailures, failuresAmong, tookMs } from './operations.ts';
+import { countCalls, describeFailures, failuresAmong } from './operations.ts';
 import { hasLink, isOutage } from './rows.ts';
-import { exchangedBytes, membersOf, readingAt } from './traffic.ts';
 
 /** Time after the recovery for which the load must have gone on. */
 const MIN_WATCH_MS = 1_000;
@@ -42,13 +38,15 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
   if (skipped !== undefined) return `the fault '${skipped.kind} ${skipped.target}' was skipped: ${skipped.reason}`;
   if (lacksProof && hasLink(row) && bytesOnLink(evidence, undefined, fault.startMs) === 0)
     return `\`${row.from}\` sent nothing to \`${row.to}\` before the fault: add a request that uses it, or leave the row out with --skip`;
-  // A replica that ends with an error code was stopped all the same, and may have dropped requests.
-  if (lacksProof && disorderlyStop(evidence) === undefined)
-    return `the fault '${fault.kind} ${fault.target}' is not proven: ${fault.proof.observations.join('; ')}`;
-  // The reasons for unproven faults come last in `invalid`. They keep a row from passing, but do not hide its weaknesses.
-  const hasOtherReason = result.invalid.length > result.faults.filter(({ proof }) => !proof.proven).length;
+  if (lacksProof && row.failure.happenedWithoutProof?.(evidence) !== true) return describeUnproven(fault);
+  return fault.proof.doubt ?? whyMismeasured(evidence);
+}
+
+/** Returns why the run's figures are wrong, or undefined. Unproven faults keep a row from passing, but hide no weakness. */
+export function whyMismeasured({ result }: RowEvidence): string | undefined {
+  const unproven = result.faults.map(describeUnproven);
   // Detectors judge times, so a late generator counts here even if it gave the run only a warning.
-  return fault.proof.doubt ?? (hasOtherReason ? result.invalid[0] : undefined) ?? result.lateness?.[0];
+  return result.invalid.find((reason) => !unproven.includes(reason)) ?? result.lateness?.[0];
 }
 
 /** Returns why the system was not working properly when the fault began, or undefined. A longer warm-up may help. */
@@ -69,29 +67,12 @@ export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | 
   );
 }
 
-/** Returns the exit of the replica that a deployment stopped, unless it ended as it should. */
-function disorderlyStop({ row, fault, exits }: RowEvidence): MemberExit | undefined {
-  if (row.failure.actsOn !== 'replica' || fault.proof.proven) return undefined;
-  const exit = exits.find(({ member, atMs }) => member === row.from && atMs >= fault.startMs - 1);
-  return exit?.code === 0 ? undefined : exit;
-}
-
-/** @param fromMs undefined counts from the start of the members */
-function bytesOnLink({ row, traffic, members }: RowEvidence, fromMs: number | undefined, toMs: number): number {
-  const readings = [fromMs === undefined ? undefined : readingAt(traffic, fromMs), readingAt(traffic, toMs)] as const;
-  return exchangedBytes(readings, membersOf(row.from, members), membersOf(row.to, members));
-}
-
 /** Returns why nothing that the run watched can speak for the row's link, or undefined. */
 export function whyNoWitness(evidence: RowEvidence): string | undefined {
   const { row, fault, survey, operations } = evidence;
-  if (!hasLink(row)) return undefined;
+  if (!hasLink(row) || !isOutage(row)) return undefined;
   const [from, to] = [`\`${row.from}\``, `\`${row.to}\``];
   const advice = 'add a request that makes it do so, or leave the row out with --skip';
-  if (row.failure.addsDelay)
-    return bytesOnLink(evidence, fault.startMs, fault.endMs + 1_000) > 0
-      ? undefined
-      : `${from} did not use ${to} during the delay: ${advice}`;
   const [link] = observeLink(evidence);
   if (link === undefined || (link.bytesBefore === 0 && !survey.hasTraffic(row)))
     return `${from} does not use ${to} while the load runs, so nothing that was watched depends on this link: ${advice}`;
@@ -108,51 +89,22 @@ export function whyTooShort(evidence: RowEvidence): string | undefined {
   const { row, fault } = evidence;
   if (missingWatchMs(evidence) <= 0) return undefined;
   const back = `\`${row.to || row.failure.name}\` was ${row.to ? 'back' : 'over'}, which took ${formatDuration(fault.endMs - fault.startMs)}`;
-  return `the load ${row.failure.isIdle ? 'went on' : 'ended'} too soon after ${back}`;
+  return `the load ${evidence.resumeMs === undefined ? 'ended' : 'went on'} too soon after ${back}`;
 }
 
 /** Returns why the run may have missed a weakness, or undefined. */
 export function whyIncomplete(evidence: RowEvidence): string | undefined {
-  const { row, fault, operations, survey } = evidence;
-  if (!row.failure.isIdle && operations.every(({ during }) => during.length === 0))
+  const { row, operations, resumeMs } = evidence;
+  if (resumeMs === undefined && operations.every(({ during }) => during.length === 0))
     return 'no request was sent during the failure';
-  if (row.failure.isSilent) return whyHangsUnknown(evidence);
-  const stop = disorderlyStop(evidence);
-  if (stop?.signal === 'SIGKILL')
-    return `\`${row.from}\` did not end on its stop signal, and was killed when its grace period was over`;
-  if (stop?.code !== undefined)
-    return `\`${row.from}\` ended with exit code ${stop.code} on its stop signal, so the stop was not graceful: make it end with 0`;
-  const wasInFlight = operations.some(({ during }) => during.some(({ startMs }) => startMs < fault.startMs - ARRIVAL_MS));
-  if (row.failure.actsOn === 'replica' && survey.fronts.includes(row.to) && !wasInFlight)
-    return `no request was in flight when \`${row.from}\` was stopped: raise --rate`;
-  return undefined;
+  return row.failure.whyUntested?.(evidence);
 }
 
 /** Returns how much longer the load had to last to show whether operations recover, or to see a replica's callers cope. */
-export function missingWatchMs({ row, fault, again, recoveryMs, loadEndMs, resumeMs, survey }: RowEvidence): number {
-  if (resumeMs !== undefined) return fault.endMs + Math.max(0, recoveryMs - MIN_WATCH_MS) - resumeMs;
-  if (isOutage(row)) return fault.endMs + recoveryMs + MIN_WATCH_MS - (again?.startMs ?? loadEndMs);
-  return row.failure.actsOn === 'replica' && !survey.fronts.includes(row.to) ? fault.endMs - loadEndMs : 0;
-}
-
-function whyHangsUnknown({ operations, fault, timeoutMs, result }: RowEvidence): string | undefined {
-  for (const { name, during, load } of operations) {
-    if (unanswered(during, timeoutMs).length > 0) continue;
-    const waited = during.filter(({ endMs, tookMs: ms }) => endMs >= fault.endMs && ms >= 0.8 * timeoutMs);
-    if (waited.length > 0)
-      return `\`${name}\` waited ${formatDuration(tookMs(waited, 1))} until the silence ended, so it is not known whether it hangs`;
-    // A gRPC server may send its code itself, so that code counts only if the load has a timeout of its own.
-    const codes = [DEADLINE_EXCEEDED, ...(hasOwnTimeout(result, load) ? ['DEADLINE_EXCEEDED'] : [])];
-    const givenUp = during.filter(({ error = '' }) => codes.includes(error));
-    if (givenUp.length > 0)
-      return `the load gave \`${name}\` up after ${formatDuration(tookMs(givenUp, 1))}, so it is not known whether it hangs: remove the request's own timeout, or give the same --timeout`;
-  }
-  return undefined;
-}
-
-function hasOwnTimeout({ configuration }: ScenarioResult, load: string): boolean {
-  const { loads } = configuration as Partial<Pick<ScenarioData, 'loads'>>;
-  return (loads?.[load]?.workload as { readonly timeoutMs?: number } | undefined)?.timeoutMs !== undefined;
+export function missingWatchMs(evidence: RowEvidence): number {
+  const { row, fault, again, recoveryMs, loadEndMs } = evidence;
+  const usualMs = isOutage(row) ? fault.endMs + recoveryMs + MIN_WATCH_MS - (again?.startMs ?? loadEndMs) : 0;
+  return row.failure.overrunMs?.(evidence) ?? usualMs;
 }
 
 /** Says how far other work kept the load generator from running, and the members between the failure's start and `untilMs`. */

@@ -1,7 +1,9 @@
 // Defines a failure, from which the rows of the matrix are made. Each has a file in failures/, and a line in the registry there.
 
+import type { Call } from '../../result/documents/details.ts';
 import type { Dependency, Extras, Limits } from './row-plan.ts';
 import type { Survey } from './survey.ts';
+import type { RunEvidence } from './run-evidence.ts';
 
 /** An ordinary fault as a scenario writes it, without its times. */
 export interface FaultOptions {
@@ -26,12 +28,21 @@ export interface FailurePlan {
    * that had no effect is left out of the row's next run.
    */
   readonly helpers?: readonly PlannedFault[];
-  /** For a failure with `isIdle`: the time from its start at which the load sends a burst, and then pauses. Negative. */
+  /** Time from the failure's start at which the load sends a burst, and then pauses until the recovery is over. Negative. */
   readonly burstOffsetMs?: number;
 }
 
 export interface FailureContext extends Limits, Extras {
   readonly survey: Survey;
+}
+
+export interface RecoveryTimes {
+  /** Time that a sound caller may wait before its next attempt, if that is longer than `--recovery`. */
+  readonly maxBackoffMs?: number;
+  /** Time for which the load goes on after the recovery. Default 2 s. */
+  readonly watchMs?: number;
+  /** Further time for stopped members to start, where a run that is too short would be costly or likely. */
+  readonly startSlackMs?: number;
 }
 
 export interface Failure {
@@ -46,27 +57,27 @@ export interface Failure {
   readonly actsOn: 'link' | 'dependency' | 'replica' | 'system';
   /** Whether operations are expected to fail, and must work again afterwards. */
   readonly isOutage: boolean;
-  /** Whether `--only basic` selects the failure. The set is closed, so that a pipeline that uses it gets no new rows. */
-  readonly isBasic?: true;
-  /** Set if each round trip takes `ROUND_TRIP_MS` longer, which shows the operations that use the dependency. */
-  readonly addsDelay?: true;
-  /** Set if the caller gets no reply at all for longer than the timeout. */
-  readonly isSilent?: true;
-  /** Set if the dependency asks its caller to wait. A request may then rightly last as long as the failure. */
-  readonly asksToWait?: true;
   /** Set if chance decides whether a request fails. A comparison then ignores errors that are no weakness. */
   readonly failsByChance?: true;
-  /** Set if the load pauses from before the failure until the time for recovery is over. */
-  readonly isIdle?: true;
-  /** Set if the caller is stopped too, and starts during the failure. */
-  readonly restartsCaller?: true;
-  /** Time that a sound caller may wait before its next attempt, if that is longer than `--recovery`. */
-  readonly maxBackoffMs?: number;
-  /** Kinds of detectors that do not judge the failure. */
-  readonly skipsDetectors?: readonly string[];
-  /** Whether a dependency gets a row. Default: every dependency does. */
+  readonly recovery?: RecoveryTimes;
+  /** Whether the failure makes sense for a dependency. Default: it does for all. */
   appliesTo?(dependency: Dependency, survey: Survey): boolean;
+  /** Returns why a row that makes sense cannot be run, or undefined. */
+  whyLeftOut?(dependency: Dependency, survey: Survey): string | undefined;
   plan(row: Dependency, context: FailureContext): FailurePlan;
+  /** Whether the failure took place although its fault is not proven. */
+  happenedWithoutProof?(run: RunEvidence): boolean;
+  /** Returns why the run did not meet the row's premise, or undefined. Such a run gets no tick. */
+  whyUntested?(run: RunEvidence): string | undefined;
+  /** Returns by how much the failure ended too late for the load. Default: the load must outlast the recovery from an outage. */
+  overrunMs?(run: RunEvidence): number;
+  /** Whether the detectors of this kind do not judge the run. */
+  skipsDetector?(kind: string, run: RunEvidence): boolean;
+  /**
+   * Returns the evidence that an operation with these calls does not use the dependency, or undefined. Rows with this method run
+   * first, because other rows need that evidence.
+   */
+  whyUnused?(row: Dependency, before: readonly Call[], during: readonly Call[]): string | undefined;
   /** Says when something happens, such as 'while `db` is silent'. */
   describe(row: Dependency): string;
   /** Names the failure after it has ended, such as 'the silence of `db`'. */

@@ -2,7 +2,8 @@
 // that is not its own, the row therefore runs once more with the operation's load alone.
 
 import { spreads } from './detectors/spreads.ts';
-import { type RowEvidence, unanswered } from './evidence.ts';
+import type { RowEvidence } from './evidence.ts';
+import { unanswered } from './run-evidence.ts';
 import type { JudgedRun } from './judge.ts';
 import { failuresAmong, type OperationId } from './operations.ts';
 import { membersOf, readingAt, trafficBetween } from './traffic.ts';

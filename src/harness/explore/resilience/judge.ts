@@ -5,9 +5,6 @@ import type { Reason } from '../../result/parts/reasons.ts';
 import { blamesSystem } from '../../verdict/blame.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Detection, LongerRun, Scope, Suspicion, WeaknessDetector } from './detector.ts';
-import { dies } from './detectors/dies.ts';
-import { failsToStart } from './detectors/fails-to-start.ts';
-import { asWeakness, failsVerdict } from './detectors/fails-verdict.ts';
 import { WEAKNESS_DETECTORS } from './detectors/registry.ts';
 import { machineState, whyIncomplete, whyInvalid, whyNoWitness, whyTooShort } from './doubts.ts';
 import type { RowEvidence } from './evidence.ts';
@@ -53,14 +50,10 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
   const needs: Suspicion['needs'][] = [];
   let wasOverloaded = false;
   for (const detector of WEAKNESS_DETECTORS) {
-    if (evidence.row.failure.skipsDetectors?.includes(detector.kind)) continue;
+    if (evidence.row.failure.skipsDetector?.(detector.kind, evidence)) continue;
     const causes = detected.filter((cause) => cause.detector.explains?.includes(detector.kind));
     const state = machineState(evidence, detector.watchesAfterwards ? Infinity : evidence.fault.endMs);
-    const all =
-      detector === failsVerdict
-        ? unnamedReasons(evidence, detected).flatMap((reason) => (blamesSystem(reason) ? [asWeakness(reason, evidence)] : []))
-        : detector.detect(evidence);
-    for (const found of all) {
+    for (const found of detector.detect(evidence, unnamedReasons(evidence, detected))) {
       if (causes.some((cause) => explains(cause, { ...found, kind: detector.kind }, evidence))) continue;
       const certainty = 'needs' in found ? undefined : found.certainty;
       const needsControl = 'needs' in found && found.needs === 'control';
@@ -70,15 +63,13 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
     }
   }
   const certain = detected.filter(({ certainty }) => certainty === 'certain');
-  // A member that dies can spoil the proofs of faults, and another run would end in the same way.
-  const hasFailedStart = certain.some(({ detector }) => detector === failsToStart);
-  const hasDeath = hasFailedStart || certain.some(({ detector }) => detector === dies);
-  const invalid = whyInvalid(evidence, !hasDeath);
+  const excused = new Set(certain.flatMap(({ detector }) => detector.excuses ?? []));
+  const invalid = whyInvalid(evidence, !excused.has('unproven'));
   if (invalid !== undefined) return { evidence, detected: certain, needs: [], problem: invalid };
   if (wasOverloaded)
     return { evidence, detected, needs, problem: 'the machine was too busy to tell a weakness from its own delays' };
   // `whyInvalid` has reported every reason of the kind 'invalid' that is not about a proof.
-  const isExcused = ({ kind }: Reason): boolean => hasDeath && (kind === 'invalid' || kind === 'unproven-fault');
+  const isExcused = ({ kind }: Reason): boolean => excused.has('unproven') && (kind === 'invalid' || kind === 'unproven-fault');
   const doubts = unnamedReasons(evidence, detected).filter((reason) => !blamesSystem(reason) && !isExcused(reason));
   if (doubts.some(({ kind }) => kind === 'recovery-unknown')) needs.push('watchesLonger');
   const [doubt] = doubts.map((reason) =>
@@ -88,7 +79,7 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
   );
   const isClean = detected.length === 0 && needs.every((need) => need === 'control' || need === 'counted');
   const problem =
-    (hasFailedStart ? undefined : whyTooShort(evidence)) ??
+    (excused.has('too-short') ? undefined : whyTooShort(evidence)) ??
     (certain.length > 0 ? undefined : whyIncomplete(evidence)) ??
     doubt ??
     (isClean ? whyNoWitness(evidence) : undefined);

@@ -64,7 +64,7 @@ describe("the reasons of a row's run", () => {
       result: (run, fault) =>
         run === 1 && {
           faults: [{ ...fault, kind: 'latency', proof: { proven: false, observations: [] } }, fault],
-          invalid: ['the delay is not proven'],
+          invalid: ["the fault 'latency api and db' is not proven: "],
           reasons: [{ kind: 'invalid', exitCode: 96, invalid: 0 }],
         },
     });

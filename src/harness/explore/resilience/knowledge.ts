@@ -1,17 +1,13 @@
 // Collects what the runs so far have shown about the operations of the healthy system.
 
-import { formatDuration } from '../../../runtime/duration.ts';
 import type { Call, Details, MemberExit, TrafficReading } from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { findJobs } from './jobs.ts';
-import { countCalls, failuresAmong, type OperationId, tookMs } from './operations.ts';
-import { ROUND_TRIP_MS } from './failures/slow.ts';
+import { countCalls, type OperationId } from './operations.ts';
 import type { Dependency } from './row-plan.ts';
 import type { Row } from './rows.ts';
 import type { Survey } from './survey.ts';
-
-const MIN_CALLS = 15;
 
 /** A healthy run of all loads together. It shows what happens late in a row even without the failure. */
 export interface ControlRun {
@@ -66,16 +62,8 @@ export class Knowledge {
     return countCalls(this.#calm.get(operation) ?? []);
   }
 
-  /** Notes whether an operation ignored the delay of the row `slow`. A call that crossed the link is slower by a round trip. */
-  addDelayed(operation: string, dependency: Dependency, before: readonly Call[], during: readonly Call[]): void {
-    const slowestMs = tookMs(during, 1);
-    const isIgnored =
-      during.length >= MIN_CALLS &&
-      failuresAmong(during).length === 0 &&
-      slowestMs < tookMs(before, 0) + 0.8 * ROUND_TRIP_MS &&
-      tookMs(during, 0.5) < tookMs(before, 0.5) + 0.1 * ROUND_TRIP_MS;
-    const evidence = `with ${formatDuration(ROUND_TRIP_MS)} of delay to \`${dependency.to}\`, the slowest of ${during.length} requests took ${formatDuration(slowestMs)}`;
-    if (isIgnored) this.#ignored.set(keyOf(operation, dependency), evidence);
+  addUnused(operation: string, dependency: Dependency, evidence: string): void {
+    this.#ignored.set(keyOf(operation, dependency), evidence);
   }
 
   addUsed(operation: string, dependency: Dependency): void {

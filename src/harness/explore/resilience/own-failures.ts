@@ -22,7 +22,7 @@ export function listOwnFailures({ valid, written }: Pick<ResilienceTarget, 'vali
       actsOn: 'system',
       isOutage: true,
       // These detectors need to know the one link that fails.
-      skipsDetectors: ['amplifies', 'leaks'],
+      skipsDetector: (kind) => ['amplifies', 'leaks'].includes(kind),
       plan: () => ({ faults }),
       describe: () => `during \`${name}\``,
       describePast: () => `\`${name}\``,

@@ -37,7 +37,7 @@ function restartNotes(evidence: RowEvidence): string[] {
 
 function slowLinkNotes(evidence: RowEvidence): string[] {
   const { row, recoveryMs } = evidence;
-  if (!isOutage(row) || row.failure.isIdle) return [];
+  if (!isOutage(row) || evidence.resumeMs !== undefined) return [];
   return observeLink(evidence).flatMap(({ caller, backAfterMs = 0 }) =>
     backAfterMs > recoveryMs
       ? [`\`${caller}\` uses \`${row.to}\` again only ${formatDuration(backAfterMs)} after ${describePastFailure(row)}.`]

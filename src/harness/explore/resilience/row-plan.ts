@@ -45,6 +45,8 @@ export interface RowPlan {
   readonly durationMs: number;
   /** Kinds of the faults that are the row's failure. Faults of other kinds are helpers. */
   readonly kinds: readonly string[];
+  /** The services or members that the failure stops. */
+  readonly stopped: readonly string[];
   /** Planned start of the second failure's first fault. Infinity if there is one failure. */
   readonly secondMs: number;
   /** Planned duration of the failure. */

@@ -6,7 +6,7 @@ import type { Variant } from '../../scenario/scenario.ts';
 import { describeCell } from './cells.ts';
 import { LONGER_RUNS, type LongerRun } from './detector.ts';
 import { hangs } from './detectors/hangs.ts';
-import { machineState, missingWatchMs, whyCold } from './doubts.ts';
+import { machineState, missingWatchMs, whyCold, whyMismeasured } from './doubts.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { decideRow, type Detected, type JudgedRun, type RowDecision, spoiledRun } from './judge.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
@@ -21,11 +21,6 @@ import { rowVariant } from './variant.ts';
 
 /** Time that a member gets to start again, until a run has shown that it needs longer. */
 const COMEBACK_MS = { process: 500, container: 4_000 };
-/**
- * Further time for a restart, where a run that is too short would be costly or likely: in a row that allows a back-off, and in one
- * whose pause must outlast the restart.
- */
-const SLACK_MS = { backoff: 4_000, isIdle: 500 };
 /** The warm-up grows by this much if the system was not working properly when the fault began. */
 const MORE_WARMUP_MS = 15_000;
 
@@ -87,20 +82,21 @@ export class RowTester {
       recoveryMs: target.recoveryMs + (restartsMembers(row) ? this.#startMs : 0),
       warmupMs: Math.max(warmupMs, ...[...knowledge.jobs.values()].map(withMargin)),
     };
-    const { maxBackoffMs, isIdle } = row.failure;
     const usualMs = Math.max(
       COMEBACK_MS[hasContainers ? 'container' : 'process'],
       Math.ceil(survey.startMsOf(row.to) / 100) * 100,
     );
-    const slackMs = maxBackoffMs !== undefined ? SLACK_MS.backoff : isIdle ? SLACK_MS.isIdle : 0;
-    return planRow(row, survey, limits, {
+    const extras = {
       flowMs: survey.flowMs,
-      comebackMs: this.#comebacks.get(comebackKey(row)) ?? usualMs + slackMs + this.#startMs,
+      comebackMs: usualMs + (row.failure.recovery?.startSlackMs ?? 0) + this.#startMs,
       watchesLonger: wanted.has('watchesLonger'),
       watchesLongest: wanted.has('watchesLongest'),
       failsTwice: wanted.has('failsTwice'),
       idleHelpers,
-    });
+    };
+    const usual = planRow(row, survey, limits, extras);
+    const comebackMs = this.#comebacks.get(comebackKey(row, usual));
+    return comebackMs === undefined ? usual : planRow(row, survey, limits, { ...extras, comebackMs });
   }
 
   async test(row: Row, { shared, earlier, onProgress }: RowSurroundings): Promise<TestedRow> {
@@ -186,7 +182,7 @@ export class RowTester {
     if (evidence === undefined) return;
     const { row, fault, result } = evidence;
     if (missingWatchMs(evidence) > 0)
-      this.#comebacks.set(comebackKey(row), withMargin(fault.endMs - fault.startMs - plan.failureMs));
+      this.#comebacks.set(comebackKey(row, plan), withMargin(fault.endMs - fault.startMs - plan.failureMs));
     for (const each of result.faults)
       if (!plan.kinds.includes(each.kind) && !each.proof.proven) lessons.idleHelpers.add(helperKey(each));
     // Later rows keep a longer warm-up only if it has helped.
@@ -235,21 +231,19 @@ function takeFitting(runs: SharedRun[], { wanted }: Lessons): SharedRun | undefi
 }
 
 /** A dependency needs the same time in all rows that restart it alone. */
-function comebackKey(row: Row): string {
-  return row.failure.restartsCaller || row.failure.actsOn === 'system' ? `row ${rowId(row)}` : row.to;
+function comebackKey(row: Row, { stopped }: RowPlan): string {
+  return stopped.length > 1 || row.failure.actsOn === 'system' ? `row ${rowId(row)}` : row.to;
 }
 
 /** Whether the system did not start or work before the fault, or the machine was busy. */
 function looksCrowded({ evidence, problem }: JudgedRun): boolean {
   if (problem === undefined) return false;
   if (evidence === undefined || whyCold(evidence) !== undefined) return true;
-  const { result, casualties, fault } = evidence;
+  const { casualties, fault } = evidence;
   const hasFailedStart = casualties.some(({ what, atMs }) => what === 'not-started' || atMs < fault.startMs);
-  const hasOtherReason = result.invalid.length > result.faults.filter(({ proof }) => !proof.proven).length;
   return (
     hasFailedStart ||
-    hasOtherReason ||
-    (result.lateness ?? []).length > 0 ||
+    whyMismeasured(evidence) !== undefined ||
     machineState(evidence, Infinity) === 'overloaded' ||
     missingWatchMs(evidence) > 0
   );
@@ -260,7 +254,7 @@ function looksCrowded({ evidence, problem }: JudgedRun): boolean {
  * their waits for a core. Silence explains a hang by itself.
  */
 function mayHaveStarved({ evidence, detected }: JudgedRun): boolean {
-  if (evidence === undefined || evidence.row.failure.isSilent || !detected.some(({ detector }) => detector === hangs))
+  if (evidence === undefined || evidence.fault.kind === 'hold' || !detected.some(({ detector }) => detector === hangs))
     return false;
   const hasContainers = evidence.result.memberResources?.some(({ source }) => source === 'docker') === true;
   return hasContainers && machineState(evidence, evidence.fault.endMs) !== 'calm';

@@ -13,7 +13,7 @@ export interface Row extends Dependency {
 
 const BASELINE_MS = 2_000;
 /** Time for which the load goes on after the recovery, or after a failure whose recovery is not judged. */
-const WATCH_MS = { usual: 2_000, afterPause: 4_000, longer: 12_000, unjudged: 1_000 };
+const WATCH_MS = { usual: 2_000, longer: 12_000, unjudged: 1_000 };
 /** Time from the end of a failure. Common circuit breakers stay open for 30 s or 60 s by default. */
 const LONGEST_WATCH_MS = 65_000;
 
@@ -53,7 +53,9 @@ export function listRows(survey: Survey, ownFailures: readonly Failure[]): Row[]
   );
   return [
     ...survey.dependencies.flatMap((each) =>
-      ofDependencies.filter((failure) => failure.appliesTo?.(each, survey) ?? true).map((failure) => ({ ...each, failure })),
+      ofDependencies
+        .filter((failure) => failure.appliesTo?.(each, survey) !== false && failure.whyLeftOut?.(each, survey) === undefined)
+        .map((failure) => ({ ...each, failure })),
     ),
     ...survey.replicas.flatMap(({ id, service }) => ofReplicas.map((failure) => ({ from: id, to: service, failure }))),
     ...ownFailures.map((failure) => ({ from: '', to: '', failure })),
@@ -62,7 +64,7 @@ export function listRows(survey: Survey, ownFailures: readonly Failure[]): Row[]
 
 export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras): RowPlan {
   // A long back-off is waited for only if a shorter run has shown the need.
-  const allowedRecoveryMs = Math.max(given.recoveryMs, row.failure.maxBackoffMs ?? 0);
+  const allowedRecoveryMs = Math.max(given.recoveryMs, row.failure.recovery?.maxBackoffMs ?? 0);
   const waitsForBackoff = allowedRecoveryMs > given.recoveryMs && (wanted.watchesLonger || wanted.watchesLongest);
   const limits = waitsForBackoff ? { ...given, recoveryMs: allowedRecoveryMs } : given;
   const extras = waitsForBackoff ? { ...wanted, watchesLonger: true, watchesLongest: true } : wanted;
@@ -94,6 +96,7 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
     faults,
     durationMs: firstMs + starts.length * roundMs,
     kinds,
+    stopped: own.flatMap(({ fault }) => fault.target ?? []),
     secondMs: starts[1] ?? Infinity,
     failureMs,
     pause,
@@ -112,6 +115,5 @@ export function helperKey({ kind, target }: { readonly kind: string; readonly ta
 function watchMs(row: Row, { recoveryMs }: Limits, { watchesLonger, watchesLongest, flowMs }: Extras): number {
   if (watchesLongest) return Math.max(LONGEST_WATCH_MS, recoveryMs + WATCH_MS.longer) + flowMs;
   if (watchesLonger) return recoveryMs + WATCH_MS.longer + flowMs;
-  if (row.failure.isIdle) return recoveryMs + WATCH_MS.afterPause + flowMs;
-  return isOutage(row) ? recoveryMs + WATCH_MS.usual + flowMs : WATCH_MS.unjudged;
+  return isOutage(row) ? recoveryMs + (row.failure.recovery?.watchMs ?? WATCH_MS.usual) + flowMs : WATCH_MS.unjudged;
 }

@@ -5,8 +5,9 @@ import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { OperationId } from './operations.ts';
 import { type Row, rowWords } from './rows.ts';
+import { BASIC_FAILURES } from './failures/registry.ts';
 
-/** The word that selects every failure with `isBasic`. */
+/** The word that selects `BASIC_FAILURES`. */
 export const BASIC = 'basic';
 
 export interface RowSelector {
@@ -32,7 +33,7 @@ export function parseSelector(given: string, option: string, known: readonly str
 
 /** Returns the words by which a selector can name a row. A deployment is also named by its service. */
 export function namesOf(row: Row): string[] {
-  const { actsOn, isBasic } = row.failure;
+  const [{ actsOn }, isBasic] = [row.failure, BASIC_FAILURES.includes(row.failure)];
   return [...(actsOn === 'replica' ? [row.to] : []), ...rowWords(row), ...(isBasic ? [BASIC] : [])];
 }
 

@@ -23,7 +23,6 @@ export const amplifies: WeaknessDetector = {
   kind: 'amplifies',
   remedy: 'Limit retries with a budget, wait longer after each failure, add jitter, and stop calling with a circuit breaker.',
   detect(evidence) {
-    if (evidence.row.failure.actsOn === 'replica') return [];
     const found = linksTo(evidence).flatMap((link) =>
       startsOf(evidence).flatMap((startMs) => judgeLink(link, startMs, evidence)),
     );
@@ -72,7 +71,7 @@ function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atM
   if (Math.min(calm.requests, failing.requests) < MIN_REQUESTS) return [];
   const { requests } = failing;
   // Each reset justifies one new connection. The kernel repeats a SYN that gets no reply, so those are not counted.
-  const isUnanswered = row.failure.isSilent && evidence.traffic.some(({ isOnPackets }) => isOnPackets);
+  const isUnanswered = fault.kind === 'hold' && evidence.traffic.some(({ isOnPackets }) => isOnPackets);
   const opened = isUnanswered ? 0 : atMost ? failing.resetsOfMachine : failing.opened - failing.resets;
   // Connections that carried a call have been judged with the calls.
   const connectionFactor =

@@ -23,6 +23,7 @@ export const dies: WeaknessDetector = {
     'multiplies-delay',
     'drops-requests',
   ],
+  excuses: ['unproven'],
   causes: (effect, evidence) => deathsIn(evidence).some((death) => reaches(death, effect, evidence)),
   names(reason, _, evidence) {
     const casualty = reason.kind === 'casualty' ? evidence.result.casualties?.[reason.casualty] : undefined;

@@ -2,12 +2,10 @@ import { plural } from '../../../../runtime/numbers.ts';
 import type { Call } from '../../../result/documents/details.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
-import { describeFailure, type ObservedOperation, type RowEvidence } from '../evidence.ts';
+import { describeFailure, type RowEvidence } from '../evidence.ts';
+import type { ObservedOperation } from '../run-evidence.ts';
 import { countCalls, describeFailures, failuresAmong, tookMs } from '../operations.ts';
-import { SLOWED_MS } from '../failures/deploy.ts';
-
-/** A request that was sent this long before a moment had reached the member by then. */
-export const ARRIVAL_MS = 100;
+import { ARRIVAL_MS, SLOWED_MS } from '../failures/deploy.ts';
 
 export const dropsRequests: WeaknessDetector = {
   kind: 'drops-requests',

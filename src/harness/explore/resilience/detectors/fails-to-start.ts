@@ -7,6 +7,7 @@ export const failsToStart: WeaknessDetector = {
   remedy:
     "Retry the first connection until it succeeds, with a timeout on each attempt. If a supervisor restarts the program, say so in its service with `restart: 'on-failure'`.",
   explains: dies.explains ?? [],
+  excuses: ['unproven', 'too-short'],
   causes: (effect, evidence) => listCallerExits(evidence, 'failed').some((exit) => reaches(exit, effect, evidence)),
   names: (reason, _, evidence) =>
     reason.kind === 'casualty' &&

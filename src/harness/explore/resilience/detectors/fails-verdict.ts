@@ -3,18 +3,18 @@
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { describeReason } from '../../../report/text/verdict/reason-sentences.ts';
 import type { Reason } from '../../../result/parts/reasons.ts';
+import { blamesSystem } from '../../../verdict/blame.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 
-/** This detector finds nothing by itself. `judgeRun` calls `asWeakness` for each reason that is left. */
 export const failsVerdict: WeaknessDetector = {
   kind: 'fails-verdict',
   remedy: 'The page of the run has the details. docs/reference/verdict.md explains the rule.',
   watchesAfterwards: true,
-  detect: () => [],
+  detect: (evidence, unnamed) => unnamed.filter(blamesSystem).map((reason) => asWeakness(reason, evidence)),
 };
 
-export function asWeakness(reason: Reason, { row, result, operations, assertions }: RowEvidence): Detection {
+function asWeakness(reason: Reason, { row, result, operations, assertions }: RowEvidence): Detection {
   const subject = 'subject' in reason ? reason.subject : undefined;
   const operation = (subject?.kind === 'check' ? assertions : [...operations, ...assertions]).find(
     (each) => each.load === subject?.load && each.operation === subject.name,

@@ -1,7 +1,8 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
-import { describeFailure, unanswered } from '../evidence.ts';
+import { describeFailure } from '../evidence.ts';
+import { unanswered } from '../run-evidence.ts';
 import type { LongCall } from '../long-calls.ts';
 import { tookMs } from '../operations.ts';
 import { isOutage } from '../rows.ts';
@@ -12,12 +13,12 @@ export const hangs: WeaknessDetector = {
   kind: 'hangs',
   remedy: 'Set a timeout on connecting, on waiting for the pool, and on every call.',
   explains: ['needs-optional'],
-  detect: ({ row, operations, timeoutMs, failureMs, longCalls }) =>
+  detect: ({ row, operations, timeoutMs, longCalls }) =>
     operations.flatMap((operation): Detection[] => {
       const { name, load, before, during, isStep } = operation;
       // One is enough. A service that lacks only a timeout on its queries hangs once for each connection of its pool.
       const hung = unanswered(during, timeoutMs);
-      if (!isOutage(row) || hung.length === 0 || (row.failure.asksToWait && timeoutMs <= failureMs)) return [];
+      if (!isOutage(row) || hung.length === 0) return [];
       const code = hung.find(({ error }) => error !== undefined)?.error;
       const thresholds = {
         [`service_time{load:${load}}`]: [`max<${timeoutMs}`],

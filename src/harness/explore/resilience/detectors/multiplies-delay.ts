@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { type Detection, thresholdKey, type WeaknessDetector } from '../detector.ts';
 import { countCalls, describeFailures, tookMs } from '../operations.ts';
-import { ROUND_TRIP_MS } from '../failures/slow.ts';
+import { ROUND_TRIP_MS, slow as slowFailure } from '../failures/slow.ts';
 
 /** A new connection and a short transaction take fewer round trips than this. */
 const MANY = 10;
@@ -16,7 +16,7 @@ export const multipliesDelay: WeaknessDetector = {
   detect: ({ row, fault, operations }) =>
     operations.flatMap((operation): Detection[] => {
       const { name, before, during, whyUnused } = operation;
-      if (!row.failure.addsDelay || whyUnused !== undefined) return [];
+      if (row.failure !== slowFailure || whyUnused !== undefined) return [];
       // Later requests may wait behind these, or outlast the delay.
       const early = during.filter(({ startMs }) => startMs >= fault.startMs && startMs < (fault.startMs + fault.endMs) / 2);
       const [usualMs, slowMs] = [tookMs(before, 0.5), tookMs(early, 0.5)];

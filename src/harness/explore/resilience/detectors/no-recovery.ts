@@ -4,7 +4,8 @@ import type { SubjectId } from '../../../result/parts/subjects.ts';
 import { reasonsFor } from '../../../verdict/decide.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
-import { describePastFailure, type ObservedOperation, type RowEvidence } from '../evidence.ts';
+import { describePastFailure, type RowEvidence } from '../evidence.ts';
+import type { ObservedOperation } from '../run-evidence.ts';
 import { countCalls, describeFailures, failuresAmong, type OperationId } from '../operations.ts';
 
 /** An operation works again after this many successes in a row, if it had only failed before them. */
@@ -71,7 +72,7 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
       `after the ${formatDuration(recoveryMs)} that it had to recover, ${describeFailures(late, operation)}`,
       `without faults, ${calm.failed} of ${calm.tried} failed`,
     ],
-    ...(worksAgain && { remedy: row.failure.isIdle ? IDLE_REMEDY : SLOW_REMEDY }),
+    ...(worksAgain && { remedy: evidence.resumeMs === undefined ? SLOW_REMEDY : IDLE_REMEDY }),
     // No busy machine fails every request for a minute.
     certainty: isWatchedLongest && countCalls(after).succeeded === 0 ? 'certain' : 'likely',
     // The default verdict of a run has this rule.

@@ -1,7 +1,8 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import { type Detection, thresholdKey, type WeaknessDetector } from '../detector.ts';
-import { describeFailure, type ObservedOperation, type RowEvidence, unanswered } from '../evidence.ts';
+import { describeFailure, type RowEvidence } from '../evidence.ts';
+import { type ObservedOperation, unanswered } from '../run-evidence.ts';
 import { countCalls, describeFailures, failuresAmong, tookMs } from '../operations.ts';
 import { isReadinessCheck } from '../readiness.ts';
 

@@ -6,7 +6,8 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import { type Detection, thresholdKey, type WeaknessDetector } from '../detector.ts';
 import { missingWatchMs } from '../doubts.ts';
-import type { ObservedOperation, RowEvidence } from '../evidence.ts';
+import type { RowEvidence } from '../evidence.ts';
+import type { ObservedOperation } from '../run-evidence.ts';
 import { countCalls, describeFailures, failuresAmong } from '../operations.ts';
 import { membersOf, readingAt, totalTraffic } from '../traffic.ts';
 import { namesUnrecovered } from './no-recovery.ts';
@@ -32,7 +33,7 @@ export const staleConnections: WeaknessDetector = {
     ),
   watchesAfterwards: true,
   detect(evidence) {
-    if (!evidence.row.failure.isIdle || missingWatchMs(evidence) > 0) return [];
+    if (evidence.resumeMs === undefined || missingWatchMs(evidence) > 0) return [];
     const idle = countIdle(evidence);
     const requests = evidence.operations.filter((each) => looksStale(each, idle));
     const affected = requests.length > 0 ? requests : evidence.assertions.filter((each) => looksStale(each, idle));

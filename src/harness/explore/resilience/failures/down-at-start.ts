@@ -12,10 +12,9 @@ export const downAtStart: Failure = {
   summary: 'both are killed, and the caller starts again first',
   actsOn: 'dependency',
   isOutage: true,
-  restartsCaller: true,
-  maxBackoffMs: 30_000,
+  recovery: { maxBackoffMs: 30_000, startSlackMs: 4_000 },
   // The caller itself is down, so any of its operations may fail in any way meanwhile.
-  skipsDetectors: ['spreads', 'hangs', 'needs-optional', 'amplifies', 'leaks'],
+  skipsDetector: (kind) => ['spreads', 'hangs', 'needs-optional', 'amplifies', 'leaks'].includes(kind),
   plan({ from, to }, { survey }) {
     const startMs = Math.max(MIN_START_MS, withMargin(survey.startMsOf(from) + survey.startMs));
     const durationMs = CALLER_DOWN_MS - DEPENDENCY_OFFSET_MS + startMs;

@@ -14,7 +14,6 @@ export const errorStatus: Failure = {
     'calls get 429 with `Retry-After: 2`, then 503, then 500, each for 2 s, or their counterparts in gRPC. Only for plain HTTP and gRPC',
   actsOn: 'link',
   isOutage: true,
-  asksToWait: true,
   appliesTo: (dependency, survey) => areRegular(survey.callsOf(dependency)),
   plan: ({ from, to }) => ({
     faults: [
@@ -26,6 +25,8 @@ export const errorStatus: Failure = {
       },
     ],
   }),
+  // A request that obeys Retry-After may rightly last as long as the failure.
+  skipsDetector: (kind, { timeoutMs, failureMs }) => kind === 'hangs' && timeoutMs <= failureMs,
   describe: ({ to }) => `when \`${to}\` responds with errors`,
   describePast: ({ to }) => `the error responses of \`${to}\``,
 };

@@ -9,6 +9,8 @@ const SLOWED_MS = { before: 400, after: 1_000 };
 /** Time between the delay and the restart, in which the last requests end. */
 const DRAIN_MS = 1_000;
 const DOWN_MS = 1_000;
+/** The load may go on this long before the time for recovery is over. */
+const MAX_EARLY_MS = 1_000;
 
 export const idleRestart: Failure = {
   name: 'idle-restart',
@@ -16,8 +18,8 @@ export const idleRestart: Failure = {
     'a burst on a slowed link fills the pool. Then the load pauses while the dependency restarts, and for `--recovery` after that',
   actsOn: 'dependency',
   isOutage: true,
-  isIdle: true,
-  skipsDetectors: ['amplifies', 'leaks'],
+  recovery: { watchMs: 4_000, startSlackMs: 500 },
+  skipsDetector: (kind) => ['amplifies', 'leaks'].includes(kind),
   appliesTo: ({ isShortLived }, { canPause }) => canPause && isShortLived !== true,
   plan({ to }, { survey, flowMs }) {
     const burstOffsetMs = -(SLOWED_MS.after + flowMs + DRAIN_MS);
@@ -33,6 +35,7 @@ export const idleRestart: Failure = {
       burstOffsetMs,
     };
   },
+  overrunMs: ({ fault, recoveryMs, resumeMs = 0 }) => fault.endMs + Math.max(0, recoveryMs - MAX_EARLY_MS) - resumeMs,
   describe: ({ to }) => `when \`${to}\` restarts during a pause of the load`,
   describePast: ({ to }) => `the restart of \`${to}\` during a pause of the load`,
 };

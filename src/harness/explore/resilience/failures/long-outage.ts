@@ -8,9 +8,9 @@ export const longOutage: Failure = {
   actsOn: 'dependency',
   isOutage: true,
   // A back-off that doubles may wait for as long again as the outage has lasted.
-  maxBackoffMs: DOWN_MS,
+  recovery: { maxBackoffMs: DOWN_MS, startSlackMs: 4_000 },
   // These detectors would repeat the whole minute for what the short rows show too.
-  skipsDetectors: ['spreads', 'amplifies', 'leaks'],
+  skipsDetector: (kind) => ['spreads', 'amplifies', 'leaks'].includes(kind),
   plan: ({ to }) => ({ faults: [{ fault: { kind: 'crash', target: to }, durationMs: DOWN_MS }] }),
   describe: ({ to }) => `while \`${to}\` is down for a minute`,
   describePast: ({ to }) => `the long outage of \`${to}\``,

@@ -13,7 +13,7 @@ export const lostResponse: Failure = {
   isOutage: true,
   failsByChance: true,
   // Each lost response costs a connection.
-  skipsDetectors: ['amplifies'],
+  skipsDetector: (kind) => kind === 'amplifies',
   appliesTo: (dependency, survey) => listWriteRoutes(dependency, survey).length > 0,
   plan(row, { survey }) {
     const route = listWriteRoutes(row, survey);

@@ -26,3 +26,6 @@ export const FAILURES: readonly Failure[] = [
   downAtStart,
   deploy,
 ];
+
+/** The failures of `--only basic`. The set is closed, so that a pipeline that uses it gets no new rows. */
+export const BASIC_FAILURES: readonly Failure[] = [slow, silent, restart, reset, deploy];

@@ -14,7 +14,6 @@ export const reset: Failure = {
   summary: 'its connections are reset four times a second, for 1.5 s. On packets, new ones are then refused for 2 s',
   actsOn: 'link',
   isOutage: true,
-  isBasic: true,
   failsByChance: true,
   plan({ from, to, isShortLived }, { survey: { isOnPackets } }) {
     const between = [from, to];

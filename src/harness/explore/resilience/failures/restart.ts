@@ -5,7 +5,6 @@ export const restart: Failure = {
   summary: 'the dependency is killed, and starts again after 2 s',
   actsOn: 'dependency',
   isOutage: true,
-  isBasic: true,
   plan: ({ to }) => ({ faults: [{ fault: { kind: 'crash', target: to }, durationMs: 2_000 }] }),
   describe: ({ to }) => `while \`${to}\` is down`,
   describePast: ({ to }) => `the restart of \`${to}\``,

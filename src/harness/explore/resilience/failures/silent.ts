@@ -1,15 +1,40 @@
+import { formatDuration } from '../../../../runtime/duration.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import type { ScenarioData } from '../../../scenario/valid-scenario.ts';
+import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import type { Failure } from '../failure.ts';
+import { tookMs } from '../operations.ts';
+import { type RunEvidence, unanswered } from '../run-evidence.ts';
 
 export const silent: Failure = {
   name: 'silent',
   summary: 'nothing passes for a second longer than `--timeout`',
   actsOn: 'link',
   isOutage: true,
-  isBasic: true,
-  isSilent: true,
   plan: ({ from, to }, { timeoutMs }) => ({
     faults: [{ fault: { kind: 'hold', between: [from, to] }, durationMs: timeoutMs + 1_000 }],
   }),
+  whyUntested: whyHangsUnknown,
   describe: ({ to }) => `while \`${to}\` is silent`,
   describePast: ({ to }) => `the silence of \`${to}\``,
 };
+
+function whyHangsUnknown({ operations, fault, timeoutMs, result }: RunEvidence): string | undefined {
+  for (const { name, during, load } of operations) {
+    if (unanswered(during, timeoutMs).length > 0) continue;
+    const waited = during.filter(({ endMs, tookMs: ms }) => endMs >= fault.endMs && ms >= 0.8 * timeoutMs);
+    if (waited.length > 0)
+      return `\`${name}\` waited ${formatDuration(tookMs(waited, 1))} until the silence ended, so it is not known whether it hangs`;
+    // A gRPC server may send its code itself, so that code counts only if the load has a timeout of its own.
+    const codes = [DEADLINE_EXCEEDED, ...(hasOwnTimeout(result, load) ? ['DEADLINE_EXCEEDED'] : [])];
+    const givenUp = during.filter(({ error = '' }) => codes.includes(error));
+    if (givenUp.length > 0)
+      return `the load gave \`${name}\` up after ${formatDuration(tookMs(givenUp, 1))}, so it is not known whether it hangs: remove the request's own timeout, or give the same --timeout`;
+  }
+  return undefined;
+}
+
+function hasOwnTimeout({ configuration }: ScenarioResult, load: string): boolean {
+  const { loads } = configuration as Partial<Pick<ScenarioData, 'loads'>>;
+  return (loads?.[load]?.workload as { readonly timeoutMs?: number } | undefined)?.timeoutMs !== undefined;
+}

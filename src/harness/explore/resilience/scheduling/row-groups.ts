@@ -20,9 +20,10 @@ export function groupRows(rows: readonly Row[], plan: (row: Row) => RowPlan, ove
   });
 }
 
-/** The rows that add a delay come first, because other rows need their result. Then long rows come first, so that none ends late. */
+/** The rows that show who uses a dependency come first, because other rows need their result. Then long rows come first, so that none ends late. */
 export function orderSideBySide(groups: readonly RowGroup[]): RowGroup[] {
-  const rank = ({ rows, estimateMs }: RowGroup): number => (rows[0].failure.addsDelay ? Number.MAX_SAFE_INTEGER : estimateMs);
+  const rank = ({ rows, estimateMs }: RowGroup): number =>
+    rows[0].failure.whyUnused !== undefined ? Number.MAX_SAFE_INTEGER : estimateMs;
   return groups.toSorted((a, b) => rank(b) - rank(a));
 }
 

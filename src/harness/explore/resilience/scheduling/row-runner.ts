@@ -101,7 +101,7 @@ export class RowRunner {
         {
           rows: [other],
         },
-      ]) => other.failure.addsDelay && other.to === group.rows[0].to,
+      ]) => other.failure.whyUnused !== undefined && other.to === group.rows[0].to,
     );
     const earlier = Promise.all(delays.map(([, ended]) => ended));
     const shared: SharedRun[] = [];
