@@ -75,4 +75,5 @@ async function openShell() {
 if (process.argv[4] === 'shell') {
   const run = await openShell();
   for await (const line of createInterface(process.stdin)) process.stdout.write(`${await run(line).then(() => 'ok', String)}\n`);
-} else await { pg: usePg, mysql2: useMysql2, 'ioredis-resp2': () => useIoredis(2), 'ioredis-resp3': () => useIoredis(3) }[driver]();
+} else
+  await { pg: usePg, mysql2: useMysql2, 'ioredis-resp2': () => useIoredis(2), 'ioredis-resp3': () => useIoredis(3) }[driver]();

@@ -76,24 +76,24 @@ function addUp(counts: readonly Count[]): Record<string, number> {
 }
 
 const DRIVERS = [
-    ['pg', 'node', 'postgresql'],
-    ['mysql2', 'node', 'mysql'],
-    ['ioredis-resp2', 'node', 'redis'],
-    ['ioredis-resp3', 'node', 'redis'],
-    ...nightly<readonly [string, keyof typeof CLIENTS, keyof typeof SERVERS]>(
-      ['psycopg', 'python', 'postgresql'],
-      ['asyncpg', 'python', 'postgresql'],
-      ['pymysql', 'python', 'mysql'],
-      ['redis-py', 'python', 'redis'],
-      ['pgx', 'go', 'postgresql'],
-      ['go-mysql', 'go', 'mysql'],
-      ['go-redis', 'go', 'redis'],
-      ['pgjdbc', 'java', 'postgresql'],
-      ['connector-j', 'java', 'mysql'],
-      ['mariadb-java', 'java', 'mysql'],
-      ['jedis', 'java', 'redis'],
-    ),
-  ] as const;
+  ['pg', 'node', 'postgresql'],
+  ['mysql2', 'node', 'mysql'],
+  ['ioredis-resp2', 'node', 'redis'],
+  ['ioredis-resp3', 'node', 'redis'],
+  ...nightly<readonly [string, keyof typeof CLIENTS, keyof typeof SERVERS]>(
+    ['psycopg', 'python', 'postgresql'],
+    ['asyncpg', 'python', 'postgresql'],
+    ['pymysql', 'python', 'mysql'],
+    ['redis-py', 'python', 'redis'],
+    ['pgx', 'go', 'postgresql'],
+    ['go-mysql', 'go', 'mysql'],
+    ['go-redis', 'go', 'redis'],
+    ['pgjdbc', 'java', 'postgresql'],
+    ['connector-j', 'java', 'mysql'],
+    ['mariadb-java', 'java', 'mysql'],
+    ['jedis', 'java', 'redis'],
+  ),
+] as const;
 
 /** Returns the server's own port, and that of the link to it. */
 function findPorts(protocol: string): string[] {
@@ -155,58 +155,75 @@ function openShell(driver: string, language: keyof typeof CLIENTS, protocol: key
   };
 }
 
-test.runIf(canRun).each(DRIVERS.filter((each) => each[2] !== 'redis'))('faults act on the statements of %s (%s) to %s', async (driver, language, protocol) => {
-  const { ask, run, during } = openShell(driver, language, protocol);
-  const [read, write] = ['SELECT id FROM payments WHERE id = ?', 'INSERT INTO payments VALUES (?)'];
-  const countRows = () => Number(ask('SELECT count(*) FROM payments'));
-  ask('DROP TABLE IF EXISTS payments');
-  ask('CREATE TABLE payments (id int)');
-  expect(await run(write)).toBe('ok');
+test.runIf(canRun).each(DRIVERS.filter((each) => each[2] !== 'redis'))(
+  'faults act on the statements of %s (%s) to %s',
+  async (driver, language, protocol) => {
+    const { ask, run, during } = openShell(driver, language, protocol);
+    const [read, write] = ['SELECT id FROM payments WHERE id = ?', 'INSERT INTO payments VALUES (?)'];
+    const countRows = () => Number(ask('SELECT count(*) FROM payments'));
+    ask('DROP TABLE IF EXISTS payments');
+    ask('CREATE TABLE payments (id int)');
+    expect(await run(write)).toBe('ok');
 
-  expect(await during(lock(300), () => run(write, read))).toBe('ok,ok');
-  expect(await during(lock(300), () => run('INSERT INTO payments VALUES (2)'))).toBe('ok');
-  expect(countRows()).toBe(3);
-  await during(lock(600_000), async () => {
-    const server = protocol as keyof typeof TIMEOUTS;
-    expect(await run('SELECT id FROM items WHERE id = ?')).toBe('ok');
-    const cancelled = run(write);
-    await until(() => expect(ask(CANCELLATIONS[server])).not.toBe(''));
-    ask(ask(CANCELLATIONS[server]));
-    expect(await cancelled).toMatch(/user request|interrupted|Lock wait timeout/);
-    for (const setting of TIMEOUTS[server])
-      expect(await run(setting, write, setting.replace(/= .*/, '= DEFAULT'))).toMatch(/^ok,.*(timeout|time exceeded).*,ok$/);
-  });
-  expect(await during(READ_ONLY, () => run(read, write, 'BEGIN', 'DELETE FROM payments', 'ROLLBACK', read))).toMatch(
-    /^ok,.*read-only.*,ok,.*read-only.*,ok,ok$/,
-  );
-  expect(countRows()).toBe(3);
+    expect(await during(lock(300), () => run(write, read))).toBe('ok,ok');
+    expect(await during(lock(300), () => run('INSERT INTO payments VALUES (2)'))).toBe('ok');
+    expect(countRows()).toBe(3);
+    await during(lock(600_000), async () => {
+      const server = protocol as keyof typeof TIMEOUTS;
+      expect(await run('SELECT id FROM items WHERE id = ?')).toBe('ok');
+      const cancelled = run(write);
+      await until(() => expect(ask(CANCELLATIONS[server])).not.toBe(''));
+      ask(ask(CANCELLATIONS[server]));
+      expect(await cancelled).toMatch(/user request|interrupted|Lock wait timeout/);
+      for (const setting of TIMEOUTS[server])
+        expect(await run(setting, write, setting.replace(/= .*/, '= DEFAULT'))).toMatch(/^ok,.*(timeout|time exceeded).*,ok$/);
+    });
+    expect(await during(READ_ONLY, () => run(read, write, 'BEGIN', 'DELETE FROM payments', 'ROLLBACK', read))).toMatch(
+      /^ok,.*read-only.*,ok,.*read-only.*,ok,ok$/,
+    );
+    expect(countRows()).toBe(3);
 
-  expect(await during(LOSE, () => run(read, 'BEGIN', write, 'ROLLBACK', 'BEGIN', write, 'COMMIT'))).toMatch(/^(ok,){6}(?!ok)/);
-  expect(countRows()).toBe(4);
-  const { statements = [] } = await known(system.requests, 'the links read calls').calls();
-  expect(statements.filter(({ digest }) => digest !== undefined).slice(-2).map(({ fault, isCumulative }) => [fault, isCumulative])).toEqual([[undefined, undefined], ['lost', true]]);
-  expect(JSON.stringify(statements)).not.toContain('secret');
-});
+    expect(await during(LOSE, () => run(read, 'BEGIN', write, 'ROLLBACK', 'BEGIN', write, 'COMMIT'))).toMatch(/^(ok,){6}(?!ok)/);
+    expect(countRows()).toBe(4);
+    const { statements = [] } = await known(system.requests, 'the links read calls').calls();
+    expect(
+      statements
+        .filter(({ digest }) => digest !== undefined)
+        .slice(-2)
+        .map(({ fault, isCumulative }) => [fault, isCumulative]),
+    ).toEqual([
+      [undefined, undefined],
+      ['lost', true],
+    ]);
+    expect(JSON.stringify(statements)).not.toContain('secret');
+  },
+);
 
-test.runIf(canRun).each(DRIVERS.filter((each) => each[2] === 'redis'))('faults act on the commands of %s (%s) to %s', async (driver, language, protocol) => {
-  const { ask, run, during } = openShell(driver, language, protocol);
-  const countApplied = async () => (await system.requests?.calls())?.statements?.filter(({ isCumulative }) => isCumulative).length ?? 0;
-  const earlier = await countApplied();
-  ask('DEL paid');
-  expect(await run('INCR paid')).toBe('ok');
-  // go-redis reconnects after this error, and repeats the command.
-  const reconnects = driver === 'go-redis';
-  expect(await during(READ_ONLY, () => run('INCR paid', 'GET paid'))).toMatch(reconnects ? /^ok,ok$/ : /read only replica.*,ok$/);
-  const before = Number(ask('GET paid'));
-  expect(before).toBe(reconnects ? 2 : 1);
+test.runIf(canRun).each(DRIVERS.filter((each) => each[2] === 'redis'))(
+  'faults act on the commands of %s (%s) to %s',
+  async (driver, language, protocol) => {
+    const { ask, run, during } = openShell(driver, language, protocol);
+    const countApplied = async () =>
+      (await system.requests?.calls())?.statements?.filter(({ isCumulative }) => isCumulative).length ?? 0;
+    const earlier = await countApplied();
+    ask('DEL paid');
+    expect(await run('INCR paid')).toBe('ok');
+    // go-redis reconnects after this error, and repeats the command.
+    const reconnects = driver === 'go-redis';
+    expect(await during(READ_ONLY, () => run('INCR paid', 'GET paid'))).toMatch(
+      reconnects ? /^ok,ok$/ : /read only replica.*,ok$/,
+    );
+    const before = Number(ask('GET paid'));
+    expect(before).toBe(reconnects ? 2 : 1);
 
-  const { result } = await during(LOSE, async () => {
-    const pending = run('INCR paid');
-    await until(async () => expect(await countApplied()).toBeGreaterThan(earlier + before));
-    return { result: pending };
-  });
-  // A driver that reports a success has repeated the command.
-  const least = before + ((await result) === 'ok' ? 2 : 1);
-  expect(Number(ask('GET paid'))).toBeGreaterThanOrEqual(least);
-  expect((await countApplied()) - earlier).toBe(Number(ask('GET paid')));
-});
+    const { result } = await during(LOSE, async () => {
+      const pending = run('INCR paid');
+      await until(async () => expect(await countApplied()).toBeGreaterThan(earlier + before));
+      return { result: pending };
+    });
+    // A driver that reports a success has repeated the command.
+    const least = before + ((await result) === 'ok' ? 2 : 1);
+    expect(Number(ask('GET paid'))).toBeGreaterThanOrEqual(least);
+    expect((await countApplied()) - earlier).toBe(Number(ask('GET paid')));
+  },
+);

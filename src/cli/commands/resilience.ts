@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import {
   type CommandDefinition,
+  flag,
   grouped,
   type Invocation,
   list,
@@ -55,6 +56,9 @@ const OPTIONS = {
       multiple: true,
       placeholder: 'ROWS',
       description: 'leave out these services or rows, written as for --only; may be repeated',
+    },
+    'drop-packets': {
+      description: 'let the row silent drop packets between containers, so that TCP timeouts work; leaves out dead-connections',
     },
     parallel: {
       placeholder: 'N',
@@ -125,6 +129,7 @@ Examples:
       timeoutMs: durationOf(invocation, 'timeout', 1_000),
       recoveryMs: durationOf(invocation, 'recovery', 0),
       warmupMs: durationOf(invocation, 'warmup', 0),
+      dropsPackets: flag(invocation, 'drop-packets'),
       skip: list(invocation, 'skip').flatMap((rows) => rows.split(',')),
       only: list(invocation, 'only').flatMap((rows) => rows.split(',')),
       optional: list(invocation, 'optional'),

@@ -20,6 +20,7 @@ export interface TargetOrder {
   readonly timeoutMs: number | undefined;
   readonly recoveryMs: number | undefined;
   readonly warmupMs: number | undefined;
+  readonly dropsPackets: boolean;
   readonly only: readonly string[];
   readonly skip: readonly string[];
   readonly optional: readonly string[];
@@ -45,6 +46,10 @@ export async function loadTarget(
   if (!isLaunched || offers.network !== true || services.length === 0)
     throw new ScenarioError([
       `${origin}: resilience requires a system of processes(), containers() or compose(), whose traffic it can see and disturb, not ${name}`,
+    ]);
+  if (order.dropsPackets && valid.system.kind === 'processes')
+    throw new ScenarioError([
+      `${origin}: --drop-packets requires containers. Processes drop packets without it, if processes() gets { network: 'private' } as its second argument`,
     ]);
   await checkMachineFor(valid);
   const written = await scenarioIn(known(valid.module, 'it was loaded from a module'));
@@ -72,6 +77,7 @@ export async function loadTarget(
     target: {
       valid,
       written,
+      dropsPackets: order.dropsPackets,
       rate: order.inputs.size.ratePerSecond,
       timeoutMs: order.timeoutMs ?? Math.max(DEFAULT_TIMEOUT_MS, valid.operationTimeoutMs),
       recoveryMs: order.recoveryMs ?? (written.recovery === undefined ? DEFAULT_RECOVERY_MS : valid.recoveryMs),

@@ -1,5 +1,6 @@
 // Defines a detector of one weakness. Each has a file in detectors/, and a line in the registry there.
 
+import type { HARMS } from '../../result/documents/resilience.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { RowEvidence } from './evidence.ts';
@@ -24,6 +25,8 @@ export interface Detection extends Scope {
   /** The conclusion. Names are in backticks. */
   readonly sentence: string;
   readonly evidence: readonly string[];
+  /** Set if the evidence has a member's error line. Otherwise the caller's is added. */
+  readonly quotesLog?: true;
   /**
    * certain: no busy machine can cause the evidence. likely: on a busy machine, a second run must show it too. possible: a
    * second run must always show it too.
@@ -48,6 +51,7 @@ export type RunFlaw = 'unproven' | 'too-short';
 export interface WeaknessDetector {
   /** Name in reports and in --accept. */
   readonly kind: string;
+  readonly harm: (typeof HARMS)[number];
   readonly remedy: string;
   /** Kinds of later detectors that would only report its consequences. */
   readonly explains?: readonly string[];

@@ -71,6 +71,7 @@ export function gatherEvidence(
       late: after.filter(({ startMs }) => startMs >= fault.endMs + recoveryMs),
       calm: knowledge.calm(name),
       whyUnused: knowledge.whyUnused(operation, row),
+      unusedPart: row.failure.findUnusedPart?.(row, operation, { result, details }, survey),
       isOptional: declared.some((selector) => matchesOperation(selector, operation)),
     };
   };
@@ -92,6 +93,7 @@ export function gatherEvidence(
     assertions: groupAssertions(details, target.valid.loads).map(observe),
     traffic: details.traffic,
     linkCalls: details.linkCalls ?? [],
+    statements: details.statements ?? [],
     casualties: (result.casualties ?? []).filter(counts),
     resumeMs: plan.pause?.resumeMs,
     longCalls,

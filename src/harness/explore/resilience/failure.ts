@@ -1,9 +1,11 @@
 // Defines a failure, from which the rows of the matrix are made. Each has a file in failures/, and a line in the registry there.
 
 import type { Call } from '../../result/documents/details.ts';
-import type { Dependency, Extras, Limits } from './row-plan.ts';
+import type { OperationId } from './operations.ts';
+import type { Played } from './player.ts';
+import type { Dependency, Extras, Limits, RowOptions } from './row-plan.ts';
 import type { Survey } from './survey.ts';
-import type { RunEvidence } from './run-evidence.ts';
+import type { RunEvidence, UnusedPart } from './run-evidence.ts';
 
 /** An ordinary fault as a scenario writes it, without its times. */
 export interface FaultOptions {
@@ -23,6 +25,7 @@ export interface PlannedFault {
 export interface FailurePlan {
   /** The faults that are the failure. Each must be proven. The failure lasts from the first start to the last end. */
   readonly faults: readonly PlannedFault[];
+  readonly options?: RowOptions;
   /**
    * Faults that only prepare or accompany the failure. They need `between`, and kinds other than those of `faults`. A helper
    * that had no effect is left out of the row's next run.
@@ -78,6 +81,12 @@ export interface Failure {
    * first, because other rows need that evidence.
    */
   whyUnused?(row: Dependency, before: readonly Call[], during: readonly Call[]): string | undefined;
+  /** For a failure of a part of the dependency: returns that part if the run shows that the operation does not use it. */
+  findUnusedPart?(row: Dependency, operation: OperationId, run: Played, survey: Survey): UnusedPart | undefined;
+  /** Names the real failure that the run stands for, such as 'a crash', and says what does not help against it. */
+  imitates?(run: RunEvidence): string;
+  /** Returns the remedy for a kind of weakness, if the detector's own would not help against this failure. */
+  remedyFor?(kind: string): string | undefined;
   /** Says when something happens, such as 'while `db` is silent'. */
   describe(row: Dependency): string;
   /** Names the failure after it has ended, such as 'the silence of `db`'. */

@@ -22,11 +22,15 @@ export function findSuspects({ detected, evidence }: JudgedRun): OperationId[] {
   });
 }
 
-/** Whether the operation also failed when it ran alone, and its service connected to the dependency for many of these requests. */
-export function showsUse({ name }: OperationId, { row, fault, operations, traffic, members, timeoutMs }: RowEvidence): boolean {
+/** Whether the operation also failed when it ran alone, and its service connected to the dependency for many of these requests, or met the lock. */
+export function showsUse(
+  { name }: OperationId,
+  { row, fault, operations, traffic, statements, members, timeoutMs }: RowEvidence,
+): boolean {
   const during = operations.find((each) => each.name === name)?.during ?? [];
   const failed = new Set([...failuresAmong(during), ...unanswered(during, timeoutMs)]).size;
   const readings = [readingAt(traffic, fault.startMs), readingAt(traffic, fault.endMs + 1_000)] as const;
   const { opened } = trafficBetween(readings, membersOf(row.from, members), membersOf(row.to, members));
+  if (failed > 0 && statements.some((each) => each.fault === 'blocked')) return true;
   return failed >= MIN_FAILURES && opened >= MIN_CONNECTION_SHARE * failed;
 }

@@ -24,7 +24,7 @@ const MIN_DISTINCT_SHARE = 0.9;
 const MIN_COUNTED_SHARE = 0.8;
 
 /** Whether healthy calls differ from one another, so that a call with the digest of an earlier one is a retry. */
-export function areDistinct(calls: readonly LinkCall[], { result }: RowEvidence): boolean {
+export function areDistinct(calls: readonly Pick<LinkCall, 'startMs' | 'digest'>[], { result }: RowEvidence): boolean {
   const calm = within(calls, [0, Math.min(...result.faults.map(({ startMs }) => startMs))]);
   return calm.length >= MIN_COUNT && new Set(calm.map(({ digest }) => digest)).size >= MIN_DISTINCT_SHARE * calm.length;
 }
@@ -36,7 +36,7 @@ export function areDistinct(calls: readonly LinkCall[], { result }: RowEvidence)
  */
 export function measureCallRate(
   link: Dependency,
-  calls: readonly LinkCall[],
+  calls: readonly Pick<LinkCall, 'startMs'>[],
   period: Period,
   evidence: RowEvidence,
   mayBeCached = true,

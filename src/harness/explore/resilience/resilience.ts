@@ -47,7 +47,7 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const { run } = surveyed;
   // A check that is left out still runs, so the rows must allow it to fail.
   const hasChecks = surveyed.survey.hasChecks || leftOut.some(({ assertion }) => assertion === 'check');
-  const survey = { ...surveyed.survey, hasChecks };
+  const survey = { ...surveyed.survey, hasChecks, dropsPackets: target.dropsPackets };
   const { startMs } = survey;
   const knowledge = new Knowledge(survey, members);
   knowledge.addExits(run.details.exits);
@@ -74,7 +74,7 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
     // The rows of jobs stay only if there are no others, so that the command does not pass without a test.
     const rows =
       withoutJobs().length > 0
-        ? withoutJobs().map((row) => results.get(row) ?? untestedRow(row, NOT_RUN, []))
+        ? withoutJobs().map((row) => tester.drivers.addSettings(results.get(row) ?? untestedRow(row, NOT_RUN, [])))
         : chosen.map((row) => untestedRow(row, describeJob(row.from), []));
     const notes = [
       ...(session.only.length === 0 && survey.replicas.length === 0 ? [`No graceful stop was tested: ${NO_REPLICAS}.`] : []),

@@ -40,7 +40,14 @@ export interface LoadPause {
   readonly resumeMs: number;
 }
 
+/** Options of the scenario that differ in a row's run. */
+export interface RowOptions {
+  readonly countCalls?: boolean;
+  readonly preferLinks?: boolean;
+}
+
 export interface RowPlan {
+  readonly options: RowOptions | undefined;
   readonly faults: readonly Readonly<Record<string, unknown>>[];
   readonly durationMs: number;
   /** Kinds of the faults that are the row's failure. Faults of other kinds are helpers. */

@@ -3,6 +3,8 @@
 import { known } from '../../../runtime/assert.ts';
 import type { MatrixRow, Weakness } from '../../result/documents/resilience.ts';
 import type { Variant } from '../../scenario/scenario.ts';
+import { KnownDrivers } from './advice/known-drivers.ts';
+import { describeLoggedError } from './advice/member-evidence.ts';
 import { describeCell } from './cells.ts';
 import { LONGER_RUNS, type LongerRun } from './detector.ts';
 import { hangs } from './detectors/hangs.ts';
@@ -54,6 +56,7 @@ export interface TestedRow {
 
 export class RowTester {
   readonly notes = new Set<string>();
+  readonly drivers = new KnownDrivers();
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
   /** Time that the system needs after its members count as ready. */
@@ -163,7 +166,8 @@ export class RowTester {
     const evidence = known(shown?.evidence, 'a decided row has a run with evidence');
     for (const note of notesOnRow(evidence, [...sources.keys()], detected)) this.notes.add(note);
     const variant = rowVariant(this.#session.target, rowId(row), plan, this.#context.survey);
-    const weaknesses = await this.#describe(detected, row, variant, folderOf(row));
+    this.drivers.add(evidence);
+    const weaknesses = await this.#describe(detected, evidence, variant, folderOf(row));
     const links = shownLast.at(-1)?.played.links ?? [];
     return {
       ...testedRow(row, evidence, weaknesses),
@@ -190,12 +194,13 @@ export class RowTester {
     else lessons.warmupMs = plan.limits.warmupMs + MORE_WARMUP_MS;
   }
 
-  async #describe(all: readonly Detected[], row: Row, variant: Variant<string>, folder: string): Promise<Weakness[]> {
-    const session = this.#session;
+  async #describe(all: readonly Detected[], run: RowEvidence, variant: Variant<string>, folder: string): Promise<Weakness[]> {
+    const [session, { row, fault }] = [this.#session, run];
     const weaknesses: Weakness[] = [];
     for (const each of all) {
       const { detector, operation, label, sentence, evidence, remedy = detector.remedy } = each;
-      const { kind } = detector;
+      const { kind, harm } = detector;
+      const logged = each.quotesLog ? [] : describeLoggedError(run, detector.watchesAfterwards ? fault.endMs : fault.startMs);
       const number = weaknesses.filter((other) => other.kind === kind).length + 1;
       const file = `${folder}/${kind}${number === 1 ? '' : `-${number}`}.scenario.ts`;
       const thresholds = { ...variant.thresholds, ...each.thresholds };
@@ -204,8 +209,9 @@ export class RowTester {
         ...(operation && { operation: operation.name }),
         label,
         sentence,
-        evidence: [...evidence],
-        remedy,
+        evidence: [...evidence, ...logged],
+        remedy: row.failure.remedyFor?.(kind) ?? remedy,
+        harm,
         isAccepted: session.accept.some(
           (selector) => matchesWords(selector, [kind, ...namesOf(row)]) && matchesOperation(selector, operation),
         ),
@@ -270,6 +276,7 @@ function testedRow(row: Row, evidence: RowEvidence, weaknesses: Weakness[]): Mat
     id: rowId(row),
     subject: rowSubject(row),
     failure: row.failure.name,
+    imitates: row.failure.imitates?.(evidence),
     outcome: weaknesses.length === 0 ? 'passed' : weaknesses.every(({ isAccepted }) => isAccepted) ? 'accepted' : 'weak',
     cells: [...evidence.operations, ...evidence.assertions].map((each) => describeCell(each, evidence, labelsOf(each.name))),
     weaknesses,

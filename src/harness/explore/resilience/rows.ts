@@ -68,7 +68,7 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
   const waitsForBackoff = allowedRecoveryMs > given.recoveryMs && (wanted.watchesLonger || wanted.watchesLongest);
   const limits = waitsForBackoff ? { ...given, recoveryMs: allowedRecoveryMs } : given;
   const extras = waitsForBackoff ? { ...wanted, watchesLonger: true, watchesLongest: true } : wanted;
-  const { faults: own, helpers = [], burstOffsetMs } = row.failure.plan(row, { ...limits, ...extras, survey });
+  const { faults: own, options, helpers = [], burstOffsetMs } = row.failure.plan(row, { ...limits, ...extras, survey });
   const failureMs = Math.max(...own.map(({ offsetMs = 0, durationMs }) => offsetMs + durationMs));
   const leadMs = Math.max(0, -(burstOffsetMs ?? 0), ...helpers.map(({ offsetMs = 0 }) => -offsetMs));
   const comebackMs = restartsMembers(row) ? extras.comebackMs : 0;
@@ -93,6 +93,7 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
   const pause = burstOffsetMs === undefined ? undefined : { burstMs: failureStartMs + burstOffsetMs, resumeMs };
   const kinds = own.map(({ fault }) => fault.kind);
   return {
+    options,
     faults,
     durationMs: firstMs + starts.length * roundMs,
     kinds,

@@ -1,6 +1,13 @@
 // The observations of a row's run. A failure reads them to check its premise, and detectors to find weaknesses.
 
-import type { Call, LinkCall, MemberExit, MemberReadiness, TrafficReading } from '../../result/documents/details.ts';
+import type {
+  Call,
+  LinkCall,
+  LinkStatement,
+  MemberExit,
+  MemberReadiness,
+  TrafficReading,
+} from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import type { FaultWindow, MemberFailure, ScenarioResult } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
@@ -9,6 +16,12 @@ import type { Operation } from './operations.ts';
 import type { Dependency, Limits } from './row-plan.ts';
 import type { Survey } from './survey.ts';
 import { exchangedBytes, membersOf, readingAt } from './traffic.ts';
+
+/** A part of a dependency, such as a table, with the observation that an operation does not use it. */
+export interface UnusedPart {
+  readonly name: string;
+  readonly evidence: string;
+}
 
 export interface ObservedOperation extends Operation {
   /** Calls that began after the warm-up, and ended before any fault. */
@@ -23,6 +36,7 @@ export interface ObservedOperation extends Operation {
   readonly calm: Tally;
   /** The observation that the operation does not use the dependency. Undefined if it does, or if that is not known. */
   readonly whyUnused: string | undefined;
+  readonly unusedPart?: UnusedPart | undefined;
   /** Whether the user has declared that it must work without the dependency. */
   readonly isOptional: boolean;
 }
@@ -31,7 +45,7 @@ export interface RunEvidence extends Limits {
   readonly row: Dependency;
   readonly result: ScenarioResult;
   readonly members: readonly Member[];
-  readonly survey: Pick<Survey, 'dependencies' | 'fronts' | 'hasTraffic' | 'servicesOf'>;
+  readonly survey: Pick<Survey, 'dependencies' | 'fronts' | 'hasTraffic' | 'servicesOf' | 'dropsPackets'>;
   /** The row's failure. A restart ends when the member is ready again. */
   readonly fault: FaultWindow;
   /** The faults that make up `fault`, in the order in which they began. */
@@ -50,6 +64,7 @@ export interface RunEvidence extends Limits {
   readonly traffic: readonly TrafficReading[];
   /** The HTTP and gRPC calls between members. */
   readonly linkCalls: readonly LinkCall[];
+  readonly statements: readonly LinkStatement[];
   readonly exits: readonly MemberExit[];
   /** The run's casualties, without jobs that ended with exit code 0, and without callers that their restart policy covers. */
   readonly casualties: readonly MemberFailure[];

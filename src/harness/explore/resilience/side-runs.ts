@@ -21,6 +21,7 @@ export class SideRuns {
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
   readonly #triedAlone = new Set<string>();
+  readonly #failedAlone = new Set<string>();
 
   /** @param folder the row's folder */
   constructor(row: Row, folder: string, session: ResilienceSession, context: EvidenceContext) {
@@ -49,9 +50,15 @@ export class SideRuns {
       this.#triedAlone.add(suspect.name);
       session.onProgress(`once more: ${suspect.name} alone, in case a cache hides that it uses ${row.to}`);
       const seen = await this.#playCounting(plan, `alone-${this.#triedAlone.size}/run-${number}`, suspect.load);
-      if (seen !== undefined && showsUse(suspect, seen)) knowledge.addUsed(suspect.name, row);
+      if (seen === undefined || !showsUse(suspect, seen)) continue;
+      knowledge.addUsed(suspect.name, row);
+      this.#failedAlone.add(suspect.name);
     }
-    const operations = evidence.operations.map((each) => ({ ...each, whyUnused: knowledge.whyUnused(each, row) }));
+    const operations = evidence.operations.map((each) => ({
+      ...each,
+      whyUnused: knowledge.whyUnused(each, row),
+      unusedPart: this.#failedAlone.has(each.name) ? undefined : each.unusedPart,
+    }));
     return judgeRun({ ...evidence, operations });
   }
 

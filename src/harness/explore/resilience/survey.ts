@@ -4,7 +4,7 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
-import type { Details, LinkCall } from '../../result/documents/details.ts';
+import type { Details, LinkCall, LinkStatement } from '../../result/documents/details.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
@@ -36,6 +36,8 @@ export interface Survey {
   readonly hasChecks: boolean;
   /** Whether faults act on packets, and not on links. */
   readonly isOnPackets: boolean;
+  /** Whether the user wants a silence to drop packets, although other faults act on links. */
+  readonly dropsPackets?: boolean | undefined;
   /** Usual duration of the longest operation or flow, with its pauses. It is rounded down, so that quick ones give 0. */
   readonly flowMs: number;
   /** Whether every load is an open loop in the rows, so that it can pause. */
@@ -48,6 +50,10 @@ export interface Survey {
   useBy(load: string, dependency: Dependency): DependencyUse | undefined;
   /** Returns the HTTP and gRPC calls of a dependency since the operations worked. Empty for other protocols and for TLS. */
   callsOf(dependency: Dependency): readonly LinkCall[];
+  /** Returns the recorded statements to a database since the operations worked. */
+  statementsOf(dependency: Dependency): readonly LinkStatement[];
+  /** Returns the number of statements on each table of a database. */
+  tablesOf(dependency: Dependency): ReadonlyMap<string, number>;
   /** Whether the two services exchanged any bytes while the survey's loads ran. */
   hasTraffic(dependency: Dependency): boolean;
   /** Returns the services that a load's requests may reach, directly or through others. */
@@ -156,6 +162,8 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
       Math.max(0, ...(details.starts ?? []).filter(({ member }) => ids(service).includes(member)).map(({ tookMs }) => tookMs)),
     useBy,
     callsOf: (dependency) => within(callsOn(dependency, details.linkCalls ?? [], members), [run.readyMs, Infinity]),
+    statementsOf: (dependency) => within(callsOn(dependency, details.statements ?? [], members), [run.readyMs, Infinity]),
+    tablesOf: (dependency) => countByTable(dependency, run),
     hasTraffic: ({ from, to }) => exchangedBytes([details.traffic[0], last], ids(from), ids(to)) > 0,
     servicesOf(load) {
       const reached = new Set(frontsOf(load));
@@ -164,6 +172,14 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
       return reached;
     },
   };
+}
+
+function countByTable({ from, to }: Dependency, { result, details: { statements = [] } }: SurveyRun): Map<string, number> {
+  const tablesByName = new Map(statements.map(({ name, tables }) => [name, tables]));
+  const counts = new Map<string, number>();
+  for (const { name, calls } of result.calls?.byName.filter((each) => each.from === from && each.to === to) ?? [])
+    for (const table of tablesByName.get(name) ?? []) counts.set(table, (counts.get(table) ?? 0) + calls);
+  return counts;
 }
 
 function observeUse(

@@ -11,6 +11,8 @@ import type { Limits, LoadPause, RowPlan } from './row-plan.ts';
 export interface ResilienceTarget extends Limits {
   readonly valid: ValidScenario;
   readonly written: Scenario;
+  /** The flag --drop-packets. */
+  readonly dropsPackets?: boolean;
   /** Operations per second of every load. Default: an open loop's own rate, and otherwise `USUAL_RATE`. */
   readonly rate: number | undefined;
 }
@@ -64,6 +66,7 @@ export function rowVariant(
     recovery: durationText(plan.allowedRecoveryMs),
     warmup: durationText(plan.limits.warmupMs),
     ...(target.valid.countCalls === true && { countCalls: false }),
+    ...plan.options,
     loads: mapLoads(target, windowOf, flowMs),
     faults: plan.faults as unknown as NonNullable<Variant<string>['faults']>,
     thresholds: { operations_failed: ['rate<1'], ...(hasChecks && { checks: ['rate>=0'] }) },

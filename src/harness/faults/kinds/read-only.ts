@@ -24,7 +24,9 @@ export const readOnly = defineFault({
         const miss = writes === 0 ? 'no statement was a write' : `${plural(writes, 'write')} went only over new connections`;
         if (refused === 0) return [evidence(false, '', whyNoStatements(readings) ?? miss)];
         return [
-          remark(`old connections refused ${plural(refused, 'statement')}: ${listCounts(riseByStatement(readings, 'refused'), 'statement')}`),
+          remark(
+            `old connections refused ${plural(refused, 'statement')}: ${listCounts(riseByStatement(readings, 'refused'), 'statement')}`,
+          ),
           remark(`their callers opened ${plural(rise(readings, 'connectionsTotal', 'inForce'), 'new connection')}`),
         ];
       },

@@ -21,14 +21,17 @@ async function begin(written: object, member: Server = createServer((_, response
     counters: async () => lab.table.counters(),
     apply: async (rules) => (lab.table.apply('fault', rules), { lift: async () => lab.lift() }),
   } as Pick<NetworkControl, 'counters' | 'apply'> as NetworkControl;
-  const fault = await beginFault({ ...faultTemplate.parse(written), durationMs: 60_000 }, {
-    clock: systemClock,
-    everybody: membersOf({ api: 1, pay: 1 }),
-    signal: new AbortController().signal,
-    system: { members: [], network, proxies: true, requests: { calls: async () => lab.table.calls() } },
-    witness: { operationsSucceeded: () => 1, highestLeaderTerm: () => 0 },
-    random: new Random(1),
-  });
+  const fault = await beginFault(
+    { ...faultTemplate.parse(written), durationMs: 60_000 },
+    {
+      clock: systemClock,
+      everybody: membersOf({ api: 1, pay: 1 }),
+      signal: new AbortController().signal,
+      system: { members: [], network, proxies: true, requests: { calls: async () => lab.table.calls() } },
+      witness: { operationsSucceeded: () => 1, highestLeaderTerm: () => 0 },
+      random: new Random(1),
+    },
+  );
   const finish = async () => {
     await fault.end();
     const { proven, observations } = await fault.proof();
@@ -101,7 +104,11 @@ test.each([
   [{ kind: 'read-only' }, 'SELECT 1', 'false: no statement was a write'],
   [{ kind: 'read-only', between: between.toReversed() }, 'DELETE FROM t', 'from the first side of `between` to the second'],
   [{ kind: 'table-lock', table: 'public."T"' }, 'SELECT a FROM t', 'true: 1 statement waited for t: SELECT a FROM t (1)'],
-  [{ kind: 'table-lock', table: 'order' }, 'SELECT a FROM orders', 'false: no statement named the table order during it. The statements so far have named orders'],
+  [
+    { kind: 'table-lock', table: 'order' },
+    'SELECT a FROM orders',
+    'false: no statement named the table order during it. The statements so far have named orders',
+  ],
 ])('%j on a database that gets %s', async (options, statement, proof) => {
   const database = createTcpServer((socket) => socket.on('data', () => socket.write(pg.ready())).on('error', () => {}));
   const { caller, finish } = await begin({ between, ...options }, database, pg.login[0]);

@@ -32,7 +32,9 @@ export const tableLock = defineFault({
         const [blocked, timedOut] = [countStatements(readings, 'blocked'), countStatements(readings, 'timedOut')];
         if (blocked === 0) return [evidence(false, '', whyNoStatements(readings) ?? explainMiss(table, readings))];
         return [
-          remark(`${plural(blocked, 'statement')} waited for ${table}: ${listCounts(riseByStatement(readings, 'blocked'), 'statement')}`),
+          remark(
+            `${plural(blocked, 'statement')} waited for ${table}: ${listCounts(riseByStatement(readings, 'blocked'), 'statement')}`,
+          ),
           ...(timedOut > 0 ? [remark(`the database ended ${formatCount(timedOut)} of them by a timeout or a cancellation`)] : []),
         ];
       },

@@ -3,13 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import {
-  type Call,
-  type CheckSample,
-  type Details,
-  DETAILS_FILE,
-  type TrafficReading,
-} from '../../result/documents/details.ts';
+import { type Call, type CheckSample, type Details, DETAILS_FILE, type TrafficReading } from '../../result/documents/details.ts';
 import type { DirectionCounters } from '../../systems/links/rule.ts';
 import type { CallWitness, NetworkControl } from '../../systems/parts.ts';
 import type { Ended } from './ended.ts';
@@ -102,7 +96,11 @@ export class DetailLog implements Listener {
         ...shift(startMs, endMs),
         pauseMs: pauseMs && round(pauseMs),
       })),
-      statements: statements.map((each) => ({ ...each, name: shown.get(each.name) as string, ...shift(each.startMs, each.endMs) })),
+      statements: statements.map((each) => ({
+        ...each,
+        name: shown.get(each.name) as string,
+        ...shift(each.startMs, each.endMs),
+      })),
     };
   }
 

@@ -14,13 +14,21 @@ export interface MatrixLinks {
 /** With more operations, each gets a line instead of a column. */
 const MAX_COLUMNS = 5;
 const MOODS: Readonly<Record<ShownCell['mark'], string>> = { '': '', '✓': 'good', '✗': 'bad', '!': 'doubtful', '?': 'doubtful' };
-const WORDS: Readonly<Record<MatrixCell['state'], string>> = { ok: 'ok', slower: 'slower', fails: 'fails', weak: '✗', unknown: '?' };
+const WORDS: Readonly<Record<MatrixCell['state'], string>> = {
+  ok: 'ok',
+  slower: 'slower',
+  fails: 'fails',
+  weak: '✗',
+  unknown: '?',
+};
 
 export function matrixPart(result: Resilience, links: MatrixLinks): Part {
   const headings = matrixHeadings(result);
   if (headings.length > MAX_COLUMNS)
     return [
-      ...[...Map.groupBy(result.rows, ({ subject }) => subject)].map(([subject, rows]) => turnedPart(result, subject, rows, links)),
+      ...[...Map.groupBy(result.rows, ({ subject }) => subject)].map(([subject, rows]) =>
+        turnedPart(result, subject, rows, links),
+      ),
       markup`<p class="note">A number leads to its finding. A question mark means not tested, or not sent.</p>`,
     ];
   const rows = result.rows.map((row) => ({
@@ -42,7 +50,9 @@ function turnedPart(result: Resilience, subject: string, rows: readonly MatrixRo
   ];
   const columns = ['operation', ...rows.map(({ failure }) => failure)].map((head) => ({ head }));
   const details = shown.map(({ row, cells }) => {
-    const items = cells.map((cell, at) => !['', 'ok'].includes(cell.text) && markup`<li><code>${headings[at]}</code> ${marked(cell)}</li>`);
+    const items = cells.map(
+      (cell, at) => !['', 'ok'].includes(cell.text) && markup`<li><code>${headings[at]}</code> ${marked(cell)}</li>`,
+    );
     return markup`<h4>${markedRow(row)} ${links.toRuns(row)}</h4>${row.outcome !== 'untested' && markup`<ul>${items}</ul>`}`;
   });
   return markup`<div class="matrix turned"><h3>${subject}</h3>${dataTable(`What each operation did in each failure of ${subject}`, columns, lines)}

@@ -4,7 +4,13 @@ import { plural } from '../../../runtime/numbers.ts';
 import { piecesOf } from '../../result/parts/findings.ts';
 import type { MatrixRow, Resilience, Weakness } from '../../result/documents/resilience.ts';
 import { resilienceFacts, resilienceNotes, resilienceOutcome, untestedRows } from '../text/blocks/resilience.ts';
-import { describeImitation, groupWeaknesses, HARM_TEXTS, oneOfEachKind, type WeaknessGroup } from '../text/blocks/weakness-groups.ts';
+import {
+  describeImitation,
+  groupWeaknesses,
+  HARM_TEXTS,
+  oneOfEachKind,
+  type WeaknessGroup,
+} from '../text/blocks/weakness-groups.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
@@ -58,7 +64,7 @@ function weaknessPart(group: WeaknessGroup, number: number, link: (path: string,
   const reach = `${operations.length > 0 ? `${plural(operations.length, 'operation')} in ` : ''}${rows.map(({ id }) => id).join(', ')}`;
   const title = marked({ mark: first.isAccepted ? '!' : '✗', text: `${number}. ${nameGroup(group)}` });
   return markup`<section class="weakness" id="finding-${number}"><h2>${title} <span class="note">${first.harm && HARM_TEXTS[first.harm]}</span></h2>
-<p class="note">${reach}. ${describeImitation(group)}</p>${shown.map(describe)}
+<p class="note">${reach}. ${withNames(describeImitation(group))}</p>${shown.map(describe)}
 <p><strong>Remedy:</strong> ${withNames(first.remedy)}</p>${repeat(first)}
 ${others.length > 0 && markup`<details><summary>${others.length} more with this cause</summary>${others.map((each) => [describe(each), repeat(each)])}</details>`}</section>`;
 }

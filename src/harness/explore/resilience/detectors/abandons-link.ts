@@ -10,6 +10,7 @@ import { isOutage } from '../rows.ts';
 
 export const abandonsLink: WeaknessDetector = {
   kind: 'no-recovery',
+  harm: 'lasting-outage',
   remedy:
     'Reconnect when a connection ends, without a limit on the attempts, and subscribe again. Or exit, and let a supervisor restart the process.',
   watchesAfterwards: true,

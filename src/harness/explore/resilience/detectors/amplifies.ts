@@ -21,6 +21,7 @@ const MIN_REQUESTS = 5;
 
 export const amplifies: WeaknessDetector = {
   kind: 'amplifies',
+  harm: 'waste',
   remedy: 'Limit retries with a budget, wait longer after each failure, add jitter, and stop calling with a circuit breaker.',
   detect(evidence) {
     const found = linksTo(evidence).flatMap((link) =>

@@ -1,4 +1,5 @@
 import type { MemberFailure } from '../../../result/schema.ts';
+import { REMEDIES } from '../advice/remedies.ts';
 import { judgeCallerExit } from '../caller-exits.ts';
 import type { Detection, Scope, Suspicion, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
@@ -10,8 +11,8 @@ export const JOB_MARGIN_MS = 5_000;
 
 export const dies: WeaknessDetector = {
   kind: 'dies',
-  remedy:
-    "Handle the errors of idle connections and background tasks too, and reconnect without a limit. In Node, listen to a client's 'error' event.",
+  harm: 'lasting-outage',
+  remedy: REMEDIES.idleErrors,
   explains: [
     'spreads',
     'stale-connections',
@@ -43,6 +44,7 @@ export const dies: WeaknessDetector = {
         label: `dies: ${names.join(', ')}`,
         sentence: `\`${names.join('`, `')}\` ${names.length === 1 ? 'dies' : 'die'} ${describeFailure(row)}.`,
         evidence: describeDeath(first),
+        quotesLog: true,
         certainty: 'certain',
         thresholds: {},
       },

@@ -9,6 +9,7 @@ import { ARRIVAL_MS, SLOWED_MS } from '../failures/deploy.ts';
 
 export const dropsRequests: WeaknessDetector = {
   kind: 'drops-requests',
+  harm: 'failed-requests',
   remedy:
     'On SIGTERM, stop listening, finish the requests in flight, and only then close clients and exit. Callers should try another replica if one refuses.',
   detect: (evidence) =>

@@ -4,6 +4,7 @@ import { describeDeath, dies, reaches } from './dies.ts';
 
 export const failsToStart: WeaknessDetector = {
   kind: 'fails-to-start',
+  harm: 'lasting-outage',
   remedy:
     "Retry the first connection until it succeeds, with a timeout on each attempt. If a supervisor restarts the program, say so in its service with `restart: 'on-failure'`.",
   explains: dies.explains ?? [],
@@ -22,6 +23,7 @@ export const failsToStart: WeaknessDetector = {
         label: `${from} fails to start`,
         sentence: `\`${from}\` fails to start while \`${to}\` is down, and does not come back with it.`,
         evidence: describeDeath(last),
+        quotesLog: true,
         certainty: 'certain',
         thresholds: {},
       },

@@ -9,6 +9,7 @@ import { describeFailure, type RowEvidence } from '../evidence.ts';
 
 export const failsVerdict: WeaknessDetector = {
   kind: 'fails-verdict',
+  harm: 'failed-requests',
   remedy: 'The page of the run has the details. docs/reference/verdict.md explains the rule.',
   watchesAfterwards: true,
   detect: (evidence, unnamed) => unnamed.filter(blamesSystem).map((reason) => asWeakness(reason, evidence)),

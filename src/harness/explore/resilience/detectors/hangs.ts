@@ -1,5 +1,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
+import { describeWaitingCalls } from '../advice/member-evidence.ts';
+import { REMEDIES } from '../advice/remedies.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure } from '../evidence.ts';
 import { unanswered } from '../run-evidence.ts';
@@ -11,10 +13,12 @@ const MAX_NAMED_CALLS = 3;
 
 export const hangs: WeaknessDetector = {
   kind: 'hangs',
-  remedy: 'Set a timeout on connecting, on waiting for the pool, and on every call.',
+  harm: 'wider-outage',
+  remedy: REMEDIES.timeouts,
   explains: ['needs-optional'],
-  detect: ({ row, operations, timeoutMs, longCalls }) =>
-    operations.flatMap((operation): Detection[] => {
+  detect: (evidence) =>
+    evidence.operations.flatMap((operation): Detection[] => {
+      const { row, timeoutMs, longCalls } = evidence;
       const { name, load, before, during, isStep } = operation;
       // One is enough. A service that lacks only a timeout on its queries hangs once for each connection of its pool.
       const hung = unanswered(during, timeoutMs);
@@ -27,6 +31,7 @@ export const hangs: WeaknessDetector = {
       const limit = formatDuration(timeoutMs);
       const inTime = hung.filter((call) => call.error !== DEADLINE_EXCEEDED && call.tookMs < timeoutMs).length;
       const nearly = inTime === 0 ? '' : `, and ${inTime} waited nearly as long`;
+      const traced = longCalls.filter((call) => call.load === load && (isStep || call.operation === operation.operation));
       return [
         {
           operation,
@@ -34,9 +39,7 @@ export const hangs: WeaknessDetector = {
           sentence: `\`${name}\` hangs ${describeFailure(row)}.`,
           evidence: [
             `${hung.length - inTime} of ${during.length} requests got no response in ${limit}${nearly}; before, the slowest took ${formatDuration(tookMs(before, 1))}`,
-            ...describeCalls(
-              longCalls.filter((call) => call.load === load && (isStep || call.operation === operation.operation)),
-            ),
+            ...(traced.length > 0 ? describeCalls(traced) : describeWaitingCalls(evidence)),
           ],
           certainty: 'likely',
           // A flow may catch the error, and no threshold would see it.

@@ -10,6 +10,7 @@ const MIN_SHARE = 0.25;
 
 export const ignoresRetryAfter: WeaknessDetector = {
   kind: 'ignores-retry-after',
+  harm: 'waste',
   remedy: 'After a 429, wait at least as long as its header Retry-After says, or give up if the request cannot wait so long.',
   detect(evidence): Detection[] {
     const { from, to, failure } = evidence.row;

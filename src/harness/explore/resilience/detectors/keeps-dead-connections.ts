@@ -18,8 +18,9 @@ const MIN_FAILURES = 3;
 
 export const keepsDeadConnections: WeaknessDetector = {
   kind: 'keeps-dead-connections',
+  harm: 'lasting-outage',
   remedy:
-    "Close a connection when a call on it times out, or turn on the client's pings, such as gRPC's keepalive. A link cannot show TCP keepalive or TCP_USER_TIMEOUT at work: if you rely on those, accept this weakness.",
+    "Close a connection when a call on it times out, or turn on the client's pings, such as gRPC's keepalive. If you rely on TCP keepalive or TCP_USER_TIMEOUT, which a link cannot show at work, test with dropped packets.",
   explains: ['hangs', 'needs-optional'],
   detect(evidence): (Detection | Suspicion)[] {
     const { row, failureMs, operations, timeoutMs } = evidence;

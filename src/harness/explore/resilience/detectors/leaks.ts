@@ -26,6 +26,7 @@ const LEVEL_MS = 2_000;
 
 export const leaks: WeaknessDetector = {
   kind: 'leaks',
+  harm: 'waste',
   remedy: 'Close connections and free buffers on the error path too, also when a timeout abandons a call.',
   watchesAfterwards: true,
   detect(evidence) {

@@ -11,6 +11,7 @@ const MIN_CALLS = 3;
 
 export const multipliesDelay: WeaknessDetector = {
   kind: 'multiplies-delay',
+  harm: 'waste',
   remedy:
     'Make fewer calls in a row: fetch all rows with one query, or send the calls together. If requests queue for a connection, enlarge the pool.',
   detect: ({ row, fault, operations }) =>

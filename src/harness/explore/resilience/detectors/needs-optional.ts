@@ -5,6 +5,7 @@ import { countCalls, describeFailures } from '../operations.ts';
 
 export const needsOptional: WeaknessDetector = {
   kind: 'needs-optional',
+  harm: 'wider-outage',
   remedy: "Catch the dependency's errors and timeouts, and respond without it.",
   detect: ({ row, operations, assertions }) =>
     [...operations, ...assertions].flatMap((operation): Detection[] => {

@@ -19,6 +19,7 @@ const IDLE_REMEDY = `Let the pool test a connection before it lends it. ${SLOW_R
 
 export const noRecovery: WeaknessDetector = {
   kind: 'no-recovery',
+  harm: 'lasting-outage',
   remedy:
     'Discard broken connections, give each one back to its pool on every path, and reconnect with a back-off of a few seconds at most.',
   explains: ['leaks', 'needs-optional', 'no-recovery'],

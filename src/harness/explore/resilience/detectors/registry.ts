@@ -16,6 +16,7 @@ import { repeatsWrites } from './repeats-writes.ts';
 import { retriesAtOnce } from './retries-at-once.ts';
 import { spreads } from './spreads.ts';
 import { staleConnections } from './stale-connections.ts';
+import { staysReadOnly } from './stays-read-only.ts';
 import { wrongResults } from './wrong-results.ts';
 
 /** Causes come before their consequences. */
@@ -29,6 +30,7 @@ export const WEAKNESS_DETECTORS: readonly WeaknessDetector[] = [
   noRecovery,
   abandonsLink,
   keepsDeadConnections,
+  staysReadOnly,
   hangs,
   needsOptional,
   repeatsWrites,

@@ -1,10 +1,15 @@
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
-import type { LinkCall } from '../../../result/documents/details.ts';
+import { fit } from '../../../../runtime/plain-text.ts';
+import type { LinkCall, LinkStatement } from '../../../result/documents/details.ts';
+import { REMEDIES } from '../advice/remedies.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 import { lostResponse } from '../failures/lost-response.ts';
 import { callsOn } from '../call-lists.ts';
 import { areDistinct, excessCalls, measureCallRate } from '../link-calls.ts';
+
+/** A request or a statement. */
+type Write = Omit<LinkCall, 'protocol'>;
 
 interface RepeatedWrite {
   readonly route: string;
@@ -16,30 +21,37 @@ interface RepeatedWrite {
 }
 
 /** A write whose response was lost, and a later call with the same method, path and body. */
-type Repeat = readonly [first: LinkCall, again: LinkCall];
+type Repeat = readonly [first: Write, again: Write];
 
 const MIN_REPEATS = { exact: 2, estimated: 5 };
 /** Share of the lost writes that must be repeated, because two requests may be equal by chance. */
 const MIN_SHARE = 0.15;
 const MIN_FACTOR = 1.15;
 const MAX_ROUTES = 5;
+const MAX_LABEL_LENGTH = 30;
 
 export const repeatsWrites: WeaknessDetector = {
   kind: 'repeats-writes',
+  harm: 'wrong-data',
   remedy:
     'Send the same Idempotency-Key with every attempt of a write, or do not repeat a write whose outcome is unknown. If the repeat is harmless, show that with `verify`, or accept it.',
-  detect: (evidence) =>
-    findRepeatedWrites(evidence)
+  detect(evidence) {
+    const isDatabase = callsOn(evidence.row, evidence.statements, evidence.members).length > 0;
+    const when = describeFailure(evidence.row);
+    const how = isDatabase ? `${when}, so it is applied twice` : `without an idempotency key ${when}, so it may be applied twice`;
+    return findRepeatedWrites(evidence)
       .filter(({ excuse }) => excuse === undefined)
       .slice(0, MAX_ROUTES)
       .map(({ route, evidence: observation, isExact }): Detection => ({
         service: evidence.row.from,
         key: route,
-        label: `repeats ${route}`,
-        sentence: `\`${evidence.row.from}\` repeats the write \`${route}\` without an idempotency key ${describeFailure(evidence.row)}, so it may be applied twice.`,
+        label: `repeats ${isDatabase ? fit(route, MAX_LABEL_LENGTH) : route}`,
+        sentence: `\`${evidence.row.from}\` repeats the write \`${route}\` ${how}.`,
+        ...(isDatabase && { remedy: REMEDIES.singleWrite }),
         evidence: [observation],
         certainty: isExact ? 'likely' : 'possible',
-      })),
+      }));
+  },
 };
 
 export function notesOnRepeatedWrites(evidence: RowEvidence): string[] {
@@ -50,9 +62,9 @@ export function notesOnRepeatedWrites(evidence: RowEvidence): string[] {
 }
 
 function findRepeatedWrites(evidence: RowEvidence): RepeatedWrite[] {
-  const { row, linkCalls, members, result } = evidence;
+  const { row, linkCalls, statements, members, result } = evidence;
   if (row.failure !== lostResponse) return [];
-  const writes = callsOn(row, linkCalls, members).filter(({ isWrite }) => isWrite === true);
+  const writes = callsOn(row, [...linkCalls, ...statements.map(asWrite)], members).filter(({ isWrite }) => isWrite === true);
   const found = [...Map.groupBy(writes, ({ route }) => route)].flatMap(([route, calls]) => judgeRoute(route, calls, evidence));
   const rules = result.checks.filter(({ hook }) => hook === 'verify');
   if (rules.length === 0 || rules.some(({ verdict }) => verdict === 'unknown')) return found;
@@ -60,7 +72,20 @@ function findRepeatedWrites(evidence: RowEvidence): RepeatedWrite[] {
   return found.map((each) => ({ ...each, excuse }));
 }
 
-function judgeRoute(route: string, all: readonly LinkCall[], evidence: RowEvidence): RepeatedWrite[] {
+/** A statement counts only if it was committed and added something. So a repeat that met a unique key is harmless. */
+function asWrite({ from, to, name, startMs, digest, isCumulative, fault }: LinkStatement): Write {
+  return {
+    from,
+    to,
+    route: name.replaceAll('`', ''),
+    startMs,
+    digest,
+    isWrite: isCumulative,
+    ...(fault === 'lost' && { fault }),
+  };
+}
+
+function judgeRoute(route: string, all: readonly Write[], evidence: RowEvidence): RepeatedWrite[] {
   const { row, fault } = evidence;
   const calls = withoutKeyedRepeats(all);
   const lost = calls.filter((call) => call.fault === 'lost');
@@ -79,12 +104,12 @@ function judgeRoute(route: string, all: readonly LinkCall[], evidence: RowEviden
 }
 
 /** Keeps the first call with each idempotency key, because the dependency can recognise the later ones. */
-function withoutKeyedRepeats(calls: readonly LinkCall[]): LinkCall[] {
+function withoutKeyedRepeats(calls: readonly Write[]): Write[] {
   const keys = new Set<string>();
   return calls.filter(({ keyDigest }) => keyDigest === undefined || (!keys.has(keyDigest) && keys.add(keyDigest)));
 }
 
-function findRepeats(calls: readonly LinkCall[]): Repeat[] {
+function findRepeats(calls: readonly Write[]): Repeat[] {
   return [...Map.groupBy(calls, ({ digest }) => digest).values()].flatMap((same) => {
     const [first, ...later] = same.slice(
       Math.max(
@@ -98,7 +123,7 @@ function findRepeats(calls: readonly LinkCall[]): Repeat[] {
 
 /** The link has seen the lost responses too. They show if the dependency knew a repeat by its body, or if the call only reads. */
 function whyHarmless(all: readonly Repeat[], dependency: string): string | undefined {
-  const describe = ({ status, responseDigest }: LinkCall): string => `${status} ${responseDigest}`;
+  const describe = ({ status, responseDigest }: Write): string => `${status} ${responseDigest}`;
   const repeats = all.filter((pair) => pair.every(({ responseDigest }) => responseDigest !== undefined));
   if (repeats.length === 0) return undefined;
   const [firsts, agains] = [new Set(repeats.map(([first]) => first)), repeats.map(([, again]) => again)];

@@ -16,6 +16,7 @@ const MIN_RETRIES = 10;
 
 export const retriesAtOnce: WeaknessDetector = {
   kind: 'retries-at-once',
+  harm: 'waste',
   remedy: 'Wait before each retry, longer each time, and add jitter.',
   detect(evidence) {
     const turns = evidence.row.failure === errorStatus ? listErrorTurns(evidence) : [];

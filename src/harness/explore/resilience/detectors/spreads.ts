@@ -1,5 +1,6 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
+import { describeWaitingCalls } from '../advice/member-evidence.ts';
 import { type Detection, thresholdKey, type WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 import { type ObservedOperation, unanswered } from '../run-evidence.ts';
@@ -11,21 +12,24 @@ const MIN_WAIT_MS = 1_000;
 
 export const spreads: WeaknessDetector = {
   kind: 'spreads',
+  harm: 'wider-outage',
   remedy:
     'Keep one dependency from using up what all requests share, such as workers, a pool or a health check: give it a limit of its own, and a timeout.',
   explains: ['hangs', 'needs-optional'],
   detect: (evidence) => evidence.operations.flatMap((operation) => judgeSpread(operation, evidence)),
 };
 
-function judgeSpread(operation: ObservedOperation, { row, timeoutMs, readiness }: RowEvidence): Detection[] {
-  const { name, calm, before, during, whyUnused } = operation;
-  if (whyUnused === undefined) return [];
+function judgeSpread(operation: ObservedOperation, evidence: RowEvidence): Detection[] {
+  const { row, timeoutMs, readiness } = evidence;
+  const { name, calm, before, during, whyUnused, unusedPart } = operation;
+  const unused = whyUnused === undefined ? unusedPart : { name: row.to, evidence: whyUnused };
+  if (unused === undefined) return [];
   const found = (verb: string, observation: string, rest: Pick<Detection, 'certainty' | 'thresholds'>): Detection[] => [
     {
       operation,
-      label: `${verb}, but does not use ${row.to}`,
-      sentence: `The failure spreads: \`${name}\` does not use \`${row.to}\`, but ${verb} ${describeFailure(row)}.`,
-      evidence: [observation, whyUnused],
+      label: `${verb}, but does not use ${unused.name}`,
+      sentence: `The failure spreads: \`${name}\` does not use \`${unused.name}\`, but ${verb} ${describeFailure(row)}.`,
+      evidence: [observation, unused.evidence, ...describeWaitingCalls(evidence)],
       ...rest,
     },
   ];

@@ -4,6 +4,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
+import { REMEDIES } from '../advice/remedies.ts';
 import { type Detection, thresholdKey, type WeaknessDetector } from '../detector.ts';
 import { missingWatchMs } from '../doubts.ts';
 import type { RowEvidence } from '../evidence.ts';
@@ -19,8 +20,8 @@ const LAST_CALLS = 3;
 
 export const staleConnections: WeaknessDetector = {
   kind: 'stale-connections',
-  remedy:
-    'Let the pool test a connection before it lends it, or drop one that its peer has closed. Repeat a read once on a new connection.',
+  harm: 'failed-requests',
+  remedy: REMEDIES.poolTest,
   explains: ['no-recovery'],
   // The checks and iterations of a flow fail together with its request.
   causes: ({ operation }, evidence) =>

@@ -8,6 +8,7 @@ const RULE_REMEDY =
 /** Passes on the verdict of a checked workload or of `verify`, so that a row with a violation gets no tick. */
 export const wrongResults: WeaknessDetector = {
   kind: 'wrong-results',
+  harm: 'wrong-data',
   remedy: 'The page of the run shows the operations that contradict each other. windtunnel hunt can shrink the case.',
   names: (reason) => reason.kind === 'violation' && reason.check !== undefined,
   detect({ row, result }) {

@@ -14,11 +14,13 @@ export const deadConnections: Failure = {
   isOutage: true,
   failsByChance: true,
   appliesTo: (dependency, survey) => !survey.isOnPackets && dependency.isShortLived !== true,
+  whyLeftOut: (_, { dropsPackets }) => (dropsPackets === true ? 'it cannot drop packets, as --drop-packets asks' : undefined),
   plan: ({ from, to }, { watchesLonger }) => ({
     faults: [
       { fault: { kind: 'dead-connections', between: [from, to] }, durationMs: watchesLonger ? DEAD_MS.longer : DEAD_MS.usual },
     ],
   }),
+  imitates: () => 'a failover behind a proxy that keeps the old connections open',
   describe: ({ to }) => `while its old connections to \`${to}\` are dead`,
   describePast: ({ to }) => `the death of its connections to \`${to}\``,
 };

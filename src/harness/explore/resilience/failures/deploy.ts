@@ -41,6 +41,7 @@ export const deploy: Failure = {
   // The load must see the replica's callers cope until it is back.
   overrunMs: ({ row, fault, loadEndMs, survey }) => (survey.fronts.includes(row.to) ? 0 : fault.endMs - loadEndMs),
   skipsDetector: (kind) => kind === 'amplifies',
+  imitates: () => 'a rolling deployment',
   describe: ({ from }) => `when \`${from}\` is stopped gracefully`,
   describePast: ({ from }) => `the restart of \`${from}\``,
 };

@@ -25,6 +25,7 @@ export const downAtStart: Failure = {
       ],
     };
   },
+  imitates: () => 'a reboot, after which services start in any order',
   describe: ({ from, to }) => `when \`${from}\` starts while \`${to}\` is down`,
   describePast: ({ from, to }) => `the start of \`${from}\` without \`${to}\``,
 };

@@ -27,6 +27,7 @@ export const errorStatus: Failure = {
   }),
   // A request that obeys Retry-After may rightly last as long as the failure.
   skipsDetector: (kind, { timeoutMs, failureMs }) => kind === 'hangs' && timeoutMs <= failureMs,
+  imitates: () => 'a dependency that is overloaded or broken',
   describe: ({ to }) => `when \`${to}\` responds with errors`,
   describePast: ({ to }) => `the error responses of \`${to}\``,
 };

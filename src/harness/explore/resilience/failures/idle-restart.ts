@@ -36,6 +36,7 @@ export const idleRestart: Failure = {
     };
   },
   overrunMs: ({ fault, recoveryMs, resumeMs = 0 }) => fault.endMs + Math.max(0, recoveryMs - MAX_EARLY_MS) - resumeMs,
+  imitates: () => 'a restart at night',
   describe: ({ to }) => `when \`${to}\` restarts during a pause of the load`,
   describePast: ({ to }) => `the restart of \`${to}\` during a pause of the load`,
 };

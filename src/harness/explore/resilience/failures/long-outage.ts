@@ -12,6 +12,7 @@ export const longOutage: Failure = {
   // These detectors would repeat the whole minute for what the short rows show too.
   skipsDetector: (kind) => ['spreads', 'amplifies', 'leaks'].includes(kind),
   plan: ({ to }) => ({ faults: [{ fault: { kind: 'crash', target: to }, durationMs: DOWN_MS }] }),
+  imitates: () => 'a maintenance window',
   describe: ({ to }) => `while \`${to}\` is down for a minute`,
   describePast: ({ to }) => `the long outage of \`${to}\``,
 };

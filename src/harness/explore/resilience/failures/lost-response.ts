@@ -1,5 +1,5 @@
 import type { Failure } from '../failure.ts';
-import { areRegular } from '../call-lists.ts';
+import { areRegular, writesAmong } from '../call-lists.ts';
 import type { Dependency } from '../row-plan.ts';
 import type { Survey } from '../survey.ts';
 
@@ -8,20 +8,30 @@ const MAX_ROUTES = 20;
 export const lostResponse: Failure = {
   name: 'lost-response',
   summary:
-    'the dependency applies each write, and the response is lost: with a reset for 2 s, then in silence for 4 s. Only for POST, PATCH and gRPC calls that do not look like reads',
+    'the dependency applies each write, and the response is lost: with a reset for 2 s, then in silence for 4 s. Only for commits of databases, and POST, PATCH and gRPC calls that do not look like reads',
   actsOn: 'link',
   isOutage: true,
   failsByChance: true,
   // Each lost response costs a connection.
   skipsDetector: (kind) => kind === 'amplifies',
-  appliesTo: (dependency, survey) => listWriteRoutes(dependency, survey).length > 0,
+  appliesTo: (dependency, survey) =>
+    listWriteRoutes(dependency, survey).length > 0 || areRegular(writesAmong(survey.statementsOf(dependency))),
   plan(row, { survey }) {
     const route = listWriteRoutes(row, survey);
+    const statements = new Set(writesAmong(survey.statementsOf(row)).map(({ name }) => name));
     // Some writes must succeed, or those that follow them would never be sent.
-    const share = route.length === 1 ? 1 : 0.5;
+    const share = route.length + statements.size === 1 ? 1 : 0.5;
     const mode = ['reset', 'timeout', 'timeout'];
-    return { faults: [{ fault: { kind: 'lost-response', between: [row.from, row.to], route, share, mode }, durationMs: 6_000 }] };
+    return {
+      faults: [
+        {
+          fault: { kind: 'lost-response', between: [row.from, row.to], ...(route.length > 0 && { route }), share, mode },
+          durationMs: 6_000,
+        },
+      ],
+    };
   },
+  imitates: () => 'a connection that breaks just after a write',
   describe: ({ to }) => `when responses of \`${to}\` are lost`,
   describePast: ({ to }) => `the lost responses of \`${to}\``,
 };

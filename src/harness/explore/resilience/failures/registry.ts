@@ -6,10 +6,12 @@ import { errorStatus } from './error-status.ts';
 import { idleRestart } from './idle-restart.ts';
 import { longOutage } from './long-outage.ts';
 import { lostResponse } from './lost-response.ts';
+import { readOnly } from './read-only.ts';
 import { reset } from './reset.ts';
 import { restart } from './restart.ts';
 import { silent } from './silent.ts';
 import { slow } from './slow.ts';
+import { tableLock } from './table-lock.ts';
 
 /** In the order of the matrix. `slow` comes first, because it shows who uses a dependency. */
 // prettier-ignore
@@ -21,6 +23,8 @@ export const FAILURES: readonly Failure[] = [
   errorStatus,
   lostResponse,
   deadConnections,
+  readOnly,
+  tableLock,
   longOutage,
   idleRestart,
   downAtStart,

@@ -33,6 +33,7 @@ export const reset: Failure = {
       helpers: [...(isShortLived === true ? [delay] : []), ...(isOnPackets ? [refusal] : [])],
     };
   },
+  imitates: () => 'a proxy or firewall that cuts connections',
   describe: ({ to }) => `when connections to \`${to}\` are reset`,
   describePast: ({ to }) => `the resets of its connections to \`${to}\``,
 };

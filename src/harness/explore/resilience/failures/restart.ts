@@ -6,6 +6,7 @@ export const restart: Failure = {
   actsOn: 'dependency',
   isOutage: true,
   plan: ({ to }) => ({ faults: [{ fault: { kind: 'crash', target: to }, durationMs: 2_000 }] }),
+  imitates: () => 'a crash',
   describe: ({ to }) => `while \`${to}\` is down`,
   describePast: ({ to }) => `the restart of \`${to}\``,
 };

@@ -6,18 +6,36 @@ import type { Failure } from '../failure.ts';
 import { tookMs } from '../operations.ts';
 import { type RunEvidence, unanswered } from '../run-evidence.ts';
 
+const NO_PACKETS = "--drop-packets needs the switch, but the run had links. The run's notes say why";
+
 export const silent: Failure = {
   name: 'silent',
   summary: 'nothing passes for a second longer than `--timeout`',
   actsOn: 'link',
   isOutage: true,
-  plan: ({ from, to }, { timeoutMs }) => ({
+  plan: ({ from, to }, { timeoutMs, survey }) => ({
     faults: [{ fault: { kind: 'hold', between: [from, to] }, durationMs: timeoutMs + 1_000 }],
+    ...(survey.dropsPackets === true && { options: { preferLinks: false } }),
   }),
-  whyUntested: whyHangsUnknown,
+  whyUntested: (run) => (hasWrongNetwork(run) ? NO_PACKETS : whyHangsUnknown(run)),
+  skipsDetector: (_, run) => hasWrongNetwork(run),
+  imitates(run) {
+    if (isOnPackets(run)) return "a dead host, whose packets are dropped. The server's own timeouts do not help against that";
+    const { system } = run.result.configuration as Partial<Pick<ScenarioData, 'system'>>;
+    const how = system?.kind === 'processes' ? "processes() `network: 'private'`" : '--drop-packets';
+    return `a frozen server or proxy that still acknowledges TCP, so only the client's own timers help. TCP keepalive and TCP_USER_TIMEOUT help against dropped packets: to test those, give ${how}`;
+  },
   describe: ({ to }) => `while \`${to}\` is silent`,
   describePast: ({ to }) => `the silence of \`${to}\``,
 };
+
+function isOnPackets({ traffic }: RunEvidence): boolean {
+  return traffic.at(-1)?.isOnPackets === true;
+}
+
+function hasWrongNetwork(run: RunEvidence): boolean {
+  return run.survey.dropsPackets === true && !isOnPackets(run);
+}
 
 function whyHangsUnknown({ operations, fault, timeoutMs, result }: RunEvidence): string | undefined {
   for (const { name, during, load } of operations) {

@@ -80,5 +80,5 @@ function findTables(text: string): string[] {
     else if (token === ',') expectsTable = scope.isInList;
     else if (token === 'into' || (/^(?:update|truncate|copy)$/.test(token) && /^[();]$/.test(previous))) expectsTable = true;
   }
-  return [...tables.difference(subqueries)];
+  return [...tables].filter((name) => !subqueries.has(name));
 }

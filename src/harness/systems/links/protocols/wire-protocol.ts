@@ -27,18 +27,18 @@ export interface PendingCall {
 }
 
 export function createPendingCall(label: CallLabel, requestBytes: number, startMs: number): PendingCall {
-    return {
-      label,
-      startMs,
-      endMs: undefined,
-      queuedMs: 0,
-      error: undefined,
-      rows: undefined,
-      requestBytes,
-      responseBytes: 0,
-      transaction: undefined,
-hasNoEffect: undefined,
-    };
+  return {
+    label,
+    startMs,
+    endMs: undefined,
+    queuedMs: 0,
+    error: undefined,
+    rows: undefined,
+    requestBytes,
+    responseBytes: 0,
+    transaction: undefined,
+    hasNoEffect: undefined,
+  };
 }
 
 /** Receives the events of one connection. Each happens at the time of the chunk that is being decoded. */

@@ -84,7 +84,11 @@ export class CallRecorder {
   }
 
   counters(): CallCounters {
-    return { protocols: [...this.#protocols], routes: [...this.#routes.values()].map((counters) => ({ ...counters })), statements: this.statements.counters() };
+    return {
+      protocols: [...this.#protocols],
+      routes: [...this.#routes.values()].map((counters) => ({ ...counters })),
+      statements: this.statements.counters(),
+    };
   }
 
   #countersFor(wanted: string): MutableRouteCounters {

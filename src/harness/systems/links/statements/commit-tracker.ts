@@ -1,7 +1,13 @@
 // Follows the statements of one connection, and finds the reply that commits each write.
 
 import type { Clock } from '../../../../runtime/clock.ts';
-import { type CallLabel, type CallSink, createPendingCall, MAX_PENDING_CALLS, type PendingCall } from '../protocols/wire-protocol.ts';
+import {
+  type CallLabel,
+  type CallSink,
+  createPendingCall,
+  MAX_PENDING_CALLS,
+  type PendingCall,
+} from '../protocols/wire-protocol.ts';
 import type { OpenStatement } from './statement-recorder.ts';
 
 interface Write {

@@ -55,7 +55,11 @@ describe.each([1, 7, Infinity])('in chunks of %d bytes', (size) => {
     ['a transaction that only reads', [BEGIN, query('SELECT 1', 'SELECT 1', 'T'), COMMIT], []],
     ['a commit that became a rollback', [BEGIN, insert('T'), query('COMMIT', 'ROLLBACK')], []],
     ['a commit that fails', [BEGIN, insert('T'), [COMMIT[0], pg.error('40001') + pg.ready()]], []],
-    ['a write without its Sync', [[pg.parse('INSERT INTO t VALUES (1)') + pg.bind() + pg.execute(), pg.parsed + done('INSERT 0 1')]], []],
+    [
+      'a write without its Sync',
+      [[pg.parse('INSERT INTO t VALUES (1)') + pg.bind() + pg.execute(), pg.parsed + done('INSERT 0 1')]],
+      [],
+    ],
     ['a MULTI', [[MULTI, '+OK\r\n+QUEUED\r\n*1\r\n:1\r\n']], [true]],
     ['a MULTI that WATCH has aborted', [[MULTI, '+OK\r\n+QUEUED\r\n*-1\r\n']], []],
   ])('only a reply that commits is lost: %s', (name, trips, cumulative) => {

@@ -63,7 +63,16 @@ export class StatementRecorder {
     const counters = this.#countersFor(name, traits.tables);
     const digest = isWrite && keepsCalls ? finishHash(log.startHash(name).update(values)) : undefined;
     const tables = [...traits.tables];
-    const record = { ...direction, protocol, name, tables, connection, startMs: clock.now(), digest, ...(isFirst && { drivers: this.#drivers }) };
+    const record = {
+      ...direction,
+      protocol,
+      name,
+      tables,
+      connection,
+      startMs: clock.now(),
+      digest,
+      ...(isFirst && { drivers: this.#drivers }),
+    };
     const statement = { traits, record, counters, effect: this.#findEffect(traits, connection) };
     counters.calls++;
     if (isWrite) counters.writes++;

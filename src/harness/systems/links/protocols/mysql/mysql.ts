@@ -45,7 +45,8 @@ export const mysql: DatabaseProtocol = {
   // The first packet is short, and begins with the protocol's version 10 and the server's version, or is an error.
   matches: (_request, greeting) => greeting.startsWith('\0\0\0', 1) && /^(?:\n\d|\xff)/.test(greeting.slice(4)),
   createDecoder: (sink) => new MysqlDecoder(sink),
-  describe: describeSql, createInterceptor: (host, greeting) => new MysqlInterceptor(host, greeting),
+  describe: describeSql,
+  createInterceptor: (host, greeting) => new MysqlInterceptor(host, greeting),
 };
 
 class MysqlDecoder implements CallDecoder {

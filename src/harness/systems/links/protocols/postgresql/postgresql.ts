@@ -31,7 +31,8 @@ export const postgresql: DatabaseProtocol = {
   matches: (request, greeting) =>
     greeting === '' && request.startsWith('\0\0') && ['\0\x03\0', '\x04\xd2\x16'].includes(request.slice(4, 7)),
   createDecoder: (sink) => new PostgresDecoder(sink),
-  describe: describeSql, createInterceptor: (host) => new PostgresInterceptor(host),
+  describe: describeSql,
+  createInterceptor: (host) => new PostgresInterceptor(host),
 };
 
 class PostgresDecoder implements CallDecoder {

@@ -42,7 +42,8 @@ const describeCommand = cacheByText((name): Command => {
 export const redis: DatabaseProtocol = {
   matches: (request, greeting) => greeting === '' && /^(?:\*\d+\r\n\$|PING\r?\n)/i.test(request),
   createDecoder: (sink) => new RedisDecoder(sink),
-  describe: describeRedisCommand, createInterceptor: createRedisInterceptor,
+  describe: describeRedisCommand,
+  createInterceptor: createRedisInterceptor,
 };
 
 class RedisDecoder implements CallDecoder {

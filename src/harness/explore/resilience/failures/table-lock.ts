@@ -1,0 +1,68 @@
+import { plural } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import { REMEDIES } from '../advice/remedies.ts';
+import { callsOn } from '../call-lists.ts';
+import type { Failure } from '../failure.ts';
+import type { Dependency } from '../row-plan.ts';
+import type { RunEvidence } from '../run-evidence.ts';
+import type { Survey } from '../survey.ts';
+
+const MAX_TIMEOUT_MS = 10_000;
+/** A table with fewer statements in the survey may not be used during the failure. */
+const MIN_STATEMENTS = 3;
+/** A table with a statement for this share of the requests may be one that every route uses, as that of the sessions is. */
+const COMMON_SHARE = 0.8;
+const EFFECTS_OF_WAITING = ['spreads', 'hangs'];
+
+export const tableLock: Failure = {
+  name: 'table-lock',
+  summary:
+    "the statements on one busy table wait for up to 11 s, unless the database's timeouts end them. Only for PostgreSQL and MySQL",
+  actsOn: 'link',
+  isOutage: true,
+  imitates: () => 'a migration that locks one table',
+  remedyFor: (kind) => (EFFECTS_OF_WAITING.includes(kind) ? REMEDIES.lockTimeout : undefined),
+  appliesTo: (dependency, survey) => chooseTable(dependency, survey) !== undefined,
+  plan: (row, { survey, timeoutMs }) => ({
+    faults: [
+      {
+        fault: { kind: 'table-lock', between: [row.from, row.to], table: chooseTable(row, survey) },
+        durationMs: Math.min(timeoutMs, MAX_TIMEOUT_MS) + 1_000,
+      },
+    ],
+    // Single requests after the load show which routes use the table.
+    options: { countCalls: survey.operations.length > 1 },
+  }),
+  findUnusedPart(row, { load, operation }, { result, details }, survey) {
+    const table = chooseTable(row, survey) ?? '';
+    const route = result.calls?.routes.find((each) => each.load === load && each.name === operation);
+    const mayUse = ({ name }: { readonly name: string }): boolean => {
+      const same = details.statements?.filter((each) => each.name === name) ?? [];
+      return same.length === 0 || same.some(({ tables }) => tables.includes(table));
+    };
+    if (route === undefined || route.byName.filter(({ to, role }) => to === row.to && role === undefined).some(mayUse))
+      return undefined;
+    return { name: table, evidence: `${plural(route.requests, 'single request')} ran no statement on the table \`${table}\`` };
+  },
+  // The link's own statements would count as traffic, and a pool rightly grows while its connections wait.
+  skipsDetector: (kind, run) =>
+    EFFECTS_OF_WAITING.includes(kind) ? hasDatabaseTimeout(run) : ['amplifies', 'leaks'].includes(kind),
+  describe: ({ to }) => `while a table of \`${to}\` is locked`,
+  describePast: ({ to }) => `the lock of a table of \`${to}\``,
+};
+
+/** Returns the busiest table that some routes seem not to use, or else the least busy one. */
+function chooseTable(dependency: Dependency, survey: Survey): string | undefined {
+  const requests = sum(survey.operations, ({ calls }) => calls.length);
+  const busiestFirst = [...survey.tablesOf(dependency)]
+    .filter(([, statements]) => statements >= MIN_STATEMENTS)
+    .toSorted(([nameA, a], [nameB, b]) => b - a || nameA.localeCompare(nameB));
+  return (busiestFirst.find(([, statements]) => statements < COMMON_SHARE * requests) ?? busiestFirst.at(-1))?.[0];
+}
+
+/** Whether the database has ended the waits in time. Some drivers cancel a statement only when the load gives its request up. */
+function hasDatabaseTimeout({ row, statements, members, timeoutMs }: RunEvidence): boolean {
+  const blocked = callsOn(row, statements, members).filter(({ fault }) => fault === 'blocked');
+  const limitMs = 0.95 * Math.min(timeoutMs, MAX_TIMEOUT_MS);
+  return blocked[0]?.error !== undefined && blocked.every(({ startMs, endMs = startMs }) => endMs - startMs < limitMs);
+}
