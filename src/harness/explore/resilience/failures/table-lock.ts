@@ -33,9 +33,12 @@ export const tableLock: Failure = {
     // Single requests after the load show which routes use the table.
     options: { countCalls: survey.operations.length > 1 },
   }),
-  findUnusedPart(row, { load, operation }, { result, details }, survey) {
+  findUnusedPart(row, { load, operation, name: column }, { result, details }, survey) {
     const table = chooseTable(row, survey) ?? '';
-    const route = result.calls?.routes.find((each) => each.load === load && each.name === operation);
+    // A load of one request names its route as the matrix does, and not by the operation.
+    const route = result.calls?.routes.find(
+      (each) => each.load === load && (each.name === operation || [each.name, `${load}: ${each.name}`].includes(column)),
+    );
     const mayUse = ({ name }: { readonly name: string }): boolean => {
       const same = details.statements?.filter((each) => each.name === name) ?? [];
       return same.length === 0 || same.some(({ tables }) => tables.includes(table));

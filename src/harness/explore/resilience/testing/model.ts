@@ -55,6 +55,9 @@ export interface Model {
   /** Time that a stopped member needs to start. */
   readonly comebackMs?: number;
   readonly isOnPackets?: boolean;
+  readonly dropsPackets?: boolean;
+  /** The calls between services in the result of every run. */
+  readonly calls?: ScenarioResult['calls'];
   readonly hasOneReplica?: boolean;
   readonly loads?: Scenario['loads'];
   readonly optional?: readonly string[];
@@ -99,6 +102,7 @@ export async function testModel(
     target: {
       valid: validateScenario(written, 'shop', '/shop.ts'),
       written,
+      dropsPackets: model.dropsPackets ?? false,
       rate: undefined,
       timeoutMs: 10_000,
       recoveryMs: 5_000,
@@ -200,6 +204,7 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
   const memoryBytes = seconds.map((atMs) => model.memory?.(begun(atMs), atMs) ?? 1e8);
   const result = {
     faults,
+    calls: model.calls,
     checks: [],
     invalid: [],
     reasons: [],

@@ -166,7 +166,7 @@ function weaknessItem(group: WeaknessGroup): Item {
   const where = phrase` (${reach}${quote(rows.map(({ id }) => id).join(', '))})`;
   if (first.isAccepted) return { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', sentences, where] };
   const evidence = [...new Set(shown.flatMap((each) => each.evidence))].join('; ').replaceAll('`', '').replace(/\.$/, '');
-  const detail = [quote(evidence), '. ', `${describeImitation(group)} ${first.remedy}`.trim()];
+  const detail = [quote(evidence), '. ', `${first.remedy} ${describeImitation(group)}`.trim()];
   return { markerTone: 'bad', text: [sentences, where], detail };
 }
 
