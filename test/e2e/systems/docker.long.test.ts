@@ -71,6 +71,7 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
       expect(result?.memberResources).toMatchObject([1, 2, 3].map(() => ({ source: 'docker', limits })));
       for (const { figures } of result?.memberResources ?? []) {
         expect(Math.max(...(figures.cpu ?? []).map(Number))).toBeGreaterThan(0);
+        if (process.platform === 'linux') expect(Math.max(...(figures.cpuWait ?? []).map(Number))).toBeGreaterThan(0);
         expect(Math.max(...(figures.memoryBytes ?? []).map(Number))).toBeGreaterThan(10 * 2 ** 20);
       }
       expect(result?.checks.map(({ checker, verdict }) => `${checker} ${verdict}`)).toEqual(

@@ -69,7 +69,7 @@ export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | 
 
 /** Returns why nothing that the run watched can speak for the row's link, or undefined. */
 export function whyNoWitness(evidence: RowEvidence): string | undefined {
-  const { row, fault, survey, operations } = evidence;
+  const { row, survey, operations } = evidence;
   if (!hasLink(row) || !isOutage(row)) return undefined;
   const [from, to] = [`\`${row.from}\``, `\`${row.to}\``];
   const advice = 'add a request that makes it do so, or leave the row out with --skip';

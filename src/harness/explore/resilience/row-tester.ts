@@ -5,7 +5,6 @@ import type { MatrixRow, Weakness } from '../../result/documents/resilience.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import { describeCell } from './cells.ts';
 import { LONGER_RUNS, type LongerRun } from './detector.ts';
-import { hangs } from './detectors/hangs.ts';
 import { machineState, missingWatchMs, whyCold, whyMismeasured } from './doubts.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { decideRow, type Detected, type JudgedRun, type RowDecision, spoiledRun } from './judge.ts';
@@ -48,7 +47,7 @@ export interface RowSurroundings {
 
 export interface TestedRow {
   readonly result: MatrixRow;
-  /** Whether the row has a problem or a weakness that other runs on the machine may have caused. */
+  /** Whether the row has a problem that other runs on the machine may have caused. */
   readonly mayBeCrowded?: boolean;
 }
 
@@ -137,8 +136,7 @@ export class RowTester {
       );
       if (!('again' in decision)) {
         const result = await this.#conclude(row, decision, sources, plan);
-        const isSpoiled = result.problem !== undefined && runs.some(looksCrowded);
-        return { result, mayBeCrowded: isSpoiled || (decision.run !== undefined && mayHaveStarved(decision.run)) };
+        return { result, mayBeCrowded: result.problem !== undefined && runs.some(looksCrowded) };
       }
       if (unjudged.length === 0) onProgress(`once more: ${decision.again}`);
     }
@@ -247,17 +245,6 @@ function looksCrowded({ evidence, problem }: JudgedRun): boolean {
     machineState(evidence, Infinity) === 'overloaded' ||
     missingWatchMs(evidence) > 0
   );
-}
-
-/**
- * Whether requests may have hung because a container lacked CPU time, as when its error pages are costly. Containers do not report
- * their waits for a core. Silence explains a hang by itself.
- */
-function mayHaveStarved({ evidence, detected }: JudgedRun): boolean {
-  if (evidence === undefined || evidence.fault.kind === 'hold' || !detected.some(({ detector }) => detector === hangs))
-    return false;
-  const hasContainers = evidence.result.memberResources?.some(({ source }) => source === 'docker') === true;
-  return hasContainers && machineState(evidence, evidence.fault.endMs) !== 'calm';
 }
 
 export function describeJob(name: string): string {

@@ -91,6 +91,11 @@ export function fileLimitOf(pid: number): number | undefined {
   return Number(/^Max open files\s+(\d+)/m.exec(read(`/proc/${pid}/limits`) ?? '')?.[1]) || undefined;
 }
 
+/** Whether the process runs in this container. Engines name a container's control group after its id. */
+export function isInContainer(pid: number, id: string): boolean {
+  return read(`/proc/${pid}/cgroup`)?.includes(id) === true;
+}
+
 export interface ThreadTimes {
   readonly seconds: number;
   /** Time in which the thread could run, but waited for a core. */

@@ -8,6 +8,7 @@ import { type Family, labelsText } from '../metrics/exposition.ts';
 import type { MemberResources } from '../../result/parts/members.ts';
 import { listWithPs } from '../../systems/members/ps.ts';
 import type { SeenMember, UsageStream } from '../../systems/members/seen-member.ts';
+import { ContainerProcesses } from './container-processes.ts';
 import { FamilyUsage } from './family-usage.ts';
 import { listedMachineTimes, ListedUsage } from './listed-usage.ts';
 import { machineTimes } from './proc-files.ts';
@@ -135,7 +136,11 @@ export class ResourceWatch {
     if (stream === undefined || open?.of === stream) return;
     const end = new AbortController();
     this.#streams.set(id, { of: stream, end });
-    void stream((usage) => this.#seriesOf(id, 'docker').add(this.#options.clock.wallTime(), usage), end.signal);
+    const processes = new ContainerProcesses();
+    void stream((usage, container) => {
+      const whole = { ...usage, ...(container && processes.read(container)) };
+      this.#seriesOf(id, 'docker').add(this.#options.clock.wallTime(), whole);
+    }, end.signal);
   }
 
   #seriesOf(member: string, source: MemberResources['source']): UsageSeries {

@@ -25,7 +25,8 @@ export function containerUsage(engine: ContainerRuntimeClient, id: string): Usag
   return async (onUsage, signal) => {
     try {
       const container = engine.container.getById(id);
-      const { NanoCpus = 0, CpuQuota = 0, CpuPeriod = 0, Memory = 0 } = (await container.inspect()).HostConfig;
+      const { HostConfig, Id, State } = await container.inspect();
+      const { NanoCpus = 0, CpuQuota = 0, CpuPeriod = 0, Memory = 0 } = HostConfig;
       const cores = NanoCpus / 1e9 || CpuQuota / (CpuPeriod || 100_000);
       const limits = { ...(cores > 0 && { cores }), ...(Memory > 0 && { memoryBytes: Memory }) };
       const stream = (await container.stats({ stream: true })) as Readable;
@@ -33,7 +34,7 @@ export function containerUsage(engine: ContainerRuntimeClient, id: string): Usag
       else signal.addEventListener('abort', () => stream.destroy(), { once: true });
       await readLines(stream, (line) => {
         const usage = usageOf(jsonObjectIn(line) ?? {}, limits);
-        if (usage !== undefined) onUsage(usage);
+        if (usage !== undefined) onUsage(usage, { id: Id, pid: State.Pid });
       });
     } catch {
       // The container is gone. The member's exit is reported separately, so the error can be ignored here.

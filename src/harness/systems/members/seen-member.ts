@@ -28,8 +28,14 @@ export interface UsageLimits {
   readonly openFiles?: number;
 }
 
+/** A container's id, and its first process on the engine's machine. */
+export interface ContainerProcess {
+  readonly id: string;
+  readonly pid: number;
+}
+
 /** Reports about once a second, until `signal` is aborted or the member ends. Never rejects. */
-export type UsageStream = (onUsage: (usage: Usage) => void, signal: AbortSignal) => Promise<void>;
+export type UsageStream = (onUsage: (usage: Usage, container?: ContainerProcess) => void, signal: AbortSignal) => Promise<void>;
 
 export interface SeenMember {
   readonly id: string;

@@ -118,8 +118,7 @@ export class RowRunner {
         this.#postponed.push(row);
         if (result.weaknesses.length > 0)
           tester.notes.add(`Beside other rows, ${id} showed: ${summarise(result)}. The matrix has its later run alone.`);
-        const why = result.problem ?? 'its requests may have hung because the machine was busy';
-        onProgress(`runs alone at the end, and at most ${this.#limit} now run side by side: ${why}`);
+        onProgress(`runs alone at the end, and at most ${this.#limit} now run side by side: ${result.problem}`);
         continue;
       }
       this.#finished++;

@@ -141,15 +141,20 @@ test('two runs share the fixed ports that they keep', () => {
 });
 
 test.each([
-  ['docker', 300, 'passed'],
-  ['docker', 1, 'weak'],
-  ['proc', 300, 'weak'],
-] as const)('a hang in the first two runs, with figures from %s and stalls of %i ms, is %s', async (source, stallMs, outcome) => {
-  const { rows, notes } = await sideBySide(['restart', 'reset'], {
-    stallMs,
-    respond: ({ load, isDuring, fault, run }) => load === 'orders' && isDuring && fault?.kind === 'crash' && run <= 2 && HANGS,
-    result: () => ({ memberResources: [{ member: 'api-1', service: 'api', source, at: [], figures: {} }] }),
-  });
-  expect(rows.find(({ failure }) => failure === 'restart')?.outcome).toBe(outcome);
-  expect(notes.some((note) => note.startsWith('Beside other rows, api:db:restart showed: hangs'))).toBe(outcome === 'passed');
-});
+  [0.9, 'passed'],
+  [0.1, 'weak'],
+] as const)(
+  'a hang in the first two runs, in a container that waits for a core for %d of the time, is %s',
+  async (share, outcome) => {
+    const { rows } = await sideBySide(['restart', 'reset'], {
+      respond: ({ load, isDuring, fault, run }) => load === 'orders' && isDuring && fault?.kind === 'crash' && run <= 2 && HANGS,
+      result(_, { startMs }) {
+        const at = [0, 1_000, 2_000].map((ms) => startMs + ms);
+        return {
+          memberResources: [{ member: 'api-1', service: 'api', source: 'docker', at, figures: { cpuWait: at.map(() => share) } }],
+        };
+      },
+    });
+    expect(rows.find(({ failure }) => failure === 'restart')?.outcome).toBe(outcome);
+  },
+);
