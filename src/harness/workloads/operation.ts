@@ -85,6 +85,8 @@ interface AnswerDetails {
   readonly pausedMs?: number;
   /** Think time in milliseconds that follows the operation. */
   readonly pauseAfterMs?: number;
+  /** Set if a flow has succeeded although `isRetryable` holds for one of its requests. */
+  readonly hasRetryableRequest?: true;
   /** Whether the run has closed the user's client since the user's last operation, which may have freed a lock. */
   readonly isClientClosed?: true;
 }
@@ -108,6 +110,11 @@ export type Answer = AnswerDetails &
         readonly stack?: string;
       }
   );
+
+/** Whether a caller would try again: after any failure but an HTTP status that blames the request. */
+export function isRetryable(answer: Answer): boolean {
+  return answer.outcome !== 'ok' && !/^HTTP_(?!408|429)[1-4]/.test(answer.code);
+}
 
 /** The start of an operation. All instants are milliseconds from the start of the scenario. */
 export interface InvokeEvent {

@@ -5,7 +5,14 @@ import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { withContext } from '../../../telemetry/current-context.ts';
 import type { User, Users } from '../../workloads/executors/executor.ts';
-import { type Answer, isRefusal, type LoadEvent, type PlannedOperation, type Step } from '../../workloads/operation.ts';
+import {
+  type Answer,
+  isRefusal,
+  isRetryable,
+  type LoadEvent,
+  type PlannedOperation,
+  type Step,
+} from '../../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Caller, Driver } from '../../workloads/driver.ts';
 import { CUT_OFF } from '../../result/parts/subjects.ts';
@@ -201,6 +208,7 @@ export class VirtualUsers implements Users {
     user.trace = undefined;
     user.endedMs = atMs;
     user.failed = outcome !== 'ok';
+    user.mayRetry = user.failed ? isRetryable(answer) : answer.hasRetryableRequest === true;
     this.#busy--;
     this.#plan.learn(operation, answer);
     this.#context.emit({
@@ -247,6 +255,7 @@ export class VirtualUser implements User, Caller {
   /** When the user's last operation ended, and whether it ended in an error. */
   endedMs = 0;
   failed = false;
+  mayRetry = false;
   readonly #ended: (user: VirtualUser, answer: Answer) => void;
 
   constructor(index: number, process: number, signal: AbortSignal, ended: (user: VirtualUser, answer: Answer) => void) {

@@ -9,7 +9,7 @@ import type { ClientParts } from '../../workloads/clients/client-parts.ts';
 import { stackOf } from '../../workloads/function-errors.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
 import type { Measures, OwnKind, Point } from '../../workloads/measures.ts';
-import type { Answer } from '../../workloads/operation.ts';
+import { type Answer, isRetryable } from '../../workloads/operation.ts';
 import { scriptConsole } from './console.ts';
 import type { BuiltIns } from './loading/files.ts';
 import { type Exports, ModuleInstances } from './loading/instances.ts';
@@ -287,6 +287,7 @@ export class ScriptUser {
    */
   countRequest(host: UserHost, name: string, startMs: number, endMs: number, answer: Answer): boolean {
     const { load, measures, use } = host;
+    use.hasRetryableRequest ||= isRetryable(answer);
     if (load !== undefined) {
       measures?.request(
         load,

@@ -95,6 +95,8 @@ export class ClientUse implements ClientDefaults {
   mistake: Error | undefined = undefined;
   /** Whether a request may have changed something. A checked workload resets it for each operation. */
   mayHaveWritten = false;
+  /** Whether a request of the current iteration has failed in a way that callers retry. */
+  hasRetryableRequest = false;
   /** Samples of a k6 script outside its loads, such as in `setup`. No generator reports samples then. */
   readonly samples: KeptSample[] = [];
   /** The promises of the requests, as long as one of them may be pending. */

@@ -25,6 +25,7 @@ import type { CallOptions } from './inputs.ts';
 import { RequestError, unsendable, unsent } from './request-error.ts';
 import { RequestTrace } from './request-trace.ts';
 import { isCounted, StreamTimes } from './stream-times.ts';
+import { isRetryable } from '../operation.ts';
 
 interface CallUse {
   readonly use: ClientUse;
@@ -106,6 +107,7 @@ export class GrpcCalls {
       answer = { ...answer, message: `${result.message}; ${adviseOnTimeout(timeout)}` };
     const code = answer.outcome === 'ok' ? undefined : answer.code;
     trace?.end(code, exchange);
+    use.hasRetryableRequest ||= isRetryable(answer);
     if (use.load !== undefined) measures?.request(use.load, name, beganMs, endMs, answer);
     const reply = code === undefined ? replies.decode() : undefined;
     transcript?.({

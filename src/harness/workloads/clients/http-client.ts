@@ -11,7 +11,7 @@ import { statusesOf } from '../http/options.ts';
 import { Outgoing, sentBody } from '../http/outgoing.ts';
 import { RedirectChain, type RequestTarget } from '../http/redirect-chain.ts';
 import { isContentHeader, MAX_REDIRECTS } from '../http/redirect-rules.ts';
-import type { Answer } from '../operation.ts';
+import { type Answer, isRetryable } from '../operation.ts';
 import { nameIn } from '../tags.ts';
 import { withTags } from '../measures.ts';
 import type { FlowWebSocket, WebSocketOptions } from '../websocket/inputs.ts';
@@ -228,6 +228,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
       }
       if (name !== undefined) this.#addHints(name, first, options, { hop, stream }, missingValue);
       if (chain !== undefined && use.isFlow) answer = withRedirects(answer, chain, first, options, outgoing);
+      use.hasRetryableRequest ||= isRetryable(answer);
       if (name !== undefined && use.load !== undefined) measures?.request(use.load, name, startMs, hop.endMs, answer);
       if (answer.outcome === 'ok') return reply({ hop, stream });
       if (missingValue !== undefined && use.hints === undefined)

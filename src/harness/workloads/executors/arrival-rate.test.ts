@@ -52,3 +52,16 @@ describe('a generator that is 200 arrivals late', () => {
     expect(report.loads).toMatchObject([{ started: 1_000, dropped: 0, virtualUsers: 1_000 }]);
   });
 });
+
+test.for([
+  [{ outcome: 'ok' }, 2, 10],
+  [{ outcome: 'fail', code: 'HTTP_503' }, undefined, 10],
+  [{ outcome: 'fail', code: 'HTTP_503' }, 2, 30],
+  [{ outcome: 'fail', code: 'HTTP_429' }, 1, 20],
+  [{ outcome: 'fail', code: 'HTTP_404' }, 2, 10],
+  [{ outcome: 'ok', hasRetryableRequest: true }, 1, 20],
+] as const)('ten arrivals that end with %j and have %s retries start %i operations', async ([answer, retries, started]) => {
+  const load = ramp([{ target: 10, duration: '1s' }], { startRate: 10, retries });
+  const { report } = await run(new VirtualClock(), scenarioOf({ a: load }), () => Promise.resolve(answer));
+  expect(report.loads).toMatchObject([{ scheduled: started, started, dropped: 0 }]);
+});

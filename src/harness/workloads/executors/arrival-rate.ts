@@ -7,6 +7,7 @@ import { type Arrivals, evenArrivals, poissonArrivals, type RateProfile } from '
 import { arrivalsOfShare, partOf, type Share } from './share.ts';
 
 export const MAX_VIRTUAL_USERS = 100_000;
+const MAX_RETRIES = 10;
 
 export const ARRIVAL_OPTIONS = {
   /** The period that rates refer to. Default '1s'. */
@@ -17,6 +18,11 @@ export const ARRIVAL_OPTIONS = {
   maxVUs: integer(1, MAX_VIRTUAL_USERS).optional(),
   /** Whether gaps between arrivals are equal, or random with that mean. Default 'even'. */
   arrivals: oneOf('even', 'poisson').default('even'),
+  /**
+   * Further operations that a user starts at once when one fails, as callers that retry do. A flow counts as failed if one of its
+   * requests did. A status below 500, other than 408 and 429, is not retried. Default 0.
+   */
+  retries: integer(0, MAX_RETRIES).optional(),
 };
 
 export interface ArrivalData {
@@ -25,6 +31,7 @@ export interface ArrivalData {
   readonly preAllocatedVUs: number;
   readonly maxVUs: number;
   readonly arrivals: 'even' | 'poisson';
+  readonly retries?: number | undefined;
 }
 
 export function userProblems(path: string, { preAllocatedVUs, maxVUs }: ArrivalData): string[] {
@@ -75,6 +82,8 @@ export class ArrivalRate implements Executor {
   readonly #context: ExecutorContext;
   readonly #pacer: Pacer;
   readonly #free: User[] = [];
+  /** Number of retries since each user's last arrival, by the user's index. */
+  readonly #retried: number[] = [];
   /** The next thing to wait for: an arrival or, after the last arrival, the end of the load. */
   #next: { readonly kind: 'arrival' | 'end'; readonly atMs: number };
   #running = true;
@@ -100,7 +109,19 @@ export class ArrivalRate implements Executor {
   }
 
   freed(user: User): void {
-    this.#free.push(user);
+    if (this.#load.retries === undefined || !this.#retry(user, this.#load.retries)) this.#free.push(user);
+  }
+
+  /** Returns whether the user has begun another operation. */
+  #retry(user: User, limit: number): boolean {
+    const count = this.#retried[user.index] ?? 0;
+    const isRetried = user.mayRetry === true && count < limit;
+    this.#retried[user.index] = isRetried ? count + 1 : 0;
+    if (!isRetried) return false;
+    const nowMs = this.#context.elapsedMs();
+    this.#context.scheduled(nowMs);
+    this.#context.users.begin(user, nowMs);
+    return true;
   }
 
   #issueDue(): void {

@@ -16,6 +16,8 @@ export interface User {
   readonly sentMs: number;
   readonly endedMs: number;
   readonly failed: boolean;
+  /** Whether the last operation, or a request in it, failed in a way that callers retry. */
+  readonly mayRetry?: boolean;
 }
 
 export interface Users {

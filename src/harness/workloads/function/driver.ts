@@ -130,6 +130,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     const call = new UserCall((error) => this.#late.add(error, operation));
     const iteration: Iteration = { operation, flow, use, call, signal, onStream, hasReturned: false };
     use.mistake = undefined;
+    use.hasRetryableRequest = false;
     this.#late.began(operation);
     this.#flows[operation.user] = iteration;
     return new Promise((resolve) => {
@@ -194,7 +195,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     iteration.call.end('succeeded');
     const answer = iteration.flow.isPlain ? PLAIN_SUCCESS : ({ outcome: 'ok', ...iteration.flow.times } as const);
     this.#release(iteration);
-    return answer;
+    return iteration.use.hasRetryableRequest ? { ...answer, hasRetryableRequest: true } : answer;
   }
 
   async #fail(iteration: Iteration, error: unknown): Promise<Answer> {
