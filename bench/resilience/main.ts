@@ -21,9 +21,9 @@ interface Subject {
 
 const here = (path: string): string => join(import.meta.dirname, path);
 const SUBJECTS: Readonly<Record<string, Subject>> = {
-  shop: { args: [here('../../examples/fragile-shop/shop.scenario.ts')], goalMs: 4 * 60_000 },
-  compose: { args: [here('compose.yaml'), '--url', '/', '--service', 'gateway'], goalMs: 10 * 60_000 },
-  processes: { args: [here('five.scenario.ts')], goalMs: 10 * 60_000 },
+  shop: { args: [here('../../examples/fragile-shop/shop.scenario.ts')], goalMs: 6 * 60_000 },
+  compose: { args: [here('compose.yaml'), '--url', '/', '--service', 'gateway'], goalMs: 15 * 60_000 },
+  processes: { args: [here('five.scenario.ts')], goalMs: 15 * 60_000 },
 };
 
 /** Returns a line with the figures. A matrix that does not pass is kept, because its time says little. */

@@ -15,6 +15,10 @@ export const FAILURE_NAMES = {
   'idle restart': ['idle-restart'],
   /** The dependency is down while its caller starts. */
   'down at the start': ['down-at-start'],
+  surge: ['surge'],
+  /** The dependency stalls for a few seconds under load. */
+  stall: ['stall'],
+  'cold cache': ['cold-cache'],
 } satisfies Record<string, string[]>;
 
 export const WEAKNESS_NAMES = {
@@ -23,6 +27,8 @@ export const WEAKNESS_NAMES = {
   'never recovers': ['no-recovery', 'keeps-dead-connections'],
   spreads: ['spreads'],
   leaks: ['leaks'],
+  'grows without a limit': ['grows'],
+  'stays overloaded': ['stays-overloaded'],
   'retries in a storm': ['amplifies', 'retries-at-once'],
   'needs an optional dependency': ['needs-optional'],
   /** The scenario's `verify` does not hold. */

@@ -42,7 +42,7 @@ const OPTIONS = {
     rate: {
       placeholder: 'R',
       description: "iterations a second of every load: '20', '90/min'",
-      defaultText: "an open loop's own, otherwise 10",
+      defaultText: "each load's own, otherwise 10, and a share of the capacity in the overload rows",
     },
   }),
   ...grouped('Rows', {

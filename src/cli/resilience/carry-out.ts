@@ -13,38 +13,29 @@ import type { Matrix, ResilienceSession } from '../../harness/explore/resilience
 import { rowId } from '../../harness/explore/resilience/rows.ts';
 import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
 import { variantSource } from '../../harness/explore/variant-source.ts';
-import { html } from '../../harness/report/formats/html.ts';
-import { RESILIENCE_FORMATS } from '../../harness/report/formats/resilience.ts';
-import type { ReportContext } from '../../harness/report/formats/reporter.ts';
 import { commandLine } from '../../harness/report/text/verdict/next-steps.ts';
 import { wrap } from '../../harness/report/text/layout/text.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
 import { createResultFolder, resultId } from '../../harness/result/storage/files.ts';
-import {
-  type Resilience,
-  RESILIENCE_FILE,
-  RESILIENCE_FOLDER,
-  RESILIENCE_VERSION,
-} from '../../harness/result/documents/resilience.ts';
-import { writeWhole } from '../../harness/result/storage/whole-file.ts';
+import { type Resilience, RESILIENCE_FOLDER, RESILIENCE_VERSION } from '../../harness/result/documents/resilience.ts';
 import { folderOf } from '../../harness/scenario/valid-scenario.ts';
 import type { Variant } from '../../harness/scenario/scenario.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { systemKind } from '../../harness/systems/registry.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, ExpectedError } from '../../runtime/exit-code.ts';
 import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
-import { appendToJobSummary } from '../../harness/run/display/job-summary.ts';
-import { isPrinted, type Report } from '../../harness/run/display/make-report.ts';
+import type { Report } from '../../harness/run/display/make-report.ts';
 import { attemptWrite } from '../../harness/run/display/attempt-write.ts';
 import { asArgument } from '../init/scenario-file.ts';
-import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { adviseScenario, describeFiles } from '../inputs/compose-files.ts';
 import { nameFlags } from '../inputs/generated-scenario.ts';
+import { nameScenario } from '../inputs/input-source.ts';
 import type { ComposeInput } from '../inputs/inputs.ts';
 import { loadInputs } from '../inputs/load-inputs.ts';
 import { createPlayer } from './play.ts';
-import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder } from './target.ts';
+import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder, DEFAULT_RECOVERY_MS } from './target.ts';
+import { finishReports, saveResult } from './write-reports.ts';
 
 export interface ResilienceOrder extends TargetOrder {
   /** An absolute path. */
@@ -70,8 +61,35 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     throw error;
   };
   const compose = order.inputs.kind === 'described' && order.inputs.system.kind === 'compose' ? order.inputs.system : undefined;
+  const heading = (scenario: string, status: Resilience['status']) =>
+    ({
+      schema: 'windtunnel-resilience',
+      schemaVersion: RESILIENCE_VERSION,
+      id: created.id,
+      scenario,
+      status,
+      startedAt: new Date(startedWallMs).toISOString(),
+      elapsedMs: Math.round(clock.now() - startedMs),
+    }) as const;
+  // A pipeline expects its reports also if the system fails the trial of an OpenAPI document's operations.
+  const reportFailedTrial = async (error: unknown): Promise<number> => {
+    if (compose === undefined || !(error instanceof ExpectedError) || error.exitCode !== EXIT.invalid) return removeFolder(error);
+    const { timeoutMs = DEFAULT_TIMEOUT_MS, recoveryMs = DEFAULT_RECOVERY_MS } = order;
+    // The screen shortens a long problem, whose last lines say where the logs are.
+    for (const line of error.message.split('\n')) say(line);
+    const matrix = {
+      problem: error.message.replace(/^nothing was tested: /, ''),
+      operations: [],
+      rows: [],
+      notes: [describeFiles(compose)],
+    };
+    const result = { ...heading(nameScenario(compose), 'complete'), timeoutMs, recoveryMs, ...matrix, exitCode: EXIT.invalid };
+    return finishReports(result, folder, order.reports);
+  };
   // With less than one iteration a second, a short failure would meet no request.
-  await using inputs = await loadInputs(order.inputs, { folder, say, minRate: 1 }).catch(removeFolder);
+  const inputsOrCode = await loadInputs(order.inputs, { folder, say, minRate: 1 }).catch(reportFailedTrial);
+  if (typeof inputsOrCode === 'number') return inputsOrCode;
+  await using inputs = inputsOrCode;
   const loaded = await loadTarget(order, known(inputs.scenarios[0], 'one scenario was loaded')).catch(removeFolder);
   const { target } = loaded;
   const { leftOut = [], warnings = [] } = inputs.flow ?? {};
@@ -80,13 +98,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   );
   const { signal } = interruption;
   const resultOf = (matrix: Matrix, status: Resilience['status']): Resilience => ({
-    schema: 'windtunnel-resilience',
-    schemaVersion: RESILIENCE_VERSION,
-    id: created.id,
-    scenario: target.valid.name,
-    status,
-    startedAt: new Date(startedWallMs).toISOString(),
-    elapsedMs: Math.round(clock.now() - startedMs),
+    ...heading(target.valid.name, status),
     timeoutMs: target.timeoutMs,
     recoveryMs: target.recoveryMs,
     ...matrix,
@@ -95,11 +107,6 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     ...(leftOut.length > 0 && { leftOut: [...(matrix.leftOut ?? []), ...leftOut] }),
     exitCode: exitCodeOf(matrix, status !== 'complete'),
   });
-  const context = { resultPath: join(folder, RESILIENCE_FILE), page: shortPath(join(folder, html.defaultFile)) };
-  const keep = async (result: Resilience): Promise<boolean[]> => [
-    await writeReport('json', result, { ...context, file: context.resultPath }),
-    await writeReport('html', result, { ...context, file: join(folder, html.defaultFile) }),
-  ];
 
   if (compose !== undefined) say(describeFiles(compose));
   const player = await createPlayer({ folder, timeoutMs: target.timeoutMs, clock, signal, say });
@@ -120,41 +127,21 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
       const played = await player.play(variant, path, durationMs);
       // Later runs need not build again.
       const overheadMs = Math.max(0, (played.overheadMs ?? 0) - ((builds?.spentMs() ?? 0) - builtMs));
+      const cpuMs = ((played.cpuMs ?? 0) * (durationMs + overheadMs)) / (durationMs + (played.overheadMs ?? 0));
       // The run names the scenario's option, which the user of a compose file sets with a flag.
       const notes = played.notes?.map((note) => (compose === undefined ? note : nameFlags(note)));
-      return { ...played, overheadMs, ...(notes && { notes }) };
+      return { ...played, overheadMs, cpuMs, ...(notes && { notes }) };
     },
     writeRepeat: repeatWriter(target, folder),
     onProgress: (line) => (risks.includes(line) ? undefined : say(line)),
-    onMatrix: async (soFar) => void (await keep(resultOf(soFar, 'running'))),
+    onMatrix: async (soFar) => void (await saveResult(resultOf(soFar, 'running'), folder)),
   });
-  const result = resultOf(matrix, signal.aborted ? 'interrupted' : 'complete');
-  const written = await keep(result);
-  for (const { reporter, file } of order.reports.filter((report) => !isPrinted(report)))
-    written.push(
-      await writeReport(reporter.name, result, { ...context, file: file ?? join(folder, reporter.defaultFile ?? '') }),
-    );
-  await appendToJobSummary(() => render('markdown', result, context));
-  const printed = order.reports.find(isPrinted)?.reporter.name ?? 'screen';
-  const terminal = { colour: wantsColour(process.stdout), width: widthOf(process.stdout) };
-  process.stdout.write(await render(printed, result, { ...context, terminal }));
-  return result.exitCode === EXIT.passed && written.includes(false) ? EXIT.error : result.exitCode;
+  return finishReports(resultOf(matrix, signal.aborted ? 'interrupted' : 'complete'), folder, order.reports);
 }
 
 function composeNotes(compose: ComposeInput, { notes, problem, rows }: Matrix, status: Resilience['status']): string[] {
   const isDeadEnd = status === 'complete' && (problem !== undefined || rows.some((row) => row.problem !== undefined));
   return [describeFiles(compose), ...notes, ...(isDeadEnd ? [adviseScenario(compose.files)] : [])];
-}
-
-async function render(format: string, result: Resilience, context: ReportContext): Promise<string> {
-  return known(RESILIENCE_FORMATS[format], `there is a format ${format}`)(result, context);
-}
-
-function writeReport(format: string, result: Resilience, context: ReportContext & { readonly file: string }): Promise<boolean> {
-  return attemptWrite(`${shortPath(context.file)} was not written`, async () => {
-    const text = await render(format, result, context);
-    await writeWhole(context.file, (file) => file.writeFile(text));
-  });
 }
 
 function faultKindsOf({ faults = [] }: Variant<string>): string[] {

@@ -2,7 +2,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import { WEAKNESS_DETECTORS } from '../../harness/explore/resilience/detectors/registry.ts';
-import { FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
+import { BASIC_FAILURES, FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
 import type { Selections } from '../../harness/explore/resilience/session.ts';
 import { BASIC, parseSelector, type RowSelector } from '../../harness/explore/resilience/selector.ts';
 import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
@@ -27,7 +27,7 @@ export interface TargetOrder {
 }
 
 export const DEFAULT_TIMEOUT_MS = 10_000;
-const DEFAULT_RECOVERY_MS = 5_000;
+export const DEFAULT_RECOVERY_MS = 5_000;
 const DEFAULT_WARMUP_MS = 500;
 
 /** @throws ScenarioError, ConfigurationError */
@@ -48,14 +48,14 @@ export async function loadTarget(
     ]);
   await checkMachineFor(valid);
   const written = await scenarioIn(known(valid.module, 'it was loaded from a module'));
-  const takenWords = [...services, ...members.map(({ id }) => id), ...FAILURES.map(({ name }) => name), BASIC];
+  const takenWords = [...services, ...members.map(({ id }) => id), ...BASIC_FAILURES.map(({ name }) => name), BASIC];
   const ownRows = Object.keys(valid.resilience?.rows ?? {});
   const taken = ownRows.find((row) => takenWords.includes(row) || /^survey(-\d+)?$/.test(row));
   if (taken !== undefined)
     throw new ScenarioError([
       `${origin}: resilience.rows.${taken} has the name of a service, or of a built-in row or run: choose another one`,
     ]);
-  const rowWords = [...new Set([...takenWords, ...ownRows])];
+  const rowWords = [...new Set([...takenWords, ...FAILURES.map(({ name }) => name), ...ownRows])];
   const kinds = [...new Set(WEAKNESS_DETECTORS.map(({ kind }) => kind))];
   const accept = [...(valid.resilience?.accept ?? []), ...order.accept].map((text) => {
     // The first word must be a kind, so that a row's name alone does not accept everything in it.
@@ -73,6 +73,7 @@ export async function loadTarget(
       valid,
       written,
       rate: order.inputs.size.ratePerSecond,
+      hasGeneratedLoads: order.inputs.kind === 'described' && order.inputs.traffic.kind !== 'script',
       timeoutMs: order.timeoutMs ?? Math.max(DEFAULT_TIMEOUT_MS, valid.operationTimeoutMs),
       recoveryMs: order.recoveryMs ?? (written.recovery === undefined ? DEFAULT_RECOVERY_MS : valid.recoveryMs),
       warmupMs: order.warmupMs ?? (written.warmup === undefined ? DEFAULT_WARMUP_MS : valid.warmupMs),

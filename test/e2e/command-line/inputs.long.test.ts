@@ -27,6 +27,13 @@ async function ask(command: string, expectedCode: number, ...args: string[]): Pr
 
 const read = (pattern: string): string => readFileSync(globSync(join(folder.path, pattern))[0] ?? pattern, 'utf8');
 
+function breakApi(): void {
+  writeFileSync(
+    join(folder.path, 'compose.yaml'),
+    read('compose.yaml').replace('http.createServer((request', 'process.exit(7);$&'),
+  );
+}
+
 describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
   beforeEach(() => writeLibraryProject(folder.path, image.name));
 
@@ -43,13 +50,17 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
     expect(read('results/resilience/*/compose.scenario.ts').replace("'../../..'", "'.'")).toBe(read('saved.ts'));
   });
 
+  test('resilience writes its reports if the system does not start for the trial', { tags: 'nightly' }, async () => {
+    breakApi();
+    await ask('resilience', 96, '--openapi', '/openapi.json', '--reporter=junit=junit.xml');
+    for (const file of ['junit.xml', 'results/resilience/*/resilience.json', 'results/resilience/*/report.html'])
+      expect(read(file)).toContain('api ended before it was ready (exit code 7)');
+  });
+
   test("gate starts each commit's own compose file", { tags: 'nightly' }, async () => {
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@a.test', ...args], { cwd: folder.path });
-    writeFileSync(
-      join(folder.path, 'compose.yaml'),
-      read('compose.yaml').replace('http.createServer((request', 'process.exit(7);$&'),
-    );
+    breakApi();
     git('init', '-q');
     git('add', '.');
     git('commit', '-qm', 'An API that does not start');

@@ -7,13 +7,11 @@ import type { RowEvidence } from './evidence.ts';
 import type { ObservedOperation } from './run-evidence.ts';
 import { failuresAmong, tookMs } from './operations.ts';
 import { ROUND_TRIP_MS } from './failures/slow.ts';
+import { findBacklog } from './backlog.ts';
 
 /** @param labels the operation's weaknesses in this row */
-export function describeCell(
-  observed: ObservedOperation,
-  { row, fault, survey, resumeMs }: RowEvidence,
-  labels: readonly string[],
-): MatrixCell {
+export function describeCell(observed: ObservedOperation, evidence: RowEvidence, labels: readonly string[]): MatrixCell {
+  const { row, fault, survey, resumeMs } = evidence;
   const { name: operation, before, during, after, late } = observed;
   const cell = (state: MatrixCell['state'], text: string): MatrixCell => ({ operation, state, text });
   if (labels.length > 0) return cell('weak', labels.join('; '));
@@ -38,5 +36,7 @@ export function describeCell(
   if (observed.assertion !== undefined || resumeMs !== undefined) return cell('ok', 'ok');
   const [usualMs, nowMs] = [tookMs(before, 0.5), tookMs(during, 0.5)];
   if (nowMs - usualMs < Math.max(ROUND_TRIP_MS / 2, usualMs / 4)) return cell('ok', 'ok');
-  return cell('slower', `${formatDuration(usualMs)} -> ${formatDuration(nowMs)}`);
+  const backlog = findBacklog(observed, evidence);
+  const served = backlog === undefined ? '' : `, serves ${backlog.served} of ${backlog.sent}`;
+  return cell('slower', `${formatDuration(usualMs)} -> ${formatDuration(nowMs)}${served}`);
 }

@@ -37,9 +37,9 @@ export interface Detection extends Scope {
 export const LONGER_RUNS = ['watchesLonger', 'watchesLongest', 'failsTwice'] as const satisfies (keyof Extras)[];
 export type LongerRun = (typeof LONGER_RUNS)[number];
 
-/** A sign that proves nothing yet, and the run that would tell. 'control' and 'counted' fill the fields of `RowEvidence`. */
+/** A sign that proves nothing yet, and the run that would tell. The last three fill the fields of `RowEvidence`. */
 export interface Suspicion extends Scope {
-  readonly needs: LongerRun | 'control' | 'counted';
+  readonly needs: LongerRun | 'control' | 'counted' | 'endures';
 }
 
 /** unproven: a fault has no proof. too-short: the load ended before the time for recovery. */

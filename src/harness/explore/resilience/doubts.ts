@@ -43,10 +43,13 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
 }
 
 /** Returns why the run's figures are wrong, or undefined. Unproven faults keep a row from passing, but hide no weakness. */
-export function whyMismeasured({ result }: RowEvidence): string | undefined {
+export function whyMismeasured({ result, giveUpMs }: RowEvidence): string | undefined {
   const unproven = result.faults.map(describeUnproven);
-  // Detectors judge times, so a late generator counts here even if it gave the run only a warning.
-  return result.invalid.find((reason) => !unproven.includes(reason)) ?? result.lateness?.[0];
+  // Detectors judge times, so a late generator counts here even if it gave the run only a warning. Callers that give up
+  // have a short timeout, which makes that warning too strict, so the premise of their rows judges the generator.
+  return (
+    result.invalid.find((reason) => !unproven.includes(reason)) ?? (giveUpMs === undefined ? result.lateness?.[0] : undefined)
+  );
 }
 
 /** Returns why the system was not working properly when the fault began, or undefined. A longer warm-up may help. */

@@ -43,9 +43,12 @@ export function gatherEvidence(
   const { timeoutMs, recoveryMs, warmupMs } = plan.limits;
   const own = result.faults.filter(({ kind }) => plan.kinds.includes(kind));
   const parts = own.filter(({ startMs }) => startMs < plan.secondMs - EARLY_MS);
-  const [fault, again] = [joinWindows(parts), joinWindows(own.filter((each) => !parts.includes(each)))];
+  const [fault, again] = [
+    plan.kinds.length === 0 ? windowOfLoad(row, plan) : joinWindows(parts),
+    joinWindows(own.filter((each) => !parts.includes(each))),
+  ];
   if (fault === undefined) return undefined;
-  const firstFaultMs = Math.min(...result.faults.map(({ startMs }) => startMs));
+  const firstFaultMs = Math.min(fault.startMs, ...result.faults.map(({ startMs }) => startMs));
   const declared = isOutage(row) ? optional.filter((selector) => matchesWords(selector, [row.from, row.to])) : [];
   const { exits = [], readiness = [] } = details;
   knowledge.addExits(exits.filter(({ atMs }) => atMs < firstFaultMs));
@@ -93,7 +96,10 @@ export function gatherEvidence(
     traffic: details.traffic,
     linkCalls: details.linkCalls ?? [],
     casualties: (result.casualties ?? []).filter(counts),
-    resumeMs: plan.pause?.resumeMs,
+    resumeMs: plan.load.changes?.find((_, at, all) => all[at - 1]?.rate(1) === 0)?.atMs,
+    giveUpMs: plan.load.giveUpMs,
+    // The user vouches for a rate that the command has not raised.
+    endures: Object.keys(plan.extras.rates).length === 0 || knowledge.endures,
     longCalls,
     readiness,
     isWatchedLongest: plan.extras.watchesLongest,
@@ -101,6 +107,12 @@ export function gatherEvidence(
     timeoutMs,
     warmupMs,
   };
+}
+
+/** Returns the window of a failure that only changes the load. A run that does not send its whole load is invalid. */
+function windowOfLoad({ failure }: Row, { failureStartMs: startMs, failureMs }: RowPlan): FaultWindow {
+  const proof = { proven: true, observations: [] };
+  return { kind: failure.name, target: 'the load', nodes: [], startMs, endMs: startMs + failureMs, proof };
 }
 
 /** Returns one window from the first start to the last end. It has the name and the proof of a fault that is not proven, if any. */

@@ -1,7 +1,7 @@
 // Defines a failure, from which the rows of the matrix are made. Each has a file in failures/, and a line in the registry there.
 
 import type { Call } from '../../result/documents/details.ts';
-import type { Dependency, Extras, Limits } from './row-plan.ts';
+import type { Dependency, Extras, Limits, LoadLevel, LoadShape } from './row-plan.ts';
 import type { Survey } from './survey.ts';
 import type { RunEvidence } from './run-evidence.ts';
 
@@ -28,12 +28,20 @@ export interface FailurePlan {
    * that had no effect is left out of the row's next run.
    */
   readonly helpers?: readonly PlannedFault[];
-  /** Time from the failure's start at which the load sends a burst, and then pauses until the recovery is over. Negative. */
-  readonly burstOffsetMs?: number;
+  /** The times of its changes count from the start of the failure. Without faults, the failure ends with the last change. */
+  readonly load?: Pick<LoadShape, 'changes' | 'giveUpMs'>;
 }
 
 export interface FailureContext extends Limits, Extras {
   readonly survey: Survey;
+}
+
+/** The facts about a row that the survey cannot show. */
+export interface RowFacts {
+  /** Whether the user has declared the dependency optional. */
+  readonly isOptional: boolean;
+  /** Present if a search for the capacity has ended at a limit of this machine or of the command. */
+  readonly whyCapacityUnknown: string | undefined;
 }
 
 export interface RecoveryTimes {
@@ -52,18 +60,21 @@ export interface Failure {
   readonly summary: string;
   /**
    * link: the traffic between a caller and its dependency. dependency: the dependency's members are stopped, which all its
-   * callers notice. replica: one member of a service with several is stopped. system: whatever a scenario's own row names.
+   * callers notice. replica: one member of a service with several is stopped. system: the load, or whatever a scenario's own row
+   * names.
    */
   readonly actsOn: 'link' | 'dependency' | 'replica' | 'system';
   /** Whether operations are expected to fail, and must work again afterwards. */
   readonly isOutage: boolean;
   /** Set if chance decides whether a request fails. A comparison then ignores errors that are no weakness. */
   readonly failsByChance?: true;
+  /** Default 'own'. */
+  readonly loadLevel?: LoadLevel;
   readonly recovery?: RecoveryTimes;
   /** Whether the failure makes sense for a dependency. Default: it does for all. */
   appliesTo?(dependency: Dependency, survey: Survey): boolean;
   /** Returns why a row that makes sense cannot be run, or undefined. */
-  whyLeftOut?(dependency: Dependency, survey: Survey): string | undefined;
+  whyLeftOut?(dependency: Dependency, survey: Survey, facts: RowFacts): string | undefined;
   plan(row: Dependency, context: FailureContext): FailurePlan;
   /** Whether the failure took place although its fault is not proven. */
   happenedWithoutProof?(run: RunEvidence): boolean;

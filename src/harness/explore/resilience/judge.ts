@@ -24,8 +24,8 @@ export interface JudgedRun {
 }
 
 export type RowDecision =
-  /** The row needs another run, for this reason. */
-  | { readonly again: string }
+  /** The row needs another run, for this reason. The weaknesses are confirmed already. */
+  | { readonly again: string; readonly weaknesses: readonly Detected[] }
   /** `run` is the run that the row's cells describe. */
   | { readonly weaknesses: readonly Detected[]; readonly run: JudgedRun | undefined; readonly problem: string | undefined };
 
@@ -127,7 +127,7 @@ export function decideRow(runs: readonly JudgedRun[], openNeed: LongerRun | unde
   const unfinished =
     openNeed === undefined ? doubt : `${SIGNS[openNeed]}${lastProblem === undefined ? '' : `, but ${lastProblem}`}`;
   const problem = tested.length === 0 ? lastProblem : unfinished;
-  if (problem !== undefined && canRepeat) return { again: problem };
+  if (problem !== undefined && canRepeat) return { again: problem, weaknesses };
   // Prefer a run that agrees with the decision, so that the cells show no effects of a weakness that was not confirmed.
   const agrees = ({ detected }: JudgedRun) => detected.length === weaknesses.length;
   const run = tested.findLast(agrees) ?? tested.at(-1) ?? runs.findLast(({ detected }) => detected.length > 0);

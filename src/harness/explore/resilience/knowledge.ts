@@ -19,6 +19,8 @@ export class Knowledge {
   /** The time at which each job ends, by member. */
   readonly jobs = new Map<string, number>();
   control: ControlRun | undefined;
+  /** Whether the system lasts under the heavy load for as long as the longest row. Undefined until that was tried. */
+  endures: boolean | undefined;
   readonly #members: readonly Member[];
   readonly #survey: Survey;
   readonly #calm = new Map<string, Call[]>();

@@ -211,3 +211,62 @@ describe("a scenario's own row", () => {
     expect(() => validateScenario(scenario, 'a', '/a.ts')).toThrow(message);
   });
 });
+
+describe('memory in a long outage', () => {
+  const secondsDown = (atMs: number): number => Math.max(0, atMs / 1_000 - 2.5);
+
+  test.for<[string, (seconds: number) => number, string[], boolean]>([
+    ['triples, and is freed', (seconds) => (seconds < 61 ? 2.2 * seconds : 0), ['grows: holds ever more memory'], false],
+    ['reaches a limit', (seconds) => 4 * Math.min(seconds, 40), [], false],
+    ['grows a little', (seconds) => 0.7 * Math.min(seconds, 60), [], true],
+    ['goes on growing afterwards', (seconds) => 4 * seconds, [], true],
+  ])('that %s', async ([, megabytes, expected, isNoted]) => {
+    const { found, notes } = await judge('long-outage', { memory: (_, atMs) => (64 + megabytes(secondsDown(atMs))) * 2 ** 20 });
+    expect([found, notes.some((note) => note.includes('ever more memory'))]).toEqual([expected, isNoted]);
+  });
+});
+
+test.for([
+  ['each waits for a timeout', 0, []],
+  ['they queue', 2, ['needs-optional: serves 29 of 110, but db is optional']],
+] as const)('requests that succeed without a silent optional dependency, while %s', async ([, growth, expected]) => {
+  const respond: Model['respond'] = ({ load, isDuring, fault, atMs }) =>
+    load === 'orders' &&
+    isDuring &&
+    fault && { error: undefined, tookMs: Math.min(2_500 + growth * (atMs - fault.startMs), fault.endMs - atMs) };
+  expect((await judge('silent', { optional: ['db'], respond })).found).toEqual(expected);
+});
+
+test.for([
+  [3_000, 'passed', undefined],
+  [12_000, 'untested', expect.stringContaining('of the burst had not ended when `db` was killed')],
+])('idle-restart after a burst that takes %i ms is %s in its second run', async ([tookMs, outcome, problem]) => {
+  const respond: Model['respond'] = (r) => r.run > 0 && r.atMs === 3_000 && { tookMs };
+  expect(await judge('idle-restart', { respond })).toMatchObject({ outcome, problem, runs: 2 });
+});
+
+test('the rows that TLS removes are listed', async () => {
+  const { leftOutRows } = await testModel(['db'], {
+    everyResult: { links: [{ from: 'api-1', to: 'db', protocols: ['tls'] }] },
+    skip: ['long-outage', 'stall'],
+  });
+  expect(leftOutRows?.filter(({ reason }) => reason.includes('TLS')).map(({ id }) => id)).toEqual([
+    'api:db:error-status',
+    'api:db:lost-response',
+  ]);
+});
+
+test('the first weakness is printed before the longer run of its row, unless it is accepted', async () => {
+  const respond: Model['respond'] = (r) => r.load === 'orders' && r.fault && FAILS;
+  expect((await judge('restart', { respond })).progress.join('\n')).toMatch(
+    /first weakness, in api:db:restart: .*does not recover.*\n.*once more/,
+  );
+  expect((await judge('restart', { respond, accept: ['no-recovery'] })).progress.join()).not.toContain('first weakness');
+});
+
+test("a scenario's own row replaces a built-in one of its name", async () => {
+  const { rows } = await testModel(['stall'], {
+    resilience: { rows: { stall: [{ kind: 'crash', target: 'db', at: '0s', duration: '1s' }] } },
+  });
+  expect(rows.map(({ id }) => id)).toEqual(['stall']);
+});

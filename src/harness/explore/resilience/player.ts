@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { listedMachineTimes } from '../../observe/resources/listed-usage.ts';
 import { isForeign } from '../../observe/traces/span-names.ts';
 import { readTraces } from '../../observe/traces/trace-file.ts';
 import type { RowLink } from '../../result/documents/resilience.ts';
@@ -22,6 +23,8 @@ interface Noted {
   readonly notes?: readonly string[];
   /** Time that the run took besides its load, mostly to start and stop the system. */
   readonly overheadMs?: number;
+  /** CPU time of the whole machine during the run. */
+  readonly cpuMs?: number;
   /** Pages of the stack that show the run. */
   readonly links?: readonly RowLink[];
 }
@@ -64,14 +67,15 @@ export async function playVariant(variant: Variant<string>, options: PlayOptions
   const file = join(folder, 'run.scenario.ts');
   await mkdir(folder, { recursive: true });
   await writeFile(file, variantSource({ ...variant, recordDetails: true }, file, []));
-  const startMs = options.clock.now();
+  const [startMs, { busySeconds }] = [options.clock.now(), listedMachineTimes()];
   const run = await runScenarioFile(file, { ...options, timeoutMs: durationMs + MAX_OVERRUN_MS });
   const overheadMs = Math.max(0, options.clock.now() - startMs - durationMs);
+  const cpuMs = 1_000 * (listedMachineTimes().busySeconds - busySeconds);
   // A launch prints its notes, and a failed launch has no result to keep them in.
   const printed =
     run.problem === undefined ? run.output.split('\n').flatMap((line) => /^windtunnel: (.+)/.exec(line)?.[1] ?? []) : [];
   const notes = [...new Set([...printed.map((note) => hideSecrets(note)), ...(run.result?.scenarios[0]?.notes ?? [])])];
-  const outcome = { ...(await readOutcome(run, folder)), notes: notes.slice(0, MAX_NOTES), overheadMs };
+  const outcome = { ...(await readOutcome(run, folder)), notes: notes.slice(0, MAX_NOTES), overheadMs, cpuMs };
   if ('problem' in outcome || run.result === undefined) return outcome;
   const { links, ...traced } = await readSpans(outcome.result, options);
   return { ...outcome, ...traced, links: [...options.linksTo(run.result), ...links] };

@@ -41,13 +41,19 @@ test('a sound service has a row for each failure and replica, and passes with on
       ['api:db:long-outage', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api:db:idle-restart', 'passed', 1, 'ok', 'ok'],
       ['api:db:down-at-start', 'passed', 1, 'fails in 5.00ms', 'ok'],
+      ['api:db:stall', 'passed', 1, 'fails in 5.00ms', 'ok'],
       ['api-1:deploy', 'passed', 1, 'ok', 'ok'],
       ['api-2:deploy', 'passed', 1, 'ok', 'ok'],
     ],
   );
   expect(matrix).toMatchObject({
     operations: ['GET /orders', 'GET /price'],
-    notes: ['The load goes to `api`.', expect.stringContaining('`idle` has no row')],
+    notes: [
+      'The load goes to `api`.',
+      expect.stringContaining('50 users without pauses'),
+      expect.stringContaining('The overload rows send 150 requests a second'),
+      expect.stringContaining('`idle` has no row'),
+    ],
   });
   expect(exitCodeOf(matrix, false)).toBe(0);
 });

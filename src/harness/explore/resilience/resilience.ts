@@ -1,12 +1,10 @@
 // The course of `windtunnel resilience`: a survey, and then the rows, each on a fresh system.
 
-import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { MatrixRow } from '../../result/documents/resilience.ts';
-import { operationNames } from '../../scenario/valid-scenario.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { type Surveyed, takeSurvey } from './healthy-runs.ts';
 import { Knowledge } from './knowledge.ts';
@@ -16,12 +14,13 @@ import { listOwnFailures } from './own-failures.ts';
 import { RowRunner } from './scheduling/row-runner.ts';
 import { describeJob, RowTester, untestedRow } from './row-tester.ts';
 import { listRows, type Row, rowId } from './rows.ts';
-import { matchesWords, namesOf, type RowSelector } from './selector.ts';
+import { matchesWords, isAmong } from './selector.ts';
 import type { Matrix, ResilienceSession } from './session.ts';
 import { chooseParallel } from './scheduling/side-by-side.ts';
 import type { Survey } from './survey.ts';
+import { LoadRates } from './load/load-rates.ts';
+import { checkSelections, NO_REPLICAS } from './check-selections.ts';
 
-const NO_REPLICAS = 'a deploy row needs a service with two or more replicas';
 const NOT_RUN = 'it was not run';
 const NO_DEPENDENCY =
   "no connection between members was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
@@ -51,31 +50,50 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const { startMs } = survey;
   const knowledge = new Knowledge(survey, members);
   knowledge.addExits(run.details.exits);
-  const all = listRows(survey, listOwnFailures(target));
-  if (all.length === 0) return { ...empty, problem: NO_DEPENDENCY };
-  checkSelections(session, survey, all, leftOut);
-  const selected = all.filter((row) => session.only.length === 0 || isAmong(row, session.only));
+  const ownFailures = listOwnFailures(target);
+  const all = listRows(survey, ownFailures);
+  const hasSubject = survey.dependencies.length + survey.replicas.length + ownFailures.length > 0;
+  if (!hasSubject && !all.some((row) => isAmong(row, session.only))) return { ...empty, problem: NO_DEPENDENCY };
+  const addNote = (text: string): void => {
+    runNotes.push(text);
+    session.onProgress(text);
+  };
+  const rates = new LoadRates(session, survey, run, addNote);
+  const whyLeftOut = (row: Row): string | undefined =>
+    row.failure.whyLeftOut?.(row, survey, {
+      isOptional: session.optional.some((selector) => matchesWords(selector, [row.from, row.to])),
+      whyCapacityUnknown: rates.whyCapacityUnknown,
+    });
+  checkSelections(session, survey, all, leftOut, whyLeftOut);
+  const named = all.filter((row) => session.only.length === 0 || isAmong(row, session.only));
+  const selected = named.filter((row) => whyLeftOut(row) === undefined);
   const chosen = selected.filter((row) => !isAmong(row, session.skip));
   if (chosen.length === 0) throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}`]);
   session.onProgress(`found ${survey.dependencies.map(({ from, to }) => `${from} -> ${to}`).join(', ') || 'no dependency'}`);
-  const { limit, note } = chosen.length > 1 ? await chooseParallel(session, run) : { limit: 1 };
-  if (note !== undefined) {
-    runNotes.push(note);
-    session.onProgress(note);
-  }
+  if (chosen.some(({ failure }) => failure.loadLevel !== 'light')) await rates.chooseOwn();
+  const { limit, note } = chosen.length > 1 ? await chooseParallel(session, run, rates.cores) : { limit: 1 };
+  if (note !== undefined) addNote(note);
 
-  const tester = new RowTester(session, { target, members, survey, knowledge, optional: session.optional });
+  const tester = new RowTester(session, { target, members, survey, knowledge, optional: session.optional }, rates);
   const results = new Map<Row, MatrixRow>();
-  const withoutJobs = (): Row[] => chosen.filter(({ from }) => !knowledge.isJob(from));
+  const runnable = (): Row[] => chosen.filter((row) => !knowledge.isJob(row.from) && whyLeftOut(row) === undefined);
   // The matrix has a note of its own for each job.
   const isAboutJob = (text: string): boolean =>
     [...knowledge.jobs.keys()].some((job) => text.startsWith(`${job} has ended with`));
   const matrix = (): Matrix => {
-    // The rows of jobs stay only if there are no others, so that the command does not pass without a test.
-    const rows =
-      withoutJobs().length > 0
-        ? withoutJobs().map((row) => results.get(row) ?? untestedRow(row, NOT_RUN, []))
-        : chosen.map((row) => untestedRow(row, describeJob(row.from), []));
+    // A row that cannot run stays if the user named it or there are no others, so that the command does not pass without a test.
+    const shown = chosen.filter(
+      (row) => runnable().length === 0 || runnable().includes(row) || (!knowledge.isJob(row.from) && session.only.length > 0),
+    );
+    const rows = shown.map((row) =>
+      knowledge.isJob(row.from)
+        ? untestedRow(row, describeJob(row.from), [])
+        : (results.get(row) ?? untestedRow(row, whyLeftOut(row) ?? NOT_RUN, [])),
+    );
+    const leftOutRows = named.flatMap((row) => {
+      const reason = shown.includes(row) || isAmong(row, session.skip) || knowledge.isJob(row.from) ? undefined : whyLeftOut(row);
+      return reason === undefined ? [] : [{ id: rowId(row), reason }];
+    });
     const notes = [
       ...(session.only.length === 0 && survey.replicas.length === 0 ? [`No graceful stop was tested: ${NO_REPLICAS}.`] : []),
       ...(chosen.length < selected.length ? [`--skip left out ${plural(selected.length - chosen.length, 'row')}.`] : []),
@@ -84,10 +102,16 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
         .filter((service) => knowledge.isJob(service))
         .map((job) => `${describeJob(job)}. It has no rows, and failures begin after it.`),
       ...survey.unconnected.filter((service) => !knowledge.isJob(service)).map(describeUnconnected),
-      ...listWorkers(withoutJobs(), survey).map(describeWorker),
+      ...listWorkers(runnable(), survey).map(describeWorker),
     ];
     const columns = { operations: columnsOf(rows, survey), operationCount: survey.operations.length };
-    return { ...empty, ...columns, rows, notes: [...runNotes.filter((text) => !isAboutJob(text)), ...notes, ...tester.notes] };
+    return {
+      ...empty,
+      ...columns,
+      rows,
+      ...(leftOutRows.length > 0 && { leftOutRows }),
+      notes: [...runNotes.filter((text) => !isAboutJob(text)), ...notes, ...tester.notes],
+    };
   };
   // Reports are written one after another, so that an older matrix cannot replace a newer one.
   let saved = session.onMatrix(matrix());
@@ -96,12 +120,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
     results.set(row, result);
     return (saved = saved.then(() => session.onMatrix(matrix())));
   };
-  await new RowRunner({ session, tester, rows: withoutJobs, limit, overheadMs: run.overheadMs ?? 0, onResult }).run();
+  await new RowRunner({ session, tester, rows: runnable, rates, limit, cost: run, onResult }).run();
   return matrix();
-}
-
-function isAmong(row: Row, selectors: readonly RowSelector[]): boolean {
-  return selectors.some((selector) => matchesWords(selector, namesOf(row)));
 }
 
 /** A check or the iterations of a flow get a column only if they failed in some row. */
@@ -138,41 +158,4 @@ export function exitCodeOf({ rows, problem, leftOut = [] }: Matrix, isInterrupte
   return problem !== undefined || leftOut.length > 0 || rows.some((row) => row.problem !== undefined)
     ? EXIT.invalid
     : EXIT.passed;
-}
-
-function checkSelections(
-  { only, optional, accept, target }: ResilienceSession,
-  survey: Survey,
-  rows: readonly Row[],
-  leftOut: readonly OperationId[],
-): void {
-  const names = [
-    ...leftOut.flatMap(({ name, operation, load }) => [name, operation, load]),
-    ...[...survey.operations, ...survey.assertions].flatMap(({ name, operation }) => [name, operation]),
-    ...Object.entries(target.valid.loads).flatMap(([load, { workload }]) => [load, ...operationNames(workload)]),
-  ];
-  const columns = [...survey.operations, ...survey.assertions].map(({ name }) => name);
-  const problems = [
-    ...only
-      .filter((selector) => !rows.some((row) => matchesWords(selector, namesOf(row))))
-      .map(({ text, words }) => {
-        const why = words.includes('deploy') ? `; ${NO_REPLICAS}` : '';
-        return `--only '${text}' selects no row: there are ${rows.map(rowId).join(', ')}${why}`;
-      }),
-    ...optional
-      .filter(
-        (selector) =>
-          !survey.dependencies.some(({ from, to }) => to === selector.words.at(-1) && matchesWords(selector, [from, to])),
-      )
-      .map(
-        ({ text }) =>
-          `optional '${text}' names no dependency: there are ${survey.dependencies.map(({ from, to }) => `${from}:${to}`).join(', ')}`,
-      ),
-    ...[...optional, ...accept].flatMap(({ text, operation }) =>
-      operation === undefined || names.includes(operation)
-        ? []
-        : [`'${text}' names no operation: there are ${columns.join(', ')}${didYouMean(operation, columns)}`],
-    ),
-  ];
-  if (problems.length > 0) throw new ScenarioError(problems);
 }

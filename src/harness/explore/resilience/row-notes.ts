@@ -9,7 +9,8 @@ import { describePastFailure, type RowEvidence } from './evidence.ts';
 import type { Detected, JudgedRun } from './judge.ts';
 import { observeLink } from './link-use.ts';
 import { readinessNotes } from './readiness.ts';
-import { isOutage, rowId } from './rows.ts';
+import { isHeavy, isOutage, rowId } from './rows.ts';
+import { notesOnGrowth } from './detectors/grows.ts';
 
 /** @param shown the evidence of the run that the row's cells describe */
 export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weaknesses: readonly Detected[]): string[] {
@@ -18,7 +19,8 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
     .filter(({ detector }) => weaknesses.every((weakness) => weakness.detector.kind !== detector.kind))
     .map(({ sentence }) => `In ${rowId(shown.row)}, one run showed what no other run confirmed: ${sentence}`);
   return [
-    ...readinessNotes(shown),
+    ...(isHeavy(shown.row) ? [] : readinessNotes(shown)),
+    ...notesOnGrowth(shown),
     ...restartNotes(shown),
     ...notesOnRepeatedWrites(shown),
     ...notesOnDeadConnections(shown),
@@ -37,7 +39,7 @@ function restartNotes(evidence: RowEvidence): string[] {
 
 function slowLinkNotes(evidence: RowEvidence): string[] {
   const { row, recoveryMs } = evidence;
-  if (!isOutage(row) || evidence.resumeMs !== undefined) return [];
+  if (!isOutage(row) || isHeavy(row) || evidence.resumeMs !== undefined) return [];
   return observeLink(evidence).flatMap(({ caller, backAfterMs = 0 }) =>
     backAfterMs > recoveryMs
       ? [`\`${caller}\` uses \`${row.to}\` again only ${formatDuration(backAfterMs)} after ${describePastFailure(row)}.`]

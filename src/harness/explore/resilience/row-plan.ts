@@ -17,12 +17,15 @@ export interface Limits {
   readonly warmupMs: number;
 }
 
-/** The ways in which a run may be longer than the shortest one. */
+/** The ways in which a run may differ from the simplest one. */
 export interface Extras {
   /** Duration of a flow or a slow operation. The baseline and the time after the failure are longer by this much. */
   readonly flowMs: number;
   /** Time that a stopped member is expected to need until it is ready again. */
   readonly comebackMs: number;
+  readonly rates: Rates;
+  /** Whether an earlier run of the row did not meet its premise. */
+  readonly missedPremise: boolean;
   readonly watchesLonger: boolean;
   /** Whether the load goes on for `LONGEST_WATCH_MS`, which tells a slow recovery from none. */
   readonly watchesLongest: boolean;
@@ -34,10 +37,29 @@ export interface Extras {
   readonly failsTwice: boolean;
 }
 
-/** The load sends a burst at `burstMs`, and then nothing until `resumeMs`. */
-export interface LoadPause {
-  readonly burstMs: number;
-  readonly resumeMs: number;
+/** Operations per second, by load. A load without an entry has the rate that it had in the survey. */
+export type Rates = Readonly<Record<string, number>>;
+
+/**
+ * light: the rates of the survey. own: those that the user's loads have. heavy: the same if the user has given a rate, and
+ * otherwise a share of the capacity. Heavy rows run alone.
+ */
+export type LoadLevel = 'light' | 'own' | 'heavy';
+
+export interface RateChange {
+  readonly atMs: number;
+  /** Returns the new rate of a load whose usual one is given. */
+  readonly rate: (usual: number) => number;
+}
+
+export interface LoadShape {
+  readonly rates?: Rates;
+  /** Time in which the loads rise from the survey's rates to `rates`, so that caches and pools can fill. */
+  readonly rampMs?: number;
+  /** In the order of their times, after the ramp. */
+  readonly changes?: readonly RateChange[];
+  /** If present, callers give a request up after this time, and repeat a failed one. */
+  readonly giveUpMs?: number | undefined;
 }
 
 export interface RowPlan {
@@ -51,8 +73,9 @@ export interface RowPlan {
   readonly secondMs: number;
   /** Planned duration of the failure. */
   readonly failureMs: number;
-  /** Present if the load pauses. */
-  readonly pause: LoadPause | undefined;
+  /** Planned start of the first failure. */
+  readonly failureStartMs: number;
+  readonly load: LoadShape;
   /** Time for recovery in the run's verdict. See `RowEvidence.mayRecoverLater` for when it is longer than that of `limits`. */
   readonly allowedRecoveryMs: number;
   readonly limits: Limits;

@@ -17,9 +17,12 @@ import type { ResilienceSession } from './session.ts';
 import { SideRuns } from './side-runs.ts';
 import { withMargin } from './start-time.ts';
 import { rowVariant } from './variant.ts';
+import type { LoadRates } from './load/load-rates.ts';
 
 /** Time that a member gets to start again, until a run has shown that it needs longer. */
 const COMEBACK_MS = { process: 500, container: 4_000 };
+/** Shortest warm-up of a load that rises above its rate in the survey. */
+const RAMP_MS = 4_000;
 /** The warm-up grows by this much if the system was not working properly when the fault began. */
 const MORE_WARMUP_MS = 15_000;
 
@@ -28,6 +31,7 @@ interface Lessons {
   readonly wanted: Set<LongerRun>;
   readonly idleHelpers: Set<string>;
   warmupMs: number;
+  missedPremise: boolean;
 }
 
 /** A run that the rows of a group judge in turn. */
@@ -55,6 +59,7 @@ export class RowTester {
   readonly notes = new Set<string>();
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
+  readonly #rates: LoadRates;
   /** Time that the system needs after its members count as ready. */
   readonly #startMs: number;
   /** Time that stopped members needed to start again, by `comebackKey`. */
@@ -62,8 +67,10 @@ export class RowTester {
   /** Number of runs so far, by the folder of a row. */
   readonly #runCounts = new Map<string, number>();
   #warmupMs: number;
+  #hasReported = false;
 
-  constructor(session: ResilienceSession, context: EvidenceContext) {
+  constructor(session: ResilienceSession, context: EvidenceContext, rates: LoadRates) {
+    this.#rates = rates;
     this.#session = session;
     this.#context = context;
     this.#startMs = withMargin(context.survey.startMs);
@@ -71,15 +78,20 @@ export class RowTester {
   }
 
   /** Returns the plan of a row's next run. The failure begins when the operations work, and all jobs have ended. */
-  plan(row: Row, { wanted, idleHelpers, warmupMs }: Lessons = this.#noLessons()): RowPlan {
+  plan(row: Row, { wanted, idleHelpers, warmupMs, missedPremise }: Lessons = this.#noLessons()): RowPlan {
     const { target } = this.#session;
     const { survey, knowledge } = this.#context;
     const hasContainers = target.valid.system.kind !== 'processes';
+    const rates = this.#rates.of(row.failure.loadLevel);
     const limits = {
       timeoutMs: target.timeoutMs,
       // A member that counts as ready too early does so after a restart too.
       recoveryMs: target.recoveryMs + (restartsMembers(row) ? this.#startMs : 0),
-      warmupMs: Math.max(warmupMs, ...[...knowledge.jobs.values()].map(withMargin)),
+      warmupMs: Math.max(
+        warmupMs,
+        Object.keys(rates).length > 0 ? this.#startMs + RAMP_MS : 0,
+        ...[...knowledge.jobs.values()].map(withMargin),
+      ),
     };
     const usualMs = Math.max(
       COMEBACK_MS[hasContainers ? 'container' : 'process'],
@@ -92,6 +104,8 @@ export class RowTester {
       watchesLongest: wanted.has('watchesLongest'),
       failsTwice: wanted.has('failsTwice'),
       idleHelpers,
+      rates,
+      missedPremise,
     };
     const usual = planRow(row, survey, limits, extras);
     const comebackMs = this.#comebacks.get(comebackKey(row, usual));
@@ -134,12 +148,27 @@ export class RowTester {
         runs,
         [...lessons.wanted].find((need) => !plan.extras[need] || run.problem !== undefined),
       );
+      this.#reportFirst(row, decision.weaknesses);
       if (!('again' in decision)) {
         const result = await this.#conclude(row, decision, sources, plan);
         return { result, mayBeCrowded: result.problem !== undefined && runs.some(looksCrowded) };
       }
       if (unjudged.length === 0) onProgress(`once more: ${decision.again}`);
     }
+  }
+
+  /** Prints the first weakness at once, although its row may need further runs. */
+  #reportFirst(row: Row, weaknesses: readonly Detected[]): void {
+    const first = weaknesses.find((each) => !this.#isAccepted(each, row));
+    if (this.#hasReported || first === undefined) return;
+    this.#hasReported = true;
+    this.#session.onProgress(`first weakness, in ${rowId(row)}: ${first.sentence} ${first.remedy ?? first.detector.remedy}`);
+  }
+
+  #isAccepted({ detector, operation }: Detected, row: Row): boolean {
+    return this.#session.accept.some(
+      (selector) => matchesWords(selector, [detector.kind, ...namesOf(row)]) && matchesOperation(selector, operation),
+    );
   }
 
   async #play(row: Row, lessons: Lessons, folder: string): Promise<SharedRun> {
@@ -172,13 +201,14 @@ export class RowTester {
   }
 
   #noLessons(): Lessons {
-    return { wanted: new Set(), idleHelpers: new Set(), warmupMs: this.#warmupMs };
+    return { wanted: new Set(), idleHelpers: new Set(), warmupMs: this.#warmupMs, missedPremise: false };
   }
 
   #learn({ evidence, needs }: JudgedRun, plan: RowPlan, lessons: Lessons): void {
     for (const need of LONGER_RUNS) if (needs.includes(need)) lessons.wanted.add(need);
     if (evidence === undefined) return;
     const { row, fault, result } = evidence;
+    lessons.missedPremise ||= row.failure.whyUntested?.(evidence) !== undefined;
     if (missingWatchMs(evidence) > 0)
       this.#comebacks.set(comebackKey(row, plan), withMargin(fault.endMs - fault.startMs - plan.failureMs));
     for (const each of result.faults)
@@ -204,9 +234,7 @@ export class RowTester {
         sentence,
         evidence: [...evidence],
         remedy,
-        isAccepted: session.accept.some(
-          (selector) => matchesWords(selector, [kind, ...namesOf(row)]) && matchesOperation(selector, operation),
-        ),
+        isAccepted: this.#isAccepted(each, row),
         repeat: await session.writeRepeat({ ...variant, thresholds }, file, row, each),
       });
     }

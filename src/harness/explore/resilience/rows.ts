@@ -46,20 +46,22 @@ export function restartsMembers({ failure }: Row): boolean {
   return failure.actsOn !== 'link';
 }
 
-/** Returns the rows in the order of the matrix. */
+/** Returns the rows in the order of the matrix, with those that are left out. An own row replaces built-in ones of its name. */
 export function listRows(survey: Survey, ownFailures: readonly Failure[]): Row[] {
-  const { replica: ofReplicas = [], dependency: ofDependencies = [] } = Object.groupBy(FAILURES, ({ actsOn }) =>
-    actsOn === 'replica' ? 'replica' : 'dependency',
-  );
+  const failures = [...FAILURES.filter(({ name }) => ownFailures.every((own) => own.name !== name)), ...ownFailures];
+  const rowsOf = (subject: Dependency, ...places: Failure['actsOn'][]): Row[] =>
+    failures
+      .filter((failure) => places.includes(failure.actsOn) && failure.appliesTo?.(subject, survey) !== false)
+      .map((failure) => ({ ...subject, failure }));
   return [
-    ...survey.dependencies.flatMap((each) =>
-      ofDependencies
-        .filter((failure) => failure.appliesTo?.(each, survey) !== false && failure.whyLeftOut?.(each, survey) === undefined)
-        .map((failure) => ({ ...each, failure })),
-    ),
-    ...survey.replicas.flatMap(({ id, service }) => ofReplicas.map((failure) => ({ from: id, to: service, failure }))),
-    ...ownFailures.map((failure) => ({ from: '', to: '', failure })),
+    ...survey.dependencies.flatMap((each) => rowsOf(each, 'link', 'dependency')),
+    ...survey.replicas.flatMap(({ id, service }) => rowsOf({ from: id, to: service }, 'replica')),
+    ...rowsOf({ from: '', to: '' }, 'system'),
   ];
+}
+
+export function isHeavy({ failure }: Row): boolean {
+  return failure.loadLevel === 'heavy';
 }
 
 export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras): RowPlan {
@@ -68,10 +70,13 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
   const waitsForBackoff = allowedRecoveryMs > given.recoveryMs && (wanted.watchesLonger || wanted.watchesLongest);
   const limits = waitsForBackoff ? { ...given, recoveryMs: allowedRecoveryMs } : given;
   const extras = waitsForBackoff ? { ...wanted, watchesLonger: true, watchesLongest: true } : wanted;
-  const { faults: own, helpers = [], burstOffsetMs } = row.failure.plan(row, { ...limits, ...extras, survey });
-  const failureMs = Math.max(...own.map(({ offsetMs = 0, durationMs }) => offsetMs + durationMs));
-  const leadMs = Math.max(0, -(burstOffsetMs ?? 0), ...helpers.map(({ offsetMs = 0 }) => -offsetMs));
-  const comebackMs = restartsMembers(row) ? extras.comebackMs : 0;
+  const { faults: own, helpers = [], load = {} } = row.failure.plan(row, { ...limits, ...extras, survey });
+  const changesMs = (load.changes ?? []).map(({ atMs }) => atMs);
+  const failureMs = Math.max(
+    ...(own.length === 0 ? changesMs : own.map(({ offsetMs = 0, durationMs }) => offsetMs + durationMs)),
+  );
+  const leadMs = Math.max(0, ...changesMs.map((atMs) => -atMs), ...helpers.map(({ offsetMs = 0 }) => -offsetMs));
+  const comebackMs = restartsMembers(row) && own.length > 0 ? extras.comebackMs : 0;
   const roundMs = leadMs + failureMs + comebackMs + watchMs(row, limits, extras);
   const firstMs = limits.warmupMs + BASELINE_MS + extras.flowMs;
   const starts = extras.failsTwice ? [firstMs, firstMs + roundMs] : [firstMs];
@@ -89,8 +94,7 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
       })),
   );
   const failureStartMs = firstMs + leadMs;
-  const resumeMs = failureStartMs + failureMs + comebackMs + limits.recoveryMs;
-  const pause = burstOffsetMs === undefined ? undefined : { burstMs: failureStartMs + burstOffsetMs, resumeMs };
+  const changes = (load.changes ?? []).map((change) => ({ ...change, atMs: failureStartMs + change.atMs }));
   const kinds = own.map(({ fault }) => fault.kind);
   return {
     faults,
@@ -99,7 +103,8 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
     stopped: own.flatMap(({ fault }) => fault.target ?? []),
     secondMs: starts[1] ?? Infinity,
     failureMs,
-    pause,
+    failureStartMs,
+    load: { ...load, changes, rates: extras.rates, rampMs: limits.warmupMs },
     allowedRecoveryMs,
     limits,
     extras,

@@ -60,6 +60,10 @@ export interface RunEvidence extends Limits {
   readonly mayRecoverLater: boolean;
   /** When the load went on after its pause. Undefined if it did not pause. */
   readonly resumeMs: number | undefined;
+  /** Time after which callers gave a request up and repeated it. Undefined if they repeated nothing. */
+  readonly giveUpMs: number | undefined;
+  /** Whether the system lasts as long under this load without a failure. Undefined until a detector has asked for it. */
+  readonly endures: boolean | undefined;
   readonly longCalls: readonly LongCall[];
 }
 

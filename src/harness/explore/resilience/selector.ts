@@ -47,3 +47,7 @@ export function matchesWords(selector: RowSelector, words: readonly string[]): b
 export function matchesOperation({ operation: wanted }: RowSelector, id: OperationId | undefined): boolean {
   return wanted === undefined || (id !== undefined && [id.name, id.load, id.operation].includes(wanted));
 }
+
+export function isAmong(row: Row, selectors: readonly RowSelector[]): boolean {
+  return selectors.some((selector) => matchesWords(selector, namesOf(row)));
+}

@@ -9,7 +9,10 @@ import type { Row } from './rows.ts';
 import type { RowSelector } from './selector.ts';
 import type { ResilienceTarget } from './variant.ts';
 
-export type Matrix = Pick<Resilience, 'survey' | 'problem' | 'operations' | 'operationCount' | 'leftOut' | 'rows' | 'notes'>;
+export type Matrix = Pick<
+  Resilience,
+  'survey' | 'problem' | 'operations' | 'operationCount' | 'leftOut' | 'leftOutRows' | 'rows' | 'notes'
+>;
 
 export interface Selections {
   /** The rows to run. Empty for all. */

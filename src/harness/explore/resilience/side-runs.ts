@@ -11,6 +11,7 @@ import { planRow, type Row, rowId } from './rows.ts';
 import type { ResilienceSession } from './session.ts';
 import { commonWindows } from './survey.ts';
 import { rowVariant } from './variant.ts';
+import { findCollapsed } from './overload.ts';
 
 /** Duration of the control run after the warm-up. */
 const CONTROL_MS = 20_000;
@@ -45,6 +46,10 @@ export class SideRuns {
       session.onProgress(`once more: with a link that counts the connections of ${row.from}`);
       evidence = { ...evidence, counted: await this.#playCounting(plan, `counted/run-${number}`) };
     }
+    if (needs.includes('endures')) {
+      await this.#playUndisturbed(plan, `healthy/run-${number}`);
+      evidence = { ...evidence, endures: knowledge.endures ?? false };
+    }
     for (const suspect of findSuspects(judgeRun(evidence)).filter(({ name }) => !this.#triedAlone.has(name))) {
       this.#triedAlone.add(suspect.name);
       session.onProgress(`once more: ${suspect.name} alone, in case a cache hides that it uses ${row.to}`);
@@ -65,6 +70,18 @@ export class SideRuns {
     // Another row may have played a longer one meanwhile.
     if (durationMs >= (knowledge.control?.durationMs ?? 0)) knowledge.control = { durationMs, traffic: played.details.traffic };
     knowledge.addExits(played.details.exits);
+  }
+
+  /** A system whose data grows may lose its capacity without any failure. */
+  async #playUndisturbed(plan: RowPlan, folder: string): Promise<void> {
+    const [row, session, context] = [this.#row, this.#session, this.#context];
+    if (session.signal.aborted) return;
+    session.onProgress('once more: the same load without the failure, to compare');
+    const calm = { ...plan, faults: [], kinds: [], load: { ...plan.load, changes: [] } };
+    const variant = rowVariant(session.target, rowId(row), calm, context.survey);
+    const played = await session.play(variant, `${this.#folder}/${folder}`, plan.durationMs);
+    const evidence = 'problem' in played ? undefined : gatherEvidence(row, calm, played, context);
+    context.knowledge.endures = evidence && findCollapsed(evidence).length === 0;
   }
 
   /** Plays the row so that the link counts every connection that the caller tries. */

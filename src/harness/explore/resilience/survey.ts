@@ -5,6 +5,7 @@ import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Details, LinkCall } from '../../result/documents/details.ts';
+import type { CallFigures } from '../../result/parts/calls.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../systems/links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
@@ -38,8 +39,8 @@ export interface Survey {
   readonly isOnPackets: boolean;
   /** Usual duration of the longest operation or flow, with its pauses. It is rounded down, so that quick ones give 0. */
   readonly flowMs: number;
-  /** Whether every load is an open loop in the rows, so that it can pause. */
-  readonly canPause: boolean;
+  /** Why the rows cannot change the rate of the load. Undefined if they can. */
+  readonly whyRateFixed: string | undefined;
   /** Time from the start of the load until the operations worked. */
   readonly startMs: number;
   /** Returns the time that the slowest member of a service needed to become ready. */
@@ -48,6 +49,10 @@ export interface Survey {
   useBy(load: string, dependency: Dependency): DependencyUse | undefined;
   /** Returns the HTTP and gRPC calls of a dependency since the operations worked. Empty for other protocols and for TLS. */
   callsOf(dependency: Dependency): readonly LinkCall[];
+  /** Whether the link saw TLS, whose calls it can neither read nor change. */
+  isEncrypted(dependency: Dependency): boolean;
+  /** Returns the totals of the statements, commands or routes that the link has read. */
+  figuresOf(dependency: Dependency): readonly CallFigures[];
   /** Whether the two services exchanged any bytes while the survey's loads ran. */
   hasTraffic(dependency: Dependency): boolean;
   /** Returns the services that a load's requests may reach, directly or through others. */
@@ -150,12 +155,20 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
     isOnPackets: last?.isOnPackets ?? false,
     hasChecks: assertions.some(({ assertion }) => assertion === 'check'),
     flowMs: Math.min(MAX_FLOW_MS, Math.floor(flowMs / 500) * 500),
-    canPause: !Object.values(scenario.loads).some(hasUniqueUsers),
+    whyRateFixed: Object.values(scenario.loads).some(hasUniqueUsers)
+      ? 'each user needs a row of data, so the rate cannot change'
+      : undefined,
     startMs: run.readyMs,
     startMsOf: (service) =>
       Math.max(0, ...(details.starts ?? []).filter(({ member }) => ids(service).includes(member)).map(({ tookMs }) => tookMs)),
     useBy,
     callsOf: (dependency) => within(callsOn(dependency, details.linkCalls ?? [], members), [run.readyMs, Infinity]),
+    isEncrypted: ({ from, to }) =>
+      (run.result.links ?? []).some(
+        (link) => ids(from).includes(link.from) && ids(to).includes(link.to) && link.protocols.includes('tls'),
+      ) ||
+      (run.result.calls?.dependencies ?? []).some((each) => each.from === from && each.to === to && each.unread?.includes('tls')),
+    figuresOf: ({ from, to }) => (run.result.calls?.byName ?? []).filter((each) => each.from === from && each.to === to),
     hasTraffic: ({ from, to }) => exchangedBytes([details.traffic[0], last], ids(from), ids(to)) > 0,
     servicesOf(load) {
       const reached = new Set(frontsOf(load));

@@ -6,20 +6,21 @@ import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts'
 import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
 import { workloadKind } from '../../workloads/registry.ts';
 import { durationText, sizeOf } from '../hunt/loads.ts';
-import type { Limits, LoadPause, RowPlan } from './row-plan.ts';
+import type { Limits, LoadShape, RowPlan } from './row-plan.ts';
 
 export interface ResilienceTarget extends Limits {
   readonly valid: ValidScenario;
   readonly written: Scenario;
-  /** Operations per second of every load. Default: an open loop's own rate, and otherwise `USUAL_RATE`. */
+  /** Operations per second of every load. Default: each load's own rate. */
   readonly rate: number | undefined;
+  /** Set if the command has written the loads, so that their rates are not the user's choice. */
+  readonly hasGeneratedLoads?: boolean;
 }
 
 /** The time in which a load begins operations. */
-export interface LoadWindow {
+export interface LoadWindow extends LoadShape {
   readonly startMs: number;
   readonly durationMs: number;
-  readonly pause?: LoadPause | undefined;
 }
 
 /** Operations per second of a load, or of each choice of a mix. */
@@ -28,8 +29,8 @@ export const USUAL_RATE = 10;
 export const MAX_FLOW_MS = 60_000;
 const BRIEF_MS = 1_000;
 const MAX_USUAL_RATE = 100;
-/** A burst has `factor` times the load's rate, within these limits. On a slowed link, it needs about ten connections. */
-const BURST = { durationMs: 250, factor: 4, minRate: 80, maxRate: 400 };
+/** SDKs usually retry twice. With one retry, a plain queue drains at any load below half of its capacity. */
+const RETRIES = 1;
 /** Options of a load that do not belong to its executor. */
 const KEPT = ['workload', 'data', 'files'];
 
@@ -57,10 +58,11 @@ export function rowVariant(
 ): Variant<string> {
   const windowOf = (load: string): LoadWindow =>
     (onlyLoad ?? load) === load
-      ? { startMs: 0, durationMs: plan.durationMs, pause: plan.pause }
+      ? { startMs: 0, durationMs: plan.durationMs, ...plan.load }
       : { startMs: 0, durationMs: BRIEF_MS };
   return {
     ...commonOptions(target, `The row ${id} of windtunnel resilience.`),
+    operationTimeout: durationText(plan.load.giveUpMs ?? target.timeoutMs),
     recovery: durationText(plan.allowedRecoveryMs),
     warmup: durationText(plan.limits.warmupMs),
     ...(target.valid.countCalls === true && { countCalls: false }),
@@ -90,7 +92,7 @@ function mapLoads(target: ResilienceTarget, windowOf: (load: string) => LoadWind
       const longestMs = target.timeoutMs + flowMs + 1_000;
       const changes = {
         ...Object.fromEntries(removed.map((option) => [option, undefined])),
-        ...executorOptions(load, target.rate, longestMs, window),
+        ...executorOptions(load, surveyRate(load, target), window.rates?.[name], longestMs, window),
         ...(startMs > 0 && { startTime: durationText(startMs) }),
         gracefulStop: durationText(longestMs),
       };
@@ -100,32 +102,40 @@ function mapLoads(target: ResilienceTarget, windowOf: (load: string) => LoadWind
 }
 
 /**
- * Makes a load an open loop at a constant rate. The users of a closed loop would all wait for the operation that hangs, and send
+ * Makes a load an open loop. The users of a closed loop would all wait for the operation that hangs, and send
  * no other. A load whose users each need a row of data keeps its number of users.
  */
-function executorOptions(load: ValidLoad, givenRate: number | undefined, longestMs: number, { durationMs, pause }: LoadWindow) {
+function executorOptions(
+  load: ValidLoad,
+  lightRate: number,
+  wantedRate: number | undefined,
+  longestMs: number,
+  window: LoadWindow,
+) {
   const { size, isOpen } = sizeOf(load);
+  const { durationMs, changes = [], giveUpMs } = window;
   const duration = durationText(durationMs);
   if (hasUniqueUsers(load)) return { executor: 'constant-vus', vus: isOpen ? load['maxVUs'] : size, duration };
+  const rate = wantedRate ?? lightRate;
+  const rampMs = rate > lightRate ? (window.rampMs ?? 0) : 0;
+  const levels = [{ atMs: rampMs, target: rate }, ...changes.map((change) => ({ atMs: change.atMs, target: change.rate(rate) }))];
+  const retries = giveUpMs === undefined ? 0 : RETRIES;
+  const peakRate = (1 + retries) * Math.max(...levels.map(({ target }) => target));
+  const maxVUs = Math.min(MAX_VIRTUAL_USERS, Math.ceil((2 * peakRate * longestMs) / 1_000));
+  const users = { preAllocatedVUs: Math.min(Math.ceil(rate), maxVUs), maxVUs, ...(retries > 0 && { retries }) };
+  if (rampMs === 0 && changes.length === 0) return { executor: 'constant-arrival-rate', rate, ...users, duration };
+  // A stage without a duration is a jump.
+  const stages = levels.flatMap(({ atMs, target }, at) =>
+    [at === 0 ? rampMs : 0, (levels[at + 1]?.atMs ?? durationMs) - atMs].map((ms) => ({ target, duration: durationText(ms) })),
+  );
+  return { executor: 'ramping-arrival-rate', ...(rampMs > 0 && { startRate: lightRate }), stages, ...users };
+}
+
+/** Returns the rate of a load in the survey. The rate of a closed loop is not known before it. */
+export function surveyRate(load: ValidLoad, { rate }: Pick<ResilienceTarget, 'rate'>): number {
+  const { size, isOpen } = sizeOf(load);
   const choices = workloadKind(load.workload.kind).choices?.(load.workload).length ?? 1;
-  const rate = givenRate ?? (isOpen ? size : Math.min(MAX_USUAL_RATE, USUAL_RATE * choices));
-  const maxVUs = Math.min(MAX_VIRTUAL_USERS, Math.ceil((2 * rate * longestMs) / 1_000));
-  const preAllocatedVUs = Math.min(Math.ceil(rate), maxVUs);
-  if (pause === undefined) return { executor: 'constant-arrival-rate', rate, preAllocatedVUs, maxVUs, duration };
-  const burstRate = Math.max(rate, BURST.minRate, Math.min(BURST.maxRate, BURST.factor * rate));
-  const levels = [
-    [rate, pause.burstMs],
-    [burstRate, BURST.durationMs],
-    [0, pause.resumeMs - pause.burstMs - BURST.durationMs],
-    [rate, durationMs - pause.resumeMs],
-  ] as const;
-  return {
-    executor: 'ramping-arrival-rate',
-    // A stage without a duration is a jump.
-    stages: levels.flatMap(([target, ms]) => [0, ms].map((each) => ({ target, duration: durationText(each) }))),
-    preAllocatedVUs,
-    maxVUs: Math.min(MAX_VIRTUAL_USERS, maxVUs + Math.ceil((burstRate * BURST.durationMs) / 1_000)),
-  };
+  return rate ?? (isOpen ? size : Math.min(MAX_USUAL_RATE, USUAL_RATE * choices));
 }
 
 /** Whether each user needs a row of data of its own. Such a load stays a closed loop, and cannot pause. */

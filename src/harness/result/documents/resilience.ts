@@ -68,6 +68,10 @@ export const resilienceSchema = z.strictObject({
     .optional()
     .describe('Operations that have no column, such as those that fail without any fault'),
   rows: z.array(row),
+  leftOutRows: z
+    .array(z.strictObject({ id: z.string(), reason: z.string() }))
+    .optional()
+    .describe('Rows that cannot be run on this system or machine. They do not change the exit code'),
   notes: z.array(z.string()),
   exitCode: z.int().describe('0 no new weakness, 99 a weakness, 96 something was not tested, 105 interrupted'),
 });

@@ -16,6 +16,7 @@ export const dies: WeaknessDetector = {
     'spreads',
     'stale-connections',
     'no-recovery',
+    'stays-overloaded',
     'hangs',
     'needs-optional',
     'amplifies',

@@ -1,28 +1,11 @@
 // A pool or a heap grows in a failure too, but only once. So growth counts as a leak only if a second failure repeats it.
 
-import { formatBytes, formatCount } from '../../../../runtime/numbers.ts';
-import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { FaultWindow } from '../../../result/schema.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
 import type { RowEvidence } from '../evidence.ts';
 import { isOutage } from '../rows.ts';
-import { membersOf, readingAt, totalTraffic } from '../traffic.ts';
-
-interface Gauge {
-  readonly member: string;
-  readonly what: string;
-  readonly samples: readonly { readonly atMs: number; readonly value: number }[];
-  /** Smaller growth is ignored. */
-  readonly least: number;
-  readonly format: (value: number) => string;
-}
-
-/** Pools of up to ten connections grow by less. */
-const MIN_HANDLES = 10;
-const MIN_THREADS = 10;
-const MIN_MEMORY_BYTES = 32 * 2 ** 20;
-/** A level is the lowest sample of this period. */
-const LEVEL_MS = 2_000;
+import { membersOf } from '../traffic.ts';
+import { type Gauge, gaugesOf, LEVEL_MS, levelAt } from '../gauges.ts';
 
 export const leaks: WeaknessDetector = {
   kind: 'leaks',
@@ -59,31 +42,4 @@ function growthBy({ startMs }: FaultWindow, untilMs: number, gauge: Gauge): numb
   const level = levelAt(untilMs, gauge);
   const growthPerMs = Math.max(0, level - levelAt(untilMs - LEVEL_MS, gauge)) / LEVEL_MS;
   return level - levelAt(startMs, gauge) - growthPerMs * (untilMs - startMs);
-}
-
-function levelAt(atMs: number, { samples }: Gauge): number {
-  const values = samples.filter((sample) => sample.atMs > atMs - LEVEL_MS && sample.atMs <= atMs).map(({ value }) => value);
-  return values.length === 0 ? Number.NaN : Math.min(...values);
-}
-
-function gaugesOf(member: string, { row, result, members, traffic }: RowEvidence): Gauge[] {
-  const { at = [], figures } = result.memberResources?.find((each) => each.member === member) ?? {};
-  const samplesOf = (figure: MemberFigure) =>
-    at.flatMap((atMs, index) => {
-      const value = figures?.[figure]?.[index];
-      return typeof value === 'number' ? [{ atMs, value }] : [];
-    });
-  const callees = membersOf(row.to, members);
-  const connections = traffic.map((reading) => ({ atMs: reading.atMs, value: totalTraffic(reading, [member], callees).open }));
-  // Leave out open connections. The load keeps those that it opened while requests waited.
-  const files = samplesOf('openFiles').map(({ atMs, value }) => ({
-    atMs,
-    value: value - totalTraffic(readingAt(traffic, atMs + 500), [member]).open,
-  }));
-  return [
-    { member, what: 'connections', samples: connections, least: MIN_HANDLES, format: formatCount },
-    { member, what: 'file descriptors', samples: files, least: MIN_HANDLES, format: formatCount },
-    { member, what: 'threads', samples: samplesOf('threads'), least: MIN_THREADS, format: formatCount },
-    { member, what: 'memory', samples: samplesOf('memoryBytes'), least: MIN_MEMORY_BYTES, format: formatBytes },
-  ];
 }

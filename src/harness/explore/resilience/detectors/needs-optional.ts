@@ -1,17 +1,22 @@
+import { formatDuration } from '../../../../runtime/duration.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import { type Detection, thresholdKey, type WeaknessDetector } from '../detector.ts';
-import { describeFailure } from '../evidence.ts';
-import { countCalls, describeFailures } from '../operations.ts';
+import { describeFailure, type RowEvidence } from '../evidence.ts';
+import { countCalls, describeFailures, tookMs } from '../operations.ts';
+import { findBacklog } from '../backlog.ts';
+import type { ObservedOperation } from '../run-evidence.ts';
 
 export const needsOptional: WeaknessDetector = {
   kind: 'needs-optional',
   remedy: "Catch the dependency's errors and timeouts, and respond without it.",
-  detect: ({ row, operations, assertions }) =>
-    [...operations, ...assertions].flatMap((operation): Detection[] => {
+  detect: (evidence) =>
+    [...evidence.operations, ...evidence.assertions].flatMap((operation): Detection[] => {
+      const { row } = evidence;
       const { name, calm, during, isOptional } = operation;
       const counts = countCalls(during);
       const isSignificant = isWorse(calm, counts);
-      if (!isOptional || !(isSignificant || (counts.failed > 0 && calm.failed === 0))) return [];
+      if (!isOptional) return [];
+      if (!isSignificant && (counts.failed === 0 || calm.failed > 0)) return judgeBacklog(operation, evidence);
       return [
         {
           operation,
@@ -24,3 +29,23 @@ export const needsOptional: WeaknessDetector = {
       ];
     }),
 };
+
+function judgeBacklog(operation: ObservedOperation, evidence: RowEvidence): Detection[] {
+  const backlog = findBacklog(operation, evidence);
+  if (backlog === undefined) return [];
+  const [{ row }, { name, before, during }] = [evidence, operation];
+  return [
+    {
+      operation,
+      label: `serves ${backlog.served} of ${backlog.sent}, but ${row.to} is optional`,
+      sentence: `\`${name}\` falls behind ${describeFailure(row)}, although \`${row.to}\` is optional.`,
+      evidence: [
+        `${backlog.served} of ${backlog.sent} requests were served meanwhile, and the others waited until it was over`,
+        `the median request took ${formatDuration(tookMs(before, 0.5))} before, and ${formatDuration(tookMs(during, 0.5))} then`,
+      ],
+      remedy:
+        'Each request holds a worker until its timeout. Shorten that timeout, or skip the dependency with a circuit breaker.',
+      certainty: 'likely',
+    },
+  ];
+}

@@ -5,6 +5,7 @@ import { dies } from './dies.ts';
 import { dropsRequests } from './drops-requests.ts';
 import { failsToStart } from './fails-to-start.ts';
 import { failsVerdict } from './fails-verdict.ts';
+import { grows } from './grows.ts';
 import { hangs } from './hangs.ts';
 import { ignoresRetryAfter } from './ignores-retry-after.ts';
 import { keepsDeadConnections } from './keeps-dead-connections.ts';
@@ -16,6 +17,7 @@ import { repeatsWrites } from './repeats-writes.ts';
 import { retriesAtOnce } from './retries-at-once.ts';
 import { spreads } from './spreads.ts';
 import { staleConnections } from './stale-connections.ts';
+import { staysOverloaded } from './stays-overloaded.ts';
 import { wrongResults } from './wrong-results.ts';
 
 /** Causes come before their consequences. */
@@ -24,6 +26,7 @@ export const WEAKNESS_DETECTORS: readonly WeaknessDetector[] = [
   wrongResults,
   dies,
   failsToStart,
+  staysOverloaded,
   spreads,
   staleConnections,
   noRecovery,
@@ -36,6 +39,7 @@ export const WEAKNESS_DETECTORS: readonly WeaknessDetector[] = [
   retriesAtOnce,
   amplifies,
   leaks,
+  grows,
   multipliesDelay,
   dropsRequests,
   failsVerdict,

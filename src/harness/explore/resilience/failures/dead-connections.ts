@@ -1,4 +1,5 @@
 import type { Failure } from '../failure.ts';
+import { ON_PACKETS, whyNoOpenConnection } from './obstacles.ts';
 
 /**
  * Most callers drop a dead connection at their first timeout. The others get a longer failure, which covers gRPC's shortest
@@ -13,7 +14,7 @@ export const deadConnections: Failure = {
   actsOn: 'link',
   isOutage: true,
   failsByChance: true,
-  appliesTo: (dependency, survey) => !survey.isOnPackets && dependency.isShortLived !== true,
+  whyLeftOut: (dependency, { isOnPackets }) => (isOnPackets ? ON_PACKETS : whyNoOpenConnection(dependency)),
   plan: ({ from, to }, { watchesLonger }) => ({
     faults: [
       { fault: { kind: 'dead-connections', between: [from, to] }, durationMs: watchesLonger ? DEAD_MS.longer : DEAD_MS.usual },

@@ -14,6 +14,7 @@ export const deploy: Failure = {
     'one of two or more replicas gets its stop signal. Its dependencies are slowed first, so that it has requests in flight',
   actsOn: 'replica',
   isOutage: false,
+  loadLevel: 'light',
   plan: ({ from: replica, to: service }, { survey }) => ({
     faults: [{ fault: { kind: 'restart', target: replica }, durationMs: STOPPED_MS }],
     helpers: survey.dependencies

@@ -1,5 +1,6 @@
 import type { Failure } from '../failure.ts';
 import { areRegular } from '../call-lists.ts';
+import { whyNoCalls } from './obstacles.ts';
 
 /**
  * The turn of each status, and the Retry-After of 429. A caller that obeys it repeats no call within that turn, so the calls can be
@@ -14,7 +15,10 @@ export const errorStatus: Failure = {
     'calls get 429 with `Retry-After: 2`, then 503, then 500, each for 2 s, or their counterparts in gRPC. Only for plain HTTP and gRPC',
   actsOn: 'link',
   isOutage: true,
-  appliesTo: (dependency, survey) => areRegular(survey.callsOf(dependency)),
+  whyLeftOut: (dependency, survey) =>
+    areRegular(survey.callsOf(dependency))
+      ? undefined
+      : whyNoCalls(dependency, survey, 'no regular HTTP or gRPC calls were seen'),
   plan: ({ from, to }) => ({
     faults: [
       {

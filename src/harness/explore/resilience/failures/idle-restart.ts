@@ -1,9 +1,14 @@
 // A steady load keeps a pool small, and uses each broken connection while the dependency is still down. So a burst on a slowed
 // link first fills the pool, and then the load pauses until the dependency has long been back.
 
+import { plural } from '../../../../runtime/numbers.ts';
 import type { Failure } from '../failure.ts';
 import { ROUND_TRIP_MS } from './slow.ts';
+import type { RateChange } from '../row-plan.ts';
+import { whyNoOpenConnection } from './obstacles.ts';
 
+/** A burst has `factor` times the load's rate, within these limits. On a slowed link, it needs about ten connections. */
+const BURST = { durationMs: 250, factor: 4, minRate: 80, maxRate: 400 };
 /** The link is slowed this long before the burst, and this long after its start. */
 const SLOWED_MS = { before: 400, after: 1_000 };
 /** Time between the delay and the restart, in which the last requests end. */
@@ -18,11 +23,18 @@ export const idleRestart: Failure = {
     'a burst on a slowed link fills the pool. Then the load pauses while the dependency restarts, and for `--recovery` after that',
   actsOn: 'dependency',
   isOutage: true,
+  loadLevel: 'light',
   recovery: { watchMs: 4_000, startSlackMs: 500 },
-  skipsDetector: (kind) => ['amplifies', 'leaks'].includes(kind),
-  appliesTo: ({ isShortLived }, { canPause }) => canPause && isShortLived !== true,
-  plan({ to }, { survey, flowMs }) {
-    const burstOffsetMs = -(SLOWED_MS.after + flowMs + DRAIN_MS);
+  // Only requests that the burst itself has delayed can meet the failure.
+  skipsDetector: (kind) => ['spreads', 'hangs', 'needs-optional', 'amplifies', 'leaks'].includes(kind),
+  whyLeftOut: (dependency, { whyRateFixed }) => whyRateFixed ?? whyNoOpenConnection(dependency),
+  plan({ to }, { survey, flowMs, missedPremise, timeoutMs, comebackMs, recoveryMs }) {
+    const burstOffsetMs = -(SLOWED_MS.after + flowMs + (missedPremise ? timeoutMs + flowMs : DRAIN_MS));
+    const changes: RateChange[] = [
+      { atMs: burstOffsetMs, rate: (usual) => Math.max(usual, BURST.minRate, Math.min(BURST.maxRate, BURST.factor * usual)) },
+      { atMs: burstOffsetMs + BURST.durationMs, rate: () => 0 },
+      { atMs: DOWN_MS + comebackMs + recoveryMs, rate: (usual) => usual },
+    ];
     return {
       faults: [{ fault: { kind: 'crash', target: to }, durationMs: DOWN_MS }],
       helpers: survey.dependencies
@@ -32,8 +44,15 @@ export const idleRestart: Failure = {
           offsetMs: burstOffsetMs - SLOWED_MS.before,
           durationMs: SLOWED_MS.before + SLOWED_MS.after + flowMs,
         })),
-      burstOffsetMs,
+      load: { changes },
     };
+  },
+  whyUntested({ row, fault, operations, resumeMs = 0 }) {
+    const { length } = operations
+      .flatMap(({ calls }) => calls)
+      .filter(({ startMs, endMs }) => endMs >= fault.startMs && startMs < resumeMs - 1);
+    if (length === 0) return undefined;
+    return `${plural(length, 'request')} of the burst had not ended when \`${row.to}\` was killed, so its connections were not idle: raise --timeout`;
   },
   overrunMs: ({ fault, recoveryMs, resumeMs = 0 }) => fault.endMs + Math.max(0, recoveryMs - MAX_EARLY_MS) - resumeMs,
   describe: ({ to }) => `when \`${to}\` restarts during a pause of the load`,

@@ -2,6 +2,7 @@ import type { Failure } from '../failure.ts';
 import { areRegular } from '../call-lists.ts';
 import type { Dependency } from '../row-plan.ts';
 import type { Survey } from '../survey.ts';
+import { whyNoCalls } from './obstacles.ts';
 
 const MAX_ROUTES = 20;
 
@@ -14,7 +15,8 @@ export const lostResponse: Failure = {
   failsByChance: true,
   // Each lost response costs a connection.
   skipsDetector: (kind) => kind === 'amplifies',
-  appliesTo: (dependency, survey) => listWriteRoutes(dependency, survey).length > 0,
+  whyLeftOut: (dependency, survey) =>
+    listWriteRoutes(dependency, survey).length > 0 ? undefined : whyNoCalls(dependency, survey, 'no regular writes were seen'),
   plan(row, { survey }) {
     const route = listWriteRoutes(row, survey);
     // Some writes must succeed, or those that follow them would never be sent.

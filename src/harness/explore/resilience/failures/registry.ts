@@ -1,4 +1,5 @@
 import type { Failure } from '../failure.ts';
+import { coldCache } from './cold-cache.ts';
 import { deadConnections } from './dead-connections.ts';
 import { deploy } from './deploy.ts';
 import { downAtStart } from './down-at-start.ts';
@@ -10,6 +11,8 @@ import { reset } from './reset.ts';
 import { restart } from './restart.ts';
 import { silent } from './silent.ts';
 import { slow } from './slow.ts';
+import { stall } from './stall.ts';
+import { surge } from './surge.ts';
 
 /** In the order of the matrix. `slow` comes first, because it shows who uses a dependency. */
 // prettier-ignore
@@ -24,7 +27,10 @@ export const FAILURES: readonly Failure[] = [
   longOutage,
   idleRestart,
   downAtStart,
+  stall,
+  coldCache,
   deploy,
+  surge,
 ];
 
 /** The failures of `--only basic`. The set is closed, so that a pipeline that uses it gets no new rows. */

@@ -12,6 +12,8 @@ export const slow: Failure = {
   summary: 'each round trip takes 100 ms longer. The cell has the median before and during it',
   actsOn: 'link',
   isOutage: false,
+  // The users of a closed loop would slow down with the link, and build no queue.
+  loadLevel: 'light',
   plan: ({ from, to }) => ({
     faults: [{ fault: { kind: 'latency', between: [from, to], delay: `${ROUND_TRIP_MS / 2}ms` }, durationMs: 4_000 }],
   }),

@@ -30,7 +30,7 @@ export interface MachineOptions {
 
 const SAMPLE_MS = 700;
 /** Rows in sequence would start a system about this often too, so a longer wait would not spare a busy machine. */
-const MAX_WAIT_MS = 15_000;
+export const MAX_WAIT_MS = 15_000;
 const MAX_FILES = 20_000;
 /** Names of files and folders that hold no state of a system. */
 const IGNORED = /^(\.git|\.idea|\.vscode|node_modules|__pycache__|\.?venv)$|\.(log|out)$/;

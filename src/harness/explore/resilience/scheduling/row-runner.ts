@@ -5,23 +5,30 @@ import { plural } from '../../../../runtime/numbers.ts';
 import type { MatrixRow } from '../../../result/documents/resilience.ts';
 import { estimateTotalMs, groupRows, orderSideBySide, type RowGroup } from './row-groups.ts';
 import type { RowTester, SharedRun } from '../row-tester.ts';
-import { type Row, rowId, rowSubject } from '../rows.ts';
+import { type Row, rowId, rowSubject, isHeavy } from '../rows.ts';
 import type { ResilienceSession } from '../session.ts';
+import type { LoadRates } from '../load/load-rates.ts';
+import type { Played } from '../player.ts';
+import { MAX_WAIT_MS } from './machine.ts';
 
 export interface RowRunnerOptions {
   readonly session: ResilienceSession;
   readonly tester: RowTester;
-  /** Returns the rows to test. A row leaves the list when its caller turns out to be a job. */
+  /** Returns the rows to test. A row leaves the list when its caller turns out to be a job, or when it is left out. */
   readonly rows: () => readonly Row[];
   /** Number of runs that may go side by side. */
   readonly limit: number;
-  /** Time that a run takes besides its load. */
-  readonly overheadMs: number;
+  readonly rates: LoadRates;
+  /** The cost of the survey's run. */
+  readonly cost: Pick<Played, 'overheadMs' | 'cpuMs'>;
   readonly onResult: (row: Row, result: MatrixRow) => Promise<void>;
 }
 
-/** The estimate assumes at most this time between two starts. A longer overhead is mostly waiting, or a build. */
-const MAX_START_GAP_MS = 5_000;
+/**
+ * A system starts when the machine has room, so CPU time sets the pace. The time between two starts is about this multiple of the
+ * survey's CPU time for each core, because a row's load is longer, and the cores are not kept full.
+ */
+const START_GAP_FACTOR = 1.6;
 
 export class RowRunner {
   readonly #options: RowRunnerOptions;
@@ -41,26 +48,43 @@ export class RowRunner {
 
   /** Resolves when no run is left, also after an interrupt. */
   async run(): Promise<void> {
-    const groups = this.#group(this.#options.rows());
+    const { rows, rates } = this.#options;
+    const groups = this.#group(rows().filter((row) => !isHeavy(row)));
     const ordered = this.#limit > 1 ? orderSideBySide(groups) : groups;
     this.#announce(ordered);
     await this.#runAll(ordered);
     this.#limit = 1;
     await this.#runAll(this.#group(this.#postponed));
+    if (rows().some(isHeavy) && !this.#isOver) await rates.chooseHeavy();
+    await this.#runAll(this.#group(rows().filter(isHeavy)));
     if (this.#errors.length > 0) throw this.#errors[0];
   }
 
+  get #isOver(): boolean {
+    return this.#options.session.signal.aborted || this.#errors.length > 0;
+  }
+
+  /** @param groups those that may run side by side */
+  #estimateMs(groups: readonly RowGroup[], limit: number): number {
+    const { session, rows, rates, cost } = this.#options;
+    const { overheadMs = 0, cpuMs = 0 } = cost;
+    const gapMs = Math.min(MAX_WAIT_MS, (START_GAP_FACTOR * cpuMs) / session.machine.cores);
+    const heavy = this.#group(rows().filter(isHeavy));
+    const searchMs = heavy.length > 0 && rates.searchMs > 0 ? rates.searchMs + overheadMs : 0;
+    return estimateTotalMs(groups, limit, gapMs) + searchMs + estimateTotalMs(heavy, 1, 0);
+  }
+
   #group(rows: readonly Row[]): RowGroup[] {
-    const { tester, overheadMs } = this.#options;
-    return groupRows(rows, (row) => tester.plan(row), overheadMs);
+    const { tester, cost } = this.#options;
+    return groupRows(rows, (row) => tester.plan(row), cost.overheadMs ?? 0);
   }
 
   #announce(groups: readonly RowGroup[]): void {
-    const { session, overheadMs } = this.#options;
+    const { session } = this.#options;
     const rows = this.#options.rows();
     if (rows.length === 0) return;
     const limit = Math.min(this.#limit, groups.length);
-    const total = formatDuration(estimateTotalMs(groups, limit, Math.min(overheadMs, MAX_START_GAP_MS)));
+    const total = formatDuration(this.#estimateMs(groups, limit));
     const how = limit > 1 ? `, up to ${limit} side by side,` : '';
     const unless = limit > 1 ? ' or the machine is busy' : '';
     session.onProgress(
@@ -73,7 +97,7 @@ export class RowRunner {
   async #runAll(groups: readonly RowGroup[]): Promise<void> {
     for (const group of groups) {
       await this.#waitForTurn();
-      if (this.#options.session.signal.aborted || this.#errors.length > 0) break;
+      if (this.#isOver) break;
       if (this.#running.size > 0) for (const each of [group, ...this.#running.keys()]) this.#accompanied.add(each);
       const ended = this.#test(group)
         .catch((error: unknown) => void this.#errors.push(error))

@@ -64,6 +64,11 @@ test('rows side by side give the matrix that they give in sequence, and one line
   expect(together.progress.join('\n')).toContain('plan: 6 rows, up to 3 side by side, in about 2');
 });
 
+test('the estimate counts the CPU time that each run needs', async () => {
+  const { progress } = await sideBySide(SOME, { onPlay: async () => ({ cpuMs: 15_000 }) });
+  expect(progress.join('\n')).toMatch(/plan: 6 rows, .* in about 1m0\ds/);
+});
+
 test('a row is judged after the row slow, which shows who uses the dependency', async () => {
   const { rows } = await sideBySide(['slow', 'restart'], {
     loads: { price: { executor: 'constant-vus', vus: 1, duration: '9s', workload: { kind: 'http', url: '/price' } } },

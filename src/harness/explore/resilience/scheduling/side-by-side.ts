@@ -14,10 +14,11 @@ const HARNESS_BYTES = 400 * 2 ** 20;
 /** Members may grow to this multiple of their memory in the healthy run. */
 const GROWTH = 1.5;
 
-/** Returns the number, and a note if the system cannot run beside itself. @param healthy the survey's run */
+/** Returns the number, and a note if the system cannot run beside itself. @param coresPerRun 0 if the load is light */
 export async function chooseParallel(
   { parallel, target, machine }: ResilienceSession,
   { result, details }: Played,
+  coresPerRun: number,
 ): Promise<{ readonly limit: number; readonly note?: string }> {
   if (parallel === 1) return { limit: 1 };
   const { system, basedOn, module } = target.valid;
@@ -34,5 +35,10 @@ export async function chooseParallel(
     Math.max(0, ...(figures.memoryBytes ?? []).map((bytes) => bytes ?? 0)),
   );
   const fitting = Math.floor(machine.freeBytes() / (HARNESS_BYTES + GROWTH * memberBytes));
-  return { limit: Math.max(1, Math.min(MAX_PARALLEL, RUNS_PER_CORE * machine.cores, fitting)) };
+  return {
+    limit: Math.max(
+      1,
+      Math.min(MAX_PARALLEL, RUNS_PER_CORE * machine.cores, Math.floor(machine.cores / 2 / coresPerRun), fitting),
+    ),
+  };
 }

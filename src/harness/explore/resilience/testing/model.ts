@@ -6,7 +6,7 @@ import type { Call, Details, TrafficReading } from '../../../result/documents/de
 import type { FaultWindow, ScenarioResult } from '../../../result/schema.ts';
 import { defineScenario, processes, type Scenario, type Variant } from '../../../scenario/scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
-import type { ValidLoad } from '../../../scenario/valid-scenario.ts';
+import type { ValidLoad, ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { ValidStage } from '../../../workloads/executors/stages.ts';
 import { varied } from '../../../scenario/variant.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
@@ -47,10 +47,14 @@ export interface Model {
   readonly memory?: (failures: number, atMs: number) => number;
   /** Changes the result of a run. */
   readonly result?: (run: number, fault: FaultWindow) => Partial<ScenarioResult> | false;
+  /** Changes the results of all runs, also of healthy ones. */
+  readonly everyResult?: object;
   /** Changes the details of a run. `fault` is undefined in a healthy run. */
   readonly details?: (fault: FaultWindow | undefined, durationMs: number) => Partial<Details> | false | undefined;
   /** Returns the bytes that the service `idle` sends to `db` in the tenth of a second from `atMs`. Default: it never connects. */
   readonly worker?: (atMs: number, fault: FaultWindow | undefined) => number;
+  /** Replaces the requests, which otherwise come ten times a second at any rate. */
+  readonly calls?: (scenario: ValidScenario) => Call[];
   readonly stallMs?: number;
   /** Time that a stopped member needs to start. */
   readonly comebackMs?: number;
@@ -211,12 +215,13 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
     configuration: valid,
     instrument: { lag: { max: model.stallMs ?? 1 }, eventLoopDelay: { max: 1 } },
     memberResources: [{ member: api, at: seconds, figures: { memoryBytes } }],
+    ...model.everyResult,
     ...(run > 0 && model.result?.(run, known(failures[0], 'a row has a fault'))),
   };
   const checks = sent.flatMap(({ call, check }) =>
     check === undefined ? [] : [{ load: call.load, name: 'has items', atMs: call.endMs, passed: check }],
   );
-  const details = { calls: sent.map(({ call }) => call), checks, traffic, isCut: false };
+  const details = { calls: model.calls?.(valid) ?? sent.map(({ call }) => call), checks, traffic, isCut: false };
   return {
     result: result as unknown as ScenarioResult,
     details: { ...details, ...model.details?.(failures[0], valid.totalDurationMs) },

@@ -117,11 +117,15 @@ function describeCoverage({ operationCount = 0, leftOut = [] }: Resilience): str
   return `${leftOut.length === 0 ? all : `${operationCount} of ${all}`} tested`;
 }
 
-/** Returns the notes, after one for each operation that was left out. */
-export function resilienceNotes({ leftOut = [], notes }: Resilience, maxLeftOut = Infinity): string[] {
+/** Returns the notes, after those on the operations and rows that were left out. */
+export function resilienceNotes({ leftOut = [], leftOutRows = [], notes }: Resilience, maxLeftOut = Infinity): string[] {
   return [
     ...leftOut.slice(0, maxLeftOut).map(({ operation, reason }) => `\`${operation}\` is left out: ${reason}.`),
     ...(leftOut.length > maxLeftOut ? [`${leftOut.length - maxLeftOut} more are left out. The page lists them.`] : []),
+    ...[...Map.groupBy(leftOutRows, ({ reason }) => reason)].map(
+      ([reason, same]) =>
+        `${same.map(({ id }) => id).join(', ')} ${same.length === 1 ? 'is' : 'are'} left out and not tested: ${reason}.`,
+    ),
     ...notes,
   ];
 }

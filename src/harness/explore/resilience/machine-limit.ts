@@ -1,0 +1,32 @@
+// Tells whether this machine limited a load, and not the system under test.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import type { Interval } from '../../../runtime/intervals.ts';
+import { medianOf } from '../../../runtime/median.ts';
+import { formatPercent } from '../../../runtime/numbers.ts';
+import { isStarved, meanOf } from '../../observe/findings/usage.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+
+/** Limit for the longest lag of a usual second. */
+const MAX_LAG_MS = 250;
+/** A thread that runs or waits for a core for a smaller share of the time is not limited by the CPU. */
+const MIN_RUNNABLE_SHARE = 0.7;
+
+export function whyGeneratorLimits({ instrument }: ScenarioResult, { fromMs, toMs }: Interval): string | undefined {
+  const lags = (instrument.generators ?? []).map(({ moments }) => {
+    const within = moments.filter(({ atMs }) => atMs >= fromMs && atMs < toMs).map(({ lagMax = 0 }) => lagMax);
+    return within.length === 0 ? 0 : medianOf(within);
+  });
+  const lagMs = Math.max(0, ...lags);
+  return lagMs > MAX_LAG_MS ? `the load generator was ${formatDuration(lagMs)} late` : undefined;
+}
+
+export function whyMachineLimits(result: ScenarioResult, during: Interval): string | undefined {
+  const starved = result.memberResources?.find(
+    (member) =>
+      isStarved(member, [during]) &&
+      meanOf(member, 'cpuWait', [during]) + meanOf(member, 'busiestThread', [during]) >= MIN_RUNNABLE_SHARE,
+  );
+  if (starved === undefined) return whyGeneratorLimits(result, during);
+  return `\`${starved.member}\` waited for a core for ${formatPercent(meanOf(starved, 'cpuWait', [during]))} of the time`;
+}
