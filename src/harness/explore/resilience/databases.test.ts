@@ -5,12 +5,12 @@ import { REMEDIES } from './advice/remedies.ts';
 import { during, HANGS, type Model, testModel } from './testing/model.ts';
 
 const [INSERT, SELECT] = ['INSERT INTO orders VALUES (?)', 'SELECT * FROM prices'];
-const EDGE = { from: 'api', to: 'db' };
+const EDGE = { from: 'api', to: 'db', protocol: 'postgresql' };
 
 /** @param attempts returns the statements of a write that begins so long after the start of the failure */
 function withDatabase(attempts: (sinceMs: number) => Partial<LinkStatement>[], more: Model = {}, ofPrice = SELECT): Model {
   const listStatements = (fault: FaultWindow | undefined, durationMs: number): LinkStatement[] => {
-    const common = { ...EDGE, protocol: 'postgresql', connection: 1 };
+    const common = { ...EDGE, connection: 1 };
     const writes = Array.from({ length: durationMs / 100 }, (_, index) => index * 100).flatMap((startMs) => {
       const changes =
         fault !== undefined && startMs >= fault.startMs && startMs < fault.endMs ? attempts(startMs - fault.startMs) : [{}];
@@ -74,7 +74,7 @@ describe('table-lock', () => {
 
   test('names a route that does not use the table, the statement that waited, and the remedy', async () => {
     const { rows, variants } = await testModel(['table-lock'], withSharedPool({}));
-    expect(variants[1]).toMatchObject({ countCalls: true, faults: [{ table: 'orders' }] });
+    expect(variants.at(-1)).toMatchObject({ countCalls: true, faults: [{ table: 'orders' }] });
     expect(rows[0]?.weaknesses).toMatchObject([{ label: 'fails, but does not use orders', remedy: REMEDIES.lockTimeout }]);
     expect(rows[0]?.weaknesses[0]?.evidence).toContain(`\`api\` waited up to 11.0s for \`${INSERT}\``);
   });
@@ -125,7 +125,7 @@ test('--drop-packets accuses nobody if the run had links', async () => {
   const model = { ...during('orders', HANGS), dropsPackets: true };
   expect(await judge('silent', model)).toMatch(/^--drop-packets needs the switch/);
   const { rows, variants } = await testModel(['silent'], { ...model, isOnPackets: true });
-  expect([variants[1]?.preferLinks, rows[0]?.outcome, rows[0]?.imitates]).toEqual([
+  expect([variants.at(-1)?.preferLinks, rows[0]?.outcome, rows[0]?.imitates]).toEqual([
     false,
     'weak',
     expect.stringMatching(/^a dead host/),

@@ -7,7 +7,6 @@ import { KnownDrivers } from './advice/known-drivers.ts';
 import { describeLoggedError } from './advice/member-evidence.ts';
 import { describeCell } from './cells.ts';
 import { LONGER_RUNS, type LongerRun } from './detector.ts';
-import { hangs } from './detectors/hangs.ts';
 import { machineState, missingWatchMs, whyCold, whyMismeasured } from './doubts.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { decideRow, type Detected, type JudgedRun, type RowDecision, spoiledRun } from './judge.ts';
@@ -20,9 +19,12 @@ import type { ResilienceSession } from './session.ts';
 import { SideRuns } from './side-runs.ts';
 import { withMargin } from './start-time.ts';
 import { rowVariant } from './variant.ts';
+import type { LoadRates } from './load/load-rates.ts';
 
 /** Time that a member gets to start again, until a run has shown that it needs longer. */
 const COMEBACK_MS = { process: 500, container: 4_000 };
+/** Shortest warm-up of a load that rises above its rate in the survey. */
+const RAMP_MS = 4_000;
 /** The warm-up grows by this much if the system was not working properly when the fault began. */
 const MORE_WARMUP_MS = 15_000;
 
@@ -31,6 +33,7 @@ interface Lessons {
   readonly wanted: Set<LongerRun>;
   readonly idleHelpers: Set<string>;
   warmupMs: number;
+  missedPremise: boolean;
 }
 
 /** A run that the rows of a group judge in turn. */
@@ -50,7 +53,7 @@ export interface RowSurroundings {
 
 export interface TestedRow {
   readonly result: MatrixRow;
-  /** Whether the row has a problem or a weakness that other runs on the machine may have caused. */
+  /** Whether the row has a problem that other runs on the machine may have caused. */
   readonly mayBeCrowded?: boolean;
 }
 
@@ -59,6 +62,7 @@ export class RowTester {
   readonly drivers = new KnownDrivers();
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
+  readonly #rates: LoadRates;
   /** Time that the system needs after its members count as ready. */
   readonly #startMs: number;
   /** Time that stopped members needed to start again, by `comebackKey`. */
@@ -66,8 +70,10 @@ export class RowTester {
   /** Number of runs so far, by the folder of a row. */
   readonly #runCounts = new Map<string, number>();
   #warmupMs: number;
+  #hasReported = false;
 
-  constructor(session: ResilienceSession, context: EvidenceContext) {
+  constructor(session: ResilienceSession, context: EvidenceContext, rates: LoadRates) {
+    this.#rates = rates;
     this.#session = session;
     this.#context = context;
     this.#startMs = withMargin(context.survey.startMs);
@@ -75,15 +81,20 @@ export class RowTester {
   }
 
   /** Returns the plan of a row's next run. The failure begins when the operations work, and all jobs have ended. */
-  plan(row: Row, { wanted, idleHelpers, warmupMs }: Lessons = this.#noLessons()): RowPlan {
+  plan(row: Row, { wanted, idleHelpers, warmupMs, missedPremise }: Lessons = this.#noLessons()): RowPlan {
     const { target } = this.#session;
     const { survey, knowledge } = this.#context;
     const hasContainers = target.valid.system.kind !== 'processes';
+    const rates = this.#rates.of(row.failure.loadLevel);
     const limits = {
       timeoutMs: target.timeoutMs,
       // A member that counts as ready too early does so after a restart too.
       recoveryMs: target.recoveryMs + (restartsMembers(row) ? this.#startMs : 0),
-      warmupMs: Math.max(warmupMs, ...[...knowledge.jobs.values()].map(withMargin)),
+      warmupMs: Math.max(
+        warmupMs,
+        Object.keys(rates).length > 0 ? this.#startMs + RAMP_MS : 0,
+        ...[...knowledge.jobs.values()].map(withMargin),
+      ),
     };
     const usualMs = Math.max(
       COMEBACK_MS[hasContainers ? 'container' : 'process'],
@@ -96,6 +107,8 @@ export class RowTester {
       watchesLongest: wanted.has('watchesLongest'),
       failsTwice: wanted.has('failsTwice'),
       idleHelpers,
+      rates,
+      missedPremise,
     };
     const usual = planRow(row, survey, limits, extras);
     const comebackMs = this.#comebacks.get(comebackKey(row, usual));
@@ -138,13 +151,27 @@ export class RowTester {
         runs,
         [...lessons.wanted].find((need) => !plan.extras[need] || run.problem !== undefined),
       );
+      this.#reportFirst(row, decision.weaknesses);
       if (!('again' in decision)) {
         const result = await this.#conclude(row, decision, sources, plan);
-        const isSpoiled = result.problem !== undefined && runs.some(looksCrowded);
-        return { result, mayBeCrowded: isSpoiled || (decision.run !== undefined && mayHaveStarved(decision.run)) };
+        return { result, mayBeCrowded: result.problem !== undefined && runs.some(looksCrowded) };
       }
       if (unjudged.length === 0) onProgress(`once more: ${decision.again}`);
     }
+  }
+
+  /** Prints the first weakness at once, although its row may need further runs. */
+  #reportFirst(row: Row, weaknesses: readonly Detected[]): void {
+    const first = weaknesses.find((each) => !this.#isAccepted(each, row));
+    if (this.#hasReported || first === undefined) return;
+    this.#hasReported = true;
+    this.#session.onProgress(`first weakness, in ${rowId(row)}: ${first.sentence} ${first.remedy ?? first.detector.remedy}`);
+  }
+
+  #isAccepted({ detector, operation }: Detected, row: Row): boolean {
+    return this.#session.accept.some(
+      (selector) => matchesWords(selector, [detector.kind, ...namesOf(row)]) && matchesOperation(selector, operation),
+    );
   }
 
   async #play(row: Row, lessons: Lessons, folder: string): Promise<SharedRun> {
@@ -178,13 +205,14 @@ export class RowTester {
   }
 
   #noLessons(): Lessons {
-    return { wanted: new Set(), idleHelpers: new Set(), warmupMs: this.#warmupMs };
+    return { wanted: new Set(), idleHelpers: new Set(), warmupMs: this.#warmupMs, missedPremise: false };
   }
 
   #learn({ evidence, needs }: JudgedRun, plan: RowPlan, lessons: Lessons): void {
     for (const need of LONGER_RUNS) if (needs.includes(need)) lessons.wanted.add(need);
     if (evidence === undefined) return;
     const { row, fault, result } = evidence;
+    lessons.missedPremise ||= row.failure.whyUntested?.(evidence) !== undefined;
     if (missingWatchMs(evidence) > 0)
       this.#comebacks.set(comebackKey(row, plan), withMargin(fault.endMs - fault.startMs - plan.failureMs));
     for (const each of result.faults)
@@ -212,9 +240,7 @@ export class RowTester {
         evidence: [...evidence, ...logged],
         remedy: row.failure.remedyFor?.(kind) ?? remedy,
         harm,
-        isAccepted: session.accept.some(
-          (selector) => matchesWords(selector, [kind, ...namesOf(row)]) && matchesOperation(selector, operation),
-        ),
+        isAccepted: this.#isAccepted(each, row),
         repeat: await session.writeRepeat({ ...variant, thresholds }, file, row, each),
       });
     }
@@ -253,17 +279,6 @@ function looksCrowded({ evidence, problem }: JudgedRun): boolean {
     machineState(evidence, Infinity) === 'overloaded' ||
     missingWatchMs(evidence) > 0
   );
-}
-
-/**
- * Whether requests may have hung because a container lacked CPU time, as when its error pages are costly. Containers do not report
- * their waits for a core. Silence explains a hang by itself.
- */
-function mayHaveStarved({ evidence, detected }: JudgedRun): boolean {
-  if (evidence === undefined || evidence.fault.kind === 'hold' || !detected.some(({ detector }) => detector === hangs))
-    return false;
-  const hasContainers = evidence.result.memberResources?.some(({ source }) => source === 'docker') === true;
-  return hasContainers && machineState(evidence, evidence.fault.endMs) !== 'calm';
 }
 
 export function describeJob(name: string): string {

@@ -19,6 +19,9 @@ import { CLIENT, type Direction, type DirectedRule, type DirectionCounters, dire
 import { countSentResets } from './sent-resets.ts';
 import { acceptSocks } from './socks.ts';
 
+/** Where no fault acts on statements, a sample shows a database's writes, tables and driver. More would slow a heavy load. */
+const MAX_SAMPLED_MESSAGES = 30_000;
+
 export interface LinkPlan {
   /** The side that opens the connections: a member's name, or CLIENT. */
   readonly from: string;
@@ -245,6 +248,7 @@ export class LinkTable {
     state.calls ??= new CallRecorder({
       direction,
       rules: () => state.rule.requests ?? [],
+      ...(!this.#reading.includesLoad && { maxMessages: MAX_SAMPLED_MESSAGES }),
       log: this.#callLog,
       keepsCalls: this.#reading.keepsCalls && !isOfLoad,
       clock: this.#clock,

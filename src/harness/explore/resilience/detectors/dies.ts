@@ -17,6 +17,7 @@ export const dies: WeaknessDetector = {
     'spreads',
     'stale-connections',
     'no-recovery',
+    'stays-overloaded',
     'hangs',
     'needs-optional',
     'amplifies',

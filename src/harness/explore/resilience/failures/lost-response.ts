@@ -2,6 +2,7 @@ import type { Failure } from '../failure.ts';
 import { areRegular, writesAmong } from '../call-lists.ts';
 import type { Dependency } from '../row-plan.ts';
 import type { Survey } from '../survey.ts';
+import { whyNoCommits, whyStatementsCut } from './obstacles.ts';
 
 const MAX_ROUTES = 20;
 
@@ -14,8 +15,9 @@ export const lostResponse: Failure = {
   failsByChance: true,
   // Each lost response costs a connection.
   skipsDetector: (kind) => kind === 'amplifies',
-  appliesTo: (dependency, survey) =>
-    listWriteRoutes(dependency, survey).length > 0 || areRegular(writesAmong(survey.statementsOf(dependency))),
+  whyLeftOut: (dependency, survey) =>
+    listWriteRoutes(dependency, survey).length > 0 ? undefined : whyNoCommits(dependency, survey),
+  whyUntested: whyStatementsCut,
   plan(row, { survey }) {
     const route = listWriteRoutes(row, survey);
     const statements = new Set(writesAmong(survey.statementsOf(row)).map(({ name }) => name));

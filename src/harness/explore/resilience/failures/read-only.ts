@@ -1,5 +1,5 @@
-import { areRegular, writesAmong } from '../call-lists.ts';
 import type { Failure } from '../failure.ts';
+import { maySpeak, whyNoCommits, whyNoOpenConnection, whyStatementsCut } from './obstacles.ts';
 
 /** The failure outlasts `--recovery` by this much. A caller that still uses its old connections then has not recovered. */
 const TAIL_MS = 2_000;
@@ -12,7 +12,9 @@ export const readOnly: Failure = {
   isOutage: true,
   failsByChance: true,
   imitates: () => 'a switchover, after which the old primary goes on as a replica',
-  appliesTo: (dependency, survey) => dependency.isShortLived !== true && areRegular(writesAmong(survey.statementsOf(dependency))),
+  appliesTo: (dependency, survey) => maySpeak(['postgresql', 'mysql', 'redis'], dependency, survey),
+  whyLeftOut: (dependency, survey) => whyNoCommits(dependency, survey) ?? whyNoOpenConnection(dependency),
+  whyUntested: whyStatementsCut,
   plan: ({ from, to }, { recoveryMs }) => ({
     faults: [{ fault: { kind: 'read-only', between: [from, to] }, durationMs: recoveryMs + TAIL_MS }],
   }),

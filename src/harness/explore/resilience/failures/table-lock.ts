@@ -6,6 +6,7 @@ import type { Failure } from '../failure.ts';
 import type { Dependency } from '../row-plan.ts';
 import type { RunEvidence } from '../run-evidence.ts';
 import type { Survey } from '../survey.ts';
+import { maySpeak, whyNoCalls, whyStatementsCut } from './obstacles.ts';
 
 const MAX_TIMEOUT_MS = 10_000;
 /** A table with fewer statements in the survey may not be used during the failure. */
@@ -22,7 +23,12 @@ export const tableLock: Failure = {
   isOutage: true,
   imitates: () => 'a migration that locks one table',
   remedyFor: (kind) => (EFFECTS_OF_WAITING.includes(kind) ? REMEDIES.lockTimeout : undefined),
-  appliesTo: (dependency, survey) => chooseTable(dependency, survey) !== undefined,
+  appliesTo: (dependency, survey) => maySpeak(['postgresql', 'mysql'], dependency, survey),
+  whyLeftOut: (dependency, survey) =>
+    chooseTable(dependency, survey) === undefined
+      ? whyNoCalls(dependency, survey, 'no regular statements on a table were seen')
+      : undefined,
+  whyUntested: whyStatementsCut,
   plan: (row, { survey, timeoutMs }) => ({
     faults: [
       {

@@ -2,7 +2,7 @@ import { createHash, type Hash, randomBytes } from 'node:crypto';
 import type { RecordedStatement } from '../statements/statements.ts';
 import type { RecordedCall } from './calls.ts';
 
-const MAX_CALLS = 50_000;
+export const MAX_KEPT_CALLS = 50_000;
 const DIGEST_LENGTH = 11;
 
 /** The single calls that all links of a process keep, and the salt of their digests. */
@@ -13,11 +13,11 @@ export class CallLog {
   readonly #salt = randomBytes(16);
 
   add(call: RecordedCall): void {
-    if (this.calls.length < MAX_CALLS) this.calls.push(call);
+    if (this.calls.length < MAX_KEPT_CALLS) this.calls.push(call);
   }
 
   addStatement(statement: RecordedStatement): void {
-    if (this.statements.length < MAX_CALLS) this.statements.push(statement);
+    if (this.statements.length < MAX_KEPT_CALLS) this.statements.push(statement);
   }
 
   startHash(text: string): Hash {

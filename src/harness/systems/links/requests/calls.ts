@@ -8,7 +8,7 @@ export type CallProtocol = 'http1' | 'http2' | 'grpc';
 
 /** Tells the links to read the calls that they carry. Without it, they only copy bytes. */
 export interface CallReading {
-  /** Whether the links from the load read calls too. */
+  /** Whether a fault may act on calls. The links from the load then read calls too, and statements are read without a limit. */
   readonly includesLoad: boolean;
   /** Whether each call between members is kept for the command `calls`. */
   readonly keepsCalls: boolean;

@@ -17,10 +17,18 @@ const PING: RoundTrip = [resp('PING'), '+PONG\r\n'];
 const MULTI = resp('MULTI') + resp('INCR', 'n') + resp('EXEC');
 
 /** @param size of the chunks after the login */
-function openLink(size: number) {
+function openLink(size: number, maxMessages = Infinity) {
   const [clock, log, rules] = [new VirtualClock(), new CallLog(), [] as RequestRule[]];
   const direction = { from: 'api', to: 'db' };
-  const recorder = new CallRecorder({ direction, rules: () => rules, log, keepsCalls: true, clock, random: new Random(1) });
+  const recorder = new CallRecorder({
+    direction,
+    rules: () => rules,
+    log,
+    keepsCalls: true,
+    maxMessages,
+    clock,
+    random: new Random(1),
+  });
   const connect = (...login: RoundTrip[]) => {
     let seen: [string, string] = ['', ''];
     const inlet = (side: 0 | 1) => ({
@@ -77,6 +85,13 @@ describe.each([1, 7, Infinity])('in chunks of %d bytes', (size) => {
     lose('timeout', ['INCR']);
     expect(['DECR', 'INCR', 'GET', 'DECR'].map((verb) => play([resp(verb, 'n'), ':1\r\n'])[1])).toEqual([':1\r\n', '', '', '']);
     expect(lost().map(({ name }) => name)).toEqual(['INCR ?', 'DECR ?']);
+  });
+
+  test('a sample ends in the middle of a pipeline without a trace', () => {
+    const { connect, recorder } = openLink(size, 2);
+    const trip: RoundTrip = [PING[0].repeat(3), PING[1].repeat(3)];
+    expect(connect(PING)(trip)).toEqual(trip);
+    expect(recorder.counters().statements).toMatchObject([{ calls: 2 }]);
   });
 
   test('only old connections are read-only', () => {

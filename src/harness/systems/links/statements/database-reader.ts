@@ -84,7 +84,7 @@ export class DatabaseReader implements Reader {
 
   #decodeRequest(message: Buffer): PendingCall | undefined {
     const earlier = this.#tracker.lastCall;
-    this.#context.recorder.statements.search(message);
+    this.#context.recorder.statements.addMessage(message);
     this.#decoder.fromCaller(message);
     return this.#tracker.lastCall === earlier ? undefined : this.#tracker.lastCall;
   }

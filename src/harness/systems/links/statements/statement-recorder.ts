@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { StatementEffect, StatementTraits } from '../protocols/interceptor.ts';
-import type { CallLabel } from '../protocols/wire-protocol.ts';
+import { type CallLabel, StopReading } from '../protocols/wire-protocol.ts';
 import { type CallLog, finishHash } from '../requests/call-log.ts';
 import type { Direction } from '../rule.ts';
 import { recogniseDrivers } from './driver-names.ts';
@@ -17,6 +17,8 @@ export interface StatementRecorderOptions {
   readonly log: CallLog;
   readonly keepsCalls: boolean;
   readonly clock: Clock;
+  /** After this many messages of the caller, its connections pass unread. Default: no limit. */
+  readonly maxMessages?: number;
 }
 
 export interface OpenStatement {
@@ -29,7 +31,7 @@ export interface OpenStatement {
 export class StatementRecorder {
   /** The first record shares this list, and so gets the drivers that show later. */
   readonly #drivers: string[] = [];
-  #searchedMessages = 0;
+  #messages = 0;
   readonly #options: StatementRecorderOptions;
   readonly #counters = new Map<string, StatementCounters>();
   /** The rules in force, each with the time and the last connection's number when it was applied. */
@@ -45,9 +47,10 @@ export class StatementRecorder {
     return ++this.#connections;
   }
 
-  /** Looks for the marks of the caller's drivers. */
-  search(message: Buffer): void {
-    if (this.#searchedMessages++ < MAX_SEARCHED_MESSAGES)
+  /** Counts a message of the caller, and looks for the marks of its drivers. @throws StopReading after `maxMessages` */
+  addMessage(message: Buffer): void {
+    if (this.#messages === this.#options.maxMessages) throw new StopReading('no-calls');
+    if (this.#messages++ < MAX_SEARCHED_MESSAGES)
       this.#drivers.push(...recogniseDrivers(message).filter((name) => !this.#drivers.includes(name)));
   }
 
