@@ -37,7 +37,7 @@ function withDatabase(attempts: (sinceMs: number) => Partial<LinkStatement>[], m
   };
   return {
     hasOneReplica: true,
-    calls: calls as ScenarioResult['calls'],
+    callTotals: calls as ScenarioResult['calls'],
     details: (fault, durationMs) => ({ statements: listStatements(fault, durationMs) }),
     ...more,
   };

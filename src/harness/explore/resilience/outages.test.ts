@@ -253,6 +253,8 @@ test('the rows that TLS removes are listed', async () => {
   expect(leftOutRows?.filter(({ reason }) => reason.includes('TLS')).map(({ id }) => id)).toEqual([
     'api:db:error-status',
     'api:db:lost-response',
+    'api:db:read-only',
+    'api:db:table-lock',
   ]);
 });
 

@@ -61,7 +61,7 @@ export interface Model {
   readonly isOnPackets?: boolean;
   readonly dropsPackets?: boolean;
   /** The calls between services in the result of every run. */
-  readonly calls?: ScenarioResult['calls'];
+  readonly callTotals?: ScenarioResult['calls'];
   readonly hasOneReplica?: boolean;
   readonly loads?: Scenario['loads'];
   readonly optional?: readonly string[];
@@ -208,7 +208,7 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
   const memoryBytes = seconds.map((atMs) => model.memory?.(begun(atMs), atMs) ?? 1e8);
   const result = {
     faults,
-    calls: model.calls,
+    calls: model.callTotals,
     checks: [],
     invalid: [],
     reasons: [],
