@@ -103,7 +103,7 @@ function unnamedReasons(evidence: RowEvidence, detected: readonly Detected[]): R
 }
 
 /**
- * @param runs the row's runs so far, at least one
+ * @param runs the row's runs so far
  * @param openNeed a longer run that a detector has asked for, and that the row has not had yet
  */
 export function decideRow(runs: readonly JudgedRun[], openNeed: LongerRun | undefined): RowDecision {

@@ -272,3 +272,21 @@ test("a scenario's own row replaces a built-in one of its name", async () => {
   });
   expect(rows.map(({ id }) => id)).toEqual(['stall']);
 });
+
+test('a weakness that was printed stays if the longer run is interrupted', async () => {
+  const { outcome, problem } = await judge('restart', {
+    respond: (r) => r.load === 'orders' && r.fault && FAILS,
+    interruptedIn: 2,
+  });
+  expect([outcome, problem]).toEqual(['weak', 'it was interrupted']);
+});
+
+test.for([
+  [300, 'Shed load'],
+  [0, 'Discard broken connections'],
+] as const)('a caller that never recovers, and sends %i bytes in place of 100, is told: %s', async ([bytes, remedy]) => {
+  const { rows } = await judge('silent', {
+    respond: (r) => r.load === 'orders' && r.fault && { ...FAILS, tookMs: 3_000, bytes },
+  });
+  expect(rows[0]?.weaknesses[0]?.remedy).toContain(remedy);
+});

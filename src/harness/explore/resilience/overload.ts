@@ -7,9 +7,11 @@ import { isWorse } from '../../verdict/recovery-evidence.ts';
 import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';
 import { type Period, within } from './call-lists.ts';
 import type { Failure, FailureContext } from './failure.ts';
-import { countCalls, tookMs } from './operations.ts';
+import { countCalls, tookMs, failuresAmong } from './operations.ts';
 import type { ObservedOperation, RunEvidence } from './run-evidence.ts';
 import { whyGeneratorLimits, whyMachineLimits } from './machine-limit.ts';
+import type { Dependency } from './row-plan.ts';
+import { membersOf, readingAt, trafficBetween } from './traffic.ts';
 
 /** Callers wait for this multiple of a slow healthy request, and at least `minMs`. */
 const PATIENCE = { factor: 5, minMs: 2_000 };
@@ -17,6 +19,13 @@ const PATIENCE = { factor: 5, minMs: 2_000 };
 const TAIL_MS = { usual: 3_000, longest: 8_000 };
 /** A service that sheds load may refuse a smaller share of the requests in ordinary bursts. */
 const MIN_FAILED_SHARE = 0.25;
+/** A request that fails less than this much later than a healthy one succeeds has met no queue. */
+const MIN_WAIT_MS = 100;
+/** Smaller growth of a link's traffic is not mentioned. */
+const MIN_GROWTH = 1.5;
+
+export const OVERLOAD_REMEDY =
+  'Shed load: limit each queue to what can be served before callers give up, and refuse the rest at once. Drop work whose caller has gone, and limit retries with a budget.';
 
 export const OVERLOAD: Required<
   Pick<Failure, 'isOutage' | 'failsByChance' | 'loadLevel' | 'recovery' | 'whyLeftOut' | 'whyUntested' | 'skipsDetector'>
@@ -55,6 +64,11 @@ export function findCollapsed(run: RunEvidence): { readonly operation: ObservedO
   });
 }
 
+/** Whether the failures among these calls of an operation look like waits in a queue. */
+export function hasWaited({ before }: ObservedOperation, calls: readonly Call[]): boolean {
+  return tookMs(failuresAmong(calls), 0.9) >= tookMs(before, 0.5) + MIN_WAIT_MS;
+}
+
 function whyNotCarried(run: RunEvidence): string | undefined {
   const { operations, giveUpMs = Infinity, endures } = run;
   const slow = operations.find(({ before }) => tookMs(before, 0.5) > giveUpMs / 2);
@@ -71,4 +85,26 @@ function whyOursLimits(run: RunEvidence): string | undefined {
     whyGeneratorLimits(result, { fromMs: fault.startMs, toMs: fault.endMs }) ??
     (findCollapsed(run).length > 0 ? whyMachineLimits(result, { fromMs, toMs }) : undefined);
   return limit && `this machine was the limit, because ${limit}: give a lower --rate`;
+}
+
+/** Names the link whose traffic has grown most, which usually leads to the overloaded service. */
+export function describeGrowth(run: RunEvidence): string[] {
+  const { survey, traffic, members, warmupMs, fault } = run;
+  const rateIn = ([startMs, endMs]: Period, { from, to }: Dependency): number => {
+    const [first, last] = [readingAt(traffic, startMs), readingAt(traffic, endMs)];
+    return (
+      trafficBetween([first, last], membersOf(from, members), membersOf(to, members)).bytes /
+      ((last?.atMs ?? 0) - (first?.atMs ?? 0))
+    );
+  };
+  return survey.dependencies
+    .map((link) => ({ ...link, factor: rateIn(tailOf(run), link) / rateIn([warmupMs, fault.startMs], link) }))
+    .filter(({ factor }) => factor >= MIN_GROWTH)
+    .toSorted((a, b) => b.factor - a.factor)
+    .slice(0, 1)
+    .map(({ from, to, factor }) =>
+      Number.isFinite(factor)
+        ? `\`${from}\` still sent ${factor.toFixed(1)} times as much to \`${to}\` as before`
+        : `\`${from}\` still called \`${to}\`, which it had not needed before`,
+    );
 }

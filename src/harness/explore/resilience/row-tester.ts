@@ -136,8 +136,12 @@ export class RowTester {
         evidence === undefined
           ? spoiledRun('problem' in played ? played.problem : 'the fault did not begin')
           : await sideRuns.judge(evidence, plan, number);
-      if (session.signal.aborted && ('problem' in played || run.needs.length > 0))
-        return { result: untestedRow(row, 'it was interrupted', foldersOf([...sources.values()])) };
+      if (session.signal.aborted && ('problem' in played || run.needs.length > 0)) {
+        // A weakness that earlier runs have confirmed may have been printed already.
+        const { weaknesses } = decideRow(runs, undefined);
+        const shown = runs.findLast(({ detected }) => detected.length > 0);
+        return { result: await this.#conclude(row, { run: shown, weaknesses, problem: 'it was interrupted' }, sources, plan) };
+      }
       if (knowledge.isJob(row.from)) return { result: untestedRow(row, describeJob(row.from), []) };
       if (knowledge.jobs.size > knownJobs && evidence?.casualties.some(({ member }) => knowledge.isJob(member)) === true) {
         onProgress(`once more: after ${[...knowledge.jobs.keys()].join(', ')} has ended`);
@@ -165,7 +169,7 @@ export class RowTester {
     const first = weaknesses.find((each) => !this.#isAccepted(each, row));
     if (this.#hasReported || first === undefined) return;
     this.#hasReported = true;
-    this.#session.onProgress(`first weakness, in ${rowId(row)}: ${first.sentence} ${first.remedy ?? first.detector.remedy}`);
+    this.#session.onProgress(`first weakness, in ${rowId(row)}: ${first.sentence}`);
   }
 
   #isAccepted({ detector, operation }: Detected, row: Row): boolean {

@@ -7,6 +7,7 @@ import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
 import { describePastFailure, type RowEvidence } from '../evidence.ts';
 import type { ObservedOperation } from '../run-evidence.ts';
 import { countCalls, describeFailures, failuresAmong, type OperationId } from '../operations.ts';
+import { describeGrowth, hasWaited, OVERLOAD_REMEDY } from '../overload.ts';
 
 /** An operation works again after this many successes in a row, if it had only failed before them. */
 const MIN_SUCCESSES = 5;
@@ -63,6 +64,8 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
   const meanGap = failing.length / failuresAmong(failing).length;
   const worksAgain = after.length - failing.length >= MIN_SUCCESSES * meanGap ** 2;
   const since = formatDuration(lastFailure.startMs - fault.endMs);
+  // A caller that sends more than before, and waits in vain, has working connections to an overloaded service.
+  const growth = !worksAgain && hasWaited(operation, late) ? describeGrowth(evidence) : [];
   const detection: Detection = {
     operation,
     label: worksAgain ? `recovers only after ${since}` : isWatchedLongest ? 'does not recover' : `still fails after ${since}`,
@@ -72,7 +75,9 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
     evidence: [
       `after the ${formatDuration(recoveryMs)} that it had to recover, ${describeFailures(late, operation)}`,
       `without faults, ${calm.failed} of ${calm.tried} failed`,
+      ...growth,
     ],
+    ...(growth.length > 0 && { remedy: OVERLOAD_REMEDY }),
     ...(worksAgain && { remedy: evidence.resumeMs === undefined ? SLOW_REMEDY : IDLE_REMEDY }),
     // No busy machine fails every request for a minute.
     certainty: isWatchedLongest && countCalls(after).succeeded === 0 ? 'certain' : 'likely',

@@ -1,6 +1,5 @@
 import type { Failure } from '../failure.ts';
-import { findCollapsed, OVERLOAD, planPatience } from '../overload.ts';
-import { failuresAmong, tookMs } from '../operations.ts';
+import { findCollapsed, OVERLOAD, planPatience, hasWaited } from '../overload.ts';
 import type { Dependency } from '../row-plan.ts';
 import type { RunEvidence } from '../run-evidence.ts';
 import type { Survey } from '../survey.ts';
@@ -10,8 +9,6 @@ const DOWN_MS = 200;
 const CACHE_NAME = /cache|varnish/i;
 /** The commands of Redis with which a cache is read and filled. Queues, counters and scripts need others. */
 const CACHE_COMMAND = /^(M?GET|GETEX|M?SET|P?SETEX|SETNX|HM?GET|HGETALL|HM?SET|DEL|UNLINK|EXISTS|P?EXPIRE|P?TTL|PING|INFO)\b/;
-/** A request that fails less than this much later than a healthy one succeeds has met no queue. */
-const MIN_WAIT_MS = 100;
 
 export const coldCache: Failure = {
   name: 'cold-cache',
@@ -51,9 +48,7 @@ function isUsedAsCache(dependency: Dependency, survey: Survey): boolean {
 
 function whyNoCache(run: RunEvidence): string | undefined {
   const collapsed = findCollapsed(run);
-  const hasQueue = collapsed.some(
-    ({ operation, last }) => tookMs(failuresAmong(last), 0.9) >= tookMs(operation.before, 0.5) + MIN_WAIT_MS,
-  );
+  const hasQueue = collapsed.some(({ operation, last }) => hasWaited(operation, last));
   if (!run.isWatchedLongest || collapsed.length === 0 || hasQueue) return undefined;
   return `requests keep failing at once, so \`${run.row.to}\` may hold data that cannot be rebuilt, such as sessions: leave the row out with --skip`;
 }
