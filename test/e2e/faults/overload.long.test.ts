@@ -24,7 +24,7 @@ function testForm(form: string, flags: string): ReturnType<typeof runMatrix> {
     const command = (program) => [process.execPath, ${JSON.stringify(SERVICE)}, program];
     export default {
       name: '${folder.scenario}',
-      description: 'An API whose store serves 60 calls a second.',
+      description: 'An API whose store serves 30 calls a second.',
       operationTimeout: '10s',
       system: processes({
         store: { command: command('store') },
@@ -38,17 +38,17 @@ function testForm(form: string, flags: string): ReturnType<typeof runMatrix> {
 }
 
 test.for([
-  ['queues', '--only=stall,surge --rate=25'],
+  ['queues', '--only=stall,surge --rate=12'],
   ['sheds', '--only=stall,surge'],
-  ['limits-misses', '--only=cold-cache --rate=100'],
+  ['limits-misses', '--only=cold-cache --rate=50'],
 ] as const)('the API that %s passes with %s', OPTIONS, async ([form, flags]) => {
   const { code, output } = await testForm(form, flags);
   expect(code, output).toBe(0);
 });
 
 test.for([
-  ['retries', '--only=stall --rate=25'],
-  ['loads-all-misses', '--only=cold-cache --rate=100'],
+  ['retries', '--only=stall --rate=12'],
+  ['loads-all-misses', '--only=cold-cache --rate=50'],
 ] as const)('the API that %s stays overloaded with %s', OPTIONS, async ([form, flags]) => {
   const { code, result, output } = await testForm(form, flags);
   expect([code, kindsIn(result)], output).toEqual([99, ['stays-overloaded']]);
@@ -60,7 +60,7 @@ test(
   async () => {
     const { result, output } = await testForm('queues', '--only=surge');
     expect(kindsIn(result), output).toEqual(['stays-overloaded']);
-    expect(output).toMatch(/send (3[6-9]|4[0-6])\S* requests a second, 70% of the capacity/);
+    expect(output).toMatch(/send (1[7-9]|2[0-3])\S* requests a second, 70% of the capacity/);
     const args = result.rows[0]?.weaknesses[0]?.repeat.command.split(' ').slice(3) ?? [];
     const runs = await Promise.all(['queues', 'sheds'].map((form) => windtunnelIn(folder.path, args, { WEAKNESS: form })));
     expect(

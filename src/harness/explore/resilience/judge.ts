@@ -122,7 +122,9 @@ export function decideRow(runs: readonly JudgedRun[], openNeed: LongerRun | unde
   }
   const [open] = undecided;
   const lastProblem = runs.findLast(({ problem }) => problem !== undefined)?.problem;
-  const canRepeat = runs.length < MAX_RUNS && runs.length - tested.length < MAX_SPOILED_RUNS;
+  // A run that asks for the longest watch may only have been too short.
+  const spoiled = runs.filter((run) => run.problem !== undefined && !run.needs.includes('watchesLongest'));
+  const canRepeat = runs.length < MAX_RUNS && spoiled.length < MAX_SPOILED_RUNS;
   const doubt = open && `one run showed '${open.detector.kind}', and no other confirmed it`;
   const unfinished =
     openNeed === undefined ? doubt : `${SIGNS[openNeed]}${lastProblem === undefined ? '' : `, but ${lastProblem}`}`;

@@ -12,13 +12,17 @@ const MAX_LAG_MS = 250;
 /** A thread that runs or waits for a core for a smaller share of the time is not limited by the CPU. */
 const MIN_RUNNABLE_SHARE = 0.7;
 
-export function whyGeneratorLimits({ instrument }: ScenarioResult, { fromMs, toMs }: Interval): string | undefined {
+export function whyGeneratorLimits(
+  { instrument }: ScenarioResult,
+  { fromMs, toMs }: Interval,
+  maxLagMs: number = MAX_LAG_MS,
+): string | undefined {
   const lags = (instrument.generators ?? []).map(({ moments }) => {
     const within = moments.filter(({ atMs }) => atMs >= fromMs && atMs < toMs).map(({ lagMax = 0 }) => lagMax);
     return within.length === 0 ? 0 : medianOf(within);
   });
   const lagMs = Math.max(0, ...lags);
-  return lagMs > MAX_LAG_MS ? `the load generator was ${formatDuration(lagMs)} late` : undefined;
+  return lagMs > maxLagMs ? `the load generator was ${formatDuration(lagMs)} late` : undefined;
 }
 
 export function whyMachineLimits(result: ScenarioResult, during: Interval): string | undefined {

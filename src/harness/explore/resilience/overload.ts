@@ -34,7 +34,7 @@ export const OVERLOAD: Required<
   failsByChance: true,
   loadLevel: 'heavy',
   // A queue may take this long to drain, and a circuit breaker to close.
-  recovery: { maxBackoffMs: 60_000, watchMs: TAIL_MS.usual },
+  recovery: { maxBackoffMs: 60_000, watchMs: TAIL_MS.usual, startSlackMs: 1_000 },
   whyLeftOut: (_, { whyRateFixed }) => whyRateFixed,
   whyUntested: (run) => whyNotCarried(run) ?? whyOursLimits(run),
   skipsDetector: (kind) => !['wrong-results', 'dies', 'stays-overloaded'].includes(kind),
@@ -79,10 +79,11 @@ function whyNotCarried(run: RunEvidence): string | undefined {
 }
 
 function whyOursLimits(run: RunEvidence): string | undefined {
-  const { result, fault } = run;
+  const { result, fault, giveUpMs = 0 } = run;
   const [fromMs, toMs] = tailOf(run);
+  // A trigger still works if its requests come a little late.
   const limit =
-    whyGeneratorLimits(result, { fromMs: fault.startMs, toMs: fault.endMs }) ??
+    whyGeneratorLimits(result, { fromMs: fault.startMs, toMs: fault.endMs }, giveUpMs / 2) ??
     (findCollapsed(run).length > 0 ? whyMachineLimits(result, { fromMs, toMs }) : undefined);
   return limit && `this machine was the limit, because ${limit}: give a lower --rate`;
 }

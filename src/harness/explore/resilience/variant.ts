@@ -33,6 +33,7 @@ const BRIEF_MS = 1_000;
 const MAX_USUAL_RATE = 100;
 /** SDKs usually retry twice. With one retry, a plain queue drains at any load below half of its capacity. */
 const RETRIES = 1;
+const MAX_PREPARED_USERS = 500;
 /** Options of a load that do not belong to its executor. */
 const KEPT = ['workload', 'data', 'files'];
 
@@ -125,7 +126,13 @@ function executorOptions(
   const retries = giveUpMs === undefined ? 0 : RETRIES;
   const peakRate = (1 + retries) * Math.max(...levels.map(({ target }) => target));
   const maxVUs = Math.min(MAX_VIRTUAL_USERS, Math.ceil((2 * peakRate * longestMs) / 1_000));
-  const users = { preAllocatedVUs: Math.min(Math.ceil(rate), maxVUs), maxVUs, ...(retries > 0 && { retries }) };
+  // Loading the users of a script in the middle of an overload would make the generator late.
+  const waiting = Math.min(MAX_PREPARED_USERS, (peakRate * (giveUpMs ?? 0)) / 1_000);
+  const users = {
+    preAllocatedVUs: Math.min(Math.ceil(Math.max(rate, waiting)), maxVUs),
+    maxVUs,
+    ...(retries > 0 && { retries }),
+  };
   if (rampMs === 0 && changes.length === 0) return { executor: 'constant-arrival-rate', rate, ...users, duration };
   // A stage without a duration is a jump.
   const stages = levels.flatMap(({ atMs, target }, at) =>

@@ -1,4 +1,4 @@
-// A store, a cache and an API. The store's capacity is 60 calls a second, and comes from waits, so a busy machine does not change
+// A store, a cache and an API. The store's capacity is 30 calls a second, and comes from waits, so a busy machine does not change
 // it. The store also works on calls that their caller has given up. The argument chooses the program.
 
 import { existsSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const { PORT, STORE, CACHE, MARKER } = process.env;
-const KEYS = 400;
+const KEYS = 200;
 const agent = new Agent({ keepAlive: true });
 
 function call(address, path, timeoutMs) {
@@ -19,7 +19,7 @@ function call(address, path, timeoutMs) {
 
 let pending = 0;
 async function readOrRefuse() {
-  if (pending >= 20) throw new Error('too many calls');
+  if (pending >= 10) throw new Error('too many calls');
   pending++;
   return call(STORE, '/').finally(() => pending--);
 }
@@ -42,7 +42,7 @@ const cached = new Set();
 
 const PROGRAMS = {
   store() {
-    freeMs = Math.max(freeMs, performance.now()) + 1_000 / 60;
+    freeMs = Math.max(freeMs, performance.now()) + 1_000 / 30;
     return sleep(freeMs - performance.now());
   },
   async cache(path) {

@@ -20,9 +20,9 @@ const STARVED = {
 };
 const LATE = {
   instrument: {
-    lag: { max: 400 },
+    lag: { max: 1_200 },
     eventLoopDelay: { max: 1 },
-    generators: [{ moments: SECONDS.map((atMs) => ({ atMs, lagMax: 400 })) }],
+    generators: [{ moments: SECONDS.map((atMs) => ({ atMs, lagMax: 1_200 })) }],
   },
 };
 
@@ -86,7 +86,7 @@ describe.for(['stall', 'surge'])('%s', (row) => {
 
   test.for<[string, Model]>([
     ['`api-1` waited for a core', { loads: open(40), everyResult: STARVED }],
-    ['the load generator was 400ms late', { loads: open(20), everyResult: LATE }],
+    ['the load generator was 1.2s late', { loads: open(20), everyResult: LATE }],
     [
       'did not last under this load even without the failure',
       { loads: closed(1), calls: queue({ capacity: (atMs) => (atMs < 20_000 ? 60 : 30) }) },
