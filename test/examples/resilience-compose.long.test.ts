@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { installed } from '../../src/cli/testing/windtunnel.ts';
 import { needing } from '../../src/runtime/testing/loud-skips.ts';
+import { nightly } from '../../src/runtime/testing/nightly.ts';
 import { commandsIn, readRepositoryFile } from '../repository/testing/pages.ts';
 import { kindsIn, runMatrix } from './testing/matrix.ts';
 
@@ -53,9 +54,9 @@ describe.skipIf(!canRunGo)('the shop in Go, from its compose file', { timeout: T
 
   test.for([
     ['--script', 'hangs', 'pricing:silent'],
-    ['--script', 'none', 'pricing:silent'],
+    ['--script', 'none', 'pricing:silent,db:restart,pricing:reset'],
     ['--openapi', 'dies', 'db:restart'],
-    ['--openapi', 'none', 'db:restart,pricing:reset'],
+    ...nightly(['--openapi', 'none', 'db:restart,pricing:reset'] as const),
   ] as const)("the README's command with %s, and WEAKNESS=%s in the rows %s", async ([flag, weakness, rows]) => {
     const [command, ...args] = commandsIn(readRepositoryFile('README.md')).find((each) => each.includes(flag)) ?? [];
     expect(command).toBe('resilience');
