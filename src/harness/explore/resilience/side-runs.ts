@@ -85,7 +85,9 @@ export class SideRuns {
     if (session.signal.aborted) return;
     session.onProgress('once more: the same load without the failure, to compare');
     const calm = { ...plan, faults: [], kinds: [], load: { ...plan.load, changes: [] } };
-    const variant = rowVariant(session.target, rowId(row), calm, context.survey);
+    // With retries, a stall of this machine could be a trigger too.
+    const patient = { ...calm, load: { ...calm.load, giveUpMs: undefined } };
+    const variant = rowVariant(session.target, rowId(row), patient, context.survey);
     const played = await session.play(variant, `${this.#folder}/${folder}`, plan.durationMs);
     const evidence = 'problem' in played ? undefined : gatherEvidence(row, calm, played, context);
     context.knowledge.endures = evidence && findCollapsed(evidence).length === 0;
