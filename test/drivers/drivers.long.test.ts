@@ -142,15 +142,19 @@ function openShell(driver: string, language: keyof typeof CLIENTS, protocol: key
   const output = createInterface(child.stdout)[Symbol.asyncIterator]();
   return {
     ask: (text: string) => SERVERS[protocol].ask(port, text).join(),
-    async run(...lines: string[]): Promise<string> {
+    run: async (...lines: string[]): Promise<string> => {
       const results: unknown[] = [];
       child.stdin.write(`${lines.join('\n')}\n`);
       while (results.length < lines.length) results.push((await output.next()).value);
       return results.join();
     },
-    async during<Result>(rule: LinkRule, work: () => Promise<Result>): Promise<Result> {
+    during: async <Result>(rule: LinkRule, work: () => Promise<Result>): Promise<Result> => {
       const applied = await known(system.network, 'it has links').apply([{ from: 'api', to: protocol, rule }]);
-      return work().finally(() => applied.lift());
+      try {
+        return await work();
+      } finally {
+        await applied.lift();
+      }
     },
   };
 }

@@ -49,7 +49,7 @@ export const repeatsWrites: WeaknessDetector = {
         sentence: `\`${evidence.row.from}\` repeats the write \`${route}\` ${how}.`,
         ...(isDatabase && { remedy: REMEDIES.singleWrite }),
         evidence: [observation],
-        certainty: isExact ? 'likely' : 'possible',
+        certainty: isExact ? (isDatabase ? 'certain' : 'likely') : 'possible',
       }));
   },
 };
