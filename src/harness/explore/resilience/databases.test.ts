@@ -52,7 +52,7 @@ const LOST = { fault: 'lost' } as const;
 const REFUSED = { fault: 'refused', isCumulative: undefined } as const;
 
 test.for<[string, string, string, Parameters<typeof withDatabase>[0]]>([
-  ['lost-response', 'a repeat', `repeats ${INSERT}`, () => [LOST, LOST]],
+  ['lost-response', 'a repeat', 'repeats INSERT', () => [LOST, LOST]],
   ['lost-response', 'no repeat', 'passed', () => [LOST]],
   ['lost-response', 'a repeat that adds nothing', 'passed', () => [LOST, { ...LOST, isCumulative: false }]],
   ['read-only', 'a kept connection', 'stays read-only', () => [REFUSED]],

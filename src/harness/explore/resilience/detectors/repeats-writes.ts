@@ -1,5 +1,4 @@
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
-import { fit } from '../../../../runtime/plain-text.ts';
 import type { LinkCall, LinkStatement } from '../../../result/documents/details.ts';
 import { REMEDIES } from '../advice/remedies.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
@@ -28,7 +27,6 @@ const MIN_REPEATS = { exact: 2, estimated: 5 };
 const MIN_SHARE = 0.15;
 const MIN_FACTOR = 1.15;
 const MAX_ROUTES = 5;
-const MAX_LABEL_LENGTH = 30;
 
 export const repeatsWrites: WeaknessDetector = {
   kind: 'repeats-writes',
@@ -45,7 +43,7 @@ export const repeatsWrites: WeaknessDetector = {
       .map(({ route, evidence: observation, isExact }): Detection => ({
         service: evidence.row.from,
         key: route,
-        label: `repeats ${isDatabase ? fit(route, MAX_LABEL_LENGTH) : route}`,
+        label: `repeats ${isDatabase ? route.replace(/ .*/, '').toUpperCase() : route}`,
         sentence: `\`${evidence.row.from}\` repeats the write \`${route}\` ${how}.`,
         ...(isDatabase && { remedy: REMEDIES.singleWrite }),
         evidence: [observation],
