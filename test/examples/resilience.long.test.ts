@@ -58,7 +58,7 @@ describe.skipIf(!isReady)('fragile-shop', { timeout: TIMEOUT_MS }, () => {
   test('the sound shop has no weakness', { tags: 'nightly' }, async () => {
     const { code, result, output } = await runMatrix(results, 'none', [SHOP]);
     expect(kindsIn(result), output).toEqual([]);
-    expect([code, result.rows.length, result.operations], output).toEqual([0, 18, ['GET /orders', 'GET /price']]);
+    expect([code, result.rows.length, result.operations], output).toEqual([0, 22, ['GET /orders', 'GET /price']]);
     expect(result.rows[0]?.cells[0], output).toMatchObject({ operation: 'GET /orders', state: 'slower' });
   });
 });
