@@ -18,6 +18,10 @@ const STARVED = {
     { member: 'api-1', at: SECONDS, figures: { cpuWait: SECONDS.map(() => 0.5), busiestThread: SECONDS.map(() => 0.5) } },
   ],
 };
+const CROWDED = {
+  machineUse: { cores: 2, busyCores: [2] },
+  memberResources: [{ member: 'db', at: SECONDS, figures: { cpuWait: SECONDS.map(() => 0.4), cpu: SECONDS.map(() => 1) } }],
+};
 const LATE = {
   instrument: {
     lag: { max: 1_200 },
@@ -86,6 +90,7 @@ describe.for(['stall', 'surge'])('%s', (row) => {
 
   test.for<[string, Model]>([
     ['`api-1` waited for a core', { loads: open(40), everyResult: STARVED }],
+    ['`db` waited for a core', { loads: open(40), everyResult: CROWDED }],
     ['the load generator was 1.2s late', { loads: open(20), everyResult: LATE }],
     [
       'did not last under this load even without the failure',
