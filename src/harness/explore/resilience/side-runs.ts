@@ -5,7 +5,7 @@ import { JOB_MARGIN_MS } from './detectors/dies.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { playHealthy } from './healthy-runs.ts';
 import { findSuspects, showsUse } from './hidden-use.ts';
-import { type JudgedRun, judgeRun } from './judge.ts';
+import { type JudgedRun, judgeRun, spoiledRun } from './judge.ts';
 import type { RowPlan } from './row-plan.ts';
 import { planRow, type Row, rowId } from './rows.ts';
 import type { ResilienceSession } from './session.ts';
@@ -49,7 +49,8 @@ export class SideRuns {
     }
     if (needs.includes('endures')) {
       await this.#playUndisturbed(plan, `healthy/run-${number}`);
-      evidence = { ...evidence, endures: knowledge.endures ?? false };
+      if (knowledge.endures === undefined) return { ...spoiledRun('the run without the failure gave no result'), needs };
+      evidence = { ...evidence, endures: knowledge.endures };
     }
     for (const suspect of findSuspects(judgeRun(evidence)).filter(({ name }) => !this.#triedAlone.has(name))) {
       this.#triedAlone.add(suspect.name);

@@ -91,6 +91,10 @@ describe.for(['stall', 'surge'])('%s', (row) => {
   test.for<[string, Model]>([
     ['`api-1` waited for a core', { loads: open(40), everyResult: STARVED }],
     ['`db` waited for a core', { loads: open(40), everyResult: CROWDED }],
+    [
+      'gave no result',
+      { loads: closed(1), onPlay: async (folder) => folder.includes('healthy') && { problem: 'no start', hasReport: false } },
+    ],
     ['the load generator was 1.2s late', { loads: open(20), everyResult: LATE }],
     [
       'did not last under this load even without the failure',
