@@ -1,5 +1,6 @@
 // Defines a detector of one weakness. Each has a file in detectors/, and a line in the registry there.
 
+import type { HARMS } from '../../result/documents/resilience.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { RowEvidence } from './evidence.ts';
@@ -24,6 +25,8 @@ export interface Detection extends Scope {
   /** The conclusion. Names are in backticks. */
   readonly sentence: string;
   readonly evidence: readonly string[];
+  /** Set if the evidence has a member's error line. Otherwise the caller's is added. */
+  readonly quotesLog?: true;
   /**
    * certain: no busy machine can cause the evidence. likely: on a busy machine, a second run must show it too. possible: a
    * second run must always show it too.
@@ -37,14 +40,18 @@ export interface Detection extends Scope {
 export const LONGER_RUNS = ['watchesLonger', 'watchesLongest', 'failsTwice'] as const satisfies (keyof Extras)[];
 export type LongerRun = (typeof LONGER_RUNS)[number];
 
-/** A sign that proves nothing yet, and the run that would tell. 'control' and 'counted' fill the fields of `RowEvidence`. */
+/** A sign that proves nothing yet, and the run that would tell. The last three fill the fields of `RowEvidence`. */
 export interface Suspicion extends Scope {
-  readonly needs: LongerRun | 'control' | 'counted';
+  readonly needs: LongerRun | 'control' | 'counted' | 'endures';
 }
+
+/** unproven: a fault has no proof. too-short: the load ended before the time for recovery. */
+export type RunFlaw = 'unproven' | 'too-short';
 
 export interface WeaknessDetector {
   /** Name in reports and in --accept. */
   readonly kind: string;
+  readonly harm: (typeof HARMS)[number];
   readonly remedy: string;
   /** Kinds of later detectors that would only report its consequences. */
   readonly explains?: readonly string[];
@@ -54,7 +61,10 @@ export interface WeaknessDetector {
   names?(reason: Reason, detection: Detection, evidence: RowEvidence): boolean;
   /** Set if its evidence comes from the time after the failure, when a backlog may keep the machine busy. */
   readonly watchesAfterwards?: true;
-  detect(evidence: RowEvidence): readonly (Detection | Suspicion)[];
+  /** Flaws of a run that the weakness itself causes, and that another run would have too. */
+  readonly excuses?: readonly RunFlaw[];
+  /** @param unnamed the run's failing reasons that no earlier detector has named */
+  detect(evidence: RowEvidence, unnamed: readonly Reason[]): readonly (Detection | Suspicion)[];
 }
 
 /** Returns the key of a threshold on one operation's failures or response times. */

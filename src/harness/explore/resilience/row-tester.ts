@@ -3,10 +3,11 @@
 import { known } from '../../../runtime/assert.ts';
 import type { MatrixRow, Weakness } from '../../result/documents/resilience.ts';
 import type { Variant } from '../../scenario/scenario.ts';
+import { KnownDrivers } from './advice/known-drivers.ts';
+import { describeLoggedError } from './advice/member-evidence.ts';
 import { describeCell } from './cells.ts';
 import { LONGER_RUNS, type LongerRun } from './detector.ts';
-import { hangs } from './detectors/hangs.ts';
-import { machineState, missingWatchMs, whyCold } from './doubts.ts';
+import { machineState, missingWatchMs, whyCold, whyMismeasured } from './doubts.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { decideRow, type Detected, type JudgedRun, type RowDecision, spoiledRun } from './judge.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
@@ -18,14 +19,12 @@ import type { ResilienceSession } from './session.ts';
 import { SideRuns } from './side-runs.ts';
 import { withMargin } from './start-time.ts';
 import { rowVariant } from './variant.ts';
+import type { LoadRates } from './load/load-rates.ts';
 
 /** Time that a member gets to start again, until a run has shown that it needs longer. */
 const COMEBACK_MS = { process: 500, container: 4_000 };
-/**
- * Further time for a restart, where a run that is too short would be costly or likely: in a row that allows a back-off, and in one
- * whose pause must outlast the restart.
- */
-const SLACK_MS = { backoff: 4_000, isIdle: 500 };
+/** Shortest warm-up of a load that rises above its rate in the survey. */
+const RAMP_MS = 4_000;
 /** The warm-up grows by this much if the system was not working properly when the fault began. */
 const MORE_WARMUP_MS = 15_000;
 
@@ -34,6 +33,7 @@ interface Lessons {
   readonly wanted: Set<LongerRun>;
   readonly idleHelpers: Set<string>;
   warmupMs: number;
+  missedPremise: boolean;
 }
 
 /** A run that the rows of a group judge in turn. */
@@ -53,14 +53,16 @@ export interface RowSurroundings {
 
 export interface TestedRow {
   readonly result: MatrixRow;
-  /** Whether the row has a problem or a weakness that other runs on the machine may have caused. */
+  /** Whether the row has a problem that other runs on the machine may have caused. */
   readonly mayBeCrowded?: boolean;
 }
 
 export class RowTester {
   readonly notes = new Set<string>();
+  readonly drivers = new KnownDrivers();
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
+  readonly #rates: LoadRates;
   /** Time that the system needs after its members count as ready. */
   readonly #startMs: number;
   /** Time that stopped members needed to start again, by `comebackKey`. */
@@ -68,8 +70,10 @@ export class RowTester {
   /** Number of runs so far, by the folder of a row. */
   readonly #runCounts = new Map<string, number>();
   #warmupMs: number;
+  #hasReported = false;
 
-  constructor(session: ResilienceSession, context: EvidenceContext) {
+  constructor(session: ResilienceSession, context: EvidenceContext, rates: LoadRates) {
+    this.#rates = rates;
     this.#session = session;
     this.#context = context;
     this.#startMs = withMargin(context.survey.startMs);
@@ -77,30 +81,38 @@ export class RowTester {
   }
 
   /** Returns the plan of a row's next run. The failure begins when the operations work, and all jobs have ended. */
-  plan(row: Row, { wanted, idleHelpers, warmupMs }: Lessons = this.#noLessons()): RowPlan {
+  plan(row: Row, { wanted, idleHelpers, warmupMs, missedPremise }: Lessons = this.#noLessons()): RowPlan {
     const { target } = this.#session;
     const { survey, knowledge } = this.#context;
     const hasContainers = target.valid.system.kind !== 'processes';
+    const rates = this.#rates.of(row.failure.loadLevel);
     const limits = {
       timeoutMs: target.timeoutMs,
       // A member that counts as ready too early does so after a restart too.
       recoveryMs: target.recoveryMs + (restartsMembers(row) ? this.#startMs : 0),
-      warmupMs: Math.max(warmupMs, ...[...knowledge.jobs.values()].map(withMargin)),
+      warmupMs: Math.max(
+        warmupMs,
+        Object.keys(rates).length > 0 ? this.#startMs + RAMP_MS : 0,
+        ...[...knowledge.jobs.values()].map(withMargin),
+      ),
     };
-    const { maxBackoffMs, isIdle } = row.failure;
     const usualMs = Math.max(
       COMEBACK_MS[hasContainers ? 'container' : 'process'],
       Math.ceil(survey.startMsOf(row.to) / 100) * 100,
     );
-    const slackMs = maxBackoffMs !== undefined ? SLACK_MS.backoff : isIdle ? SLACK_MS.isIdle : 0;
-    return planRow(row, survey, limits, {
+    const extras = {
       flowMs: survey.flowMs,
-      comebackMs: this.#comebacks.get(comebackKey(row)) ?? usualMs + slackMs + this.#startMs,
+      comebackMs: usualMs + (row.failure.recovery?.startSlackMs ?? 0) + this.#startMs,
       watchesLonger: wanted.has('watchesLonger'),
       watchesLongest: wanted.has('watchesLongest'),
       failsTwice: wanted.has('failsTwice'),
       idleHelpers,
-    });
+      rates,
+      missedPremise,
+    };
+    const usual = planRow(row, survey, limits, extras);
+    const comebackMs = this.#comebacks.get(comebackKey(row, usual));
+    return comebackMs === undefined ? usual : planRow(row, survey, limits, { ...extras, comebackMs });
   }
 
   async test(row: Row, { shared, earlier, onProgress }: RowSurroundings): Promise<TestedRow> {
@@ -124,8 +136,12 @@ export class RowTester {
         evidence === undefined
           ? spoiledRun('problem' in played ? played.problem : 'the fault did not begin')
           : await sideRuns.judge(evidence, plan, number);
-      if (session.signal.aborted && ('problem' in played || run.needs.length > 0))
-        return { result: untestedRow(row, 'it was interrupted', foldersOf([...sources.values()])) };
+      if (session.signal.aborted && ('problem' in played || run.needs.length > 0)) {
+        // A weakness that earlier runs have confirmed may have been printed already.
+        const { weaknesses } = decideRow(runs, undefined);
+        const shown = runs.findLast(({ detected }) => detected.length > 0);
+        return { result: await this.#conclude(row, { run: shown, weaknesses, problem: 'it was interrupted' }, sources, plan) };
+      }
       if (knowledge.isJob(row.from)) return { result: untestedRow(row, describeJob(row.from), []) };
       if (knowledge.jobs.size > knownJobs && evidence?.casualties.some(({ member }) => knowledge.isJob(member)) === true) {
         onProgress(`once more: after ${[...knowledge.jobs.keys()].join(', ')} has ended`);
@@ -139,13 +155,27 @@ export class RowTester {
         runs,
         [...lessons.wanted].find((need) => !plan.extras[need] || run.problem !== undefined),
       );
+      this.#reportFirst(row, decision.weaknesses);
       if (!('again' in decision)) {
         const result = await this.#conclude(row, decision, sources, plan);
-        const isSpoiled = result.problem !== undefined && runs.some(looksCrowded);
-        return { result, mayBeCrowded: isSpoiled || (decision.run !== undefined && mayHaveStarved(decision.run)) };
+        return { result, mayBeCrowded: result.problem !== undefined && runs.some(looksCrowded) };
       }
       if (unjudged.length === 0) onProgress(`once more: ${decision.again}`);
     }
+  }
+
+  /** Prints the first weakness at once, although its row may need further runs. */
+  #reportFirst(row: Row, weaknesses: readonly Detected[]): void {
+    const first = weaknesses.find((each) => !this.#isAccepted(each, row));
+    if (this.#hasReported || first === undefined) return;
+    this.#hasReported = true;
+    this.#session.onProgress(`first weakness, in ${rowId(row)}: ${first.sentence}`);
+  }
+
+  #isAccepted({ detector, operation }: Detected, row: Row): boolean {
+    return this.#session.accept.some(
+      (selector) => matchesWords(selector, [detector.kind, ...namesOf(row)]) && matchesOperation(selector, operation),
+    );
   }
 
   async #play(row: Row, lessons: Lessons, folder: string): Promise<SharedRun> {
@@ -167,7 +197,8 @@ export class RowTester {
     const evidence = known(shown?.evidence, 'a decided row has a run with evidence');
     for (const note of notesOnRow(evidence, [...sources.keys()], detected)) this.notes.add(note);
     const variant = rowVariant(this.#session.target, rowId(row), plan, this.#context.survey);
-    const weaknesses = await this.#describe(detected, row, variant, folderOf(row));
+    this.drivers.add(evidence);
+    const weaknesses = await this.#describe(detected, evidence, variant, folderOf(row));
     const links = shownLast.at(-1)?.played.links ?? [];
     return {
       ...testedRow(row, evidence, weaknesses),
@@ -178,15 +209,16 @@ export class RowTester {
   }
 
   #noLessons(): Lessons {
-    return { wanted: new Set(), idleHelpers: new Set(), warmupMs: this.#warmupMs };
+    return { wanted: new Set(), idleHelpers: new Set(), warmupMs: this.#warmupMs, missedPremise: false };
   }
 
   #learn({ evidence, needs }: JudgedRun, plan: RowPlan, lessons: Lessons): void {
     for (const need of LONGER_RUNS) if (needs.includes(need)) lessons.wanted.add(need);
     if (evidence === undefined) return;
     const { row, fault, result } = evidence;
+    lessons.missedPremise ||= row.failure.whyUntested?.(evidence) !== undefined;
     if (missingWatchMs(evidence) > 0)
-      this.#comebacks.set(comebackKey(row), withMargin(fault.endMs - fault.startMs - plan.failureMs));
+      this.#comebacks.set(comebackKey(row, plan), withMargin(fault.endMs - fault.startMs - plan.failureMs));
     for (const each of result.faults)
       if (!plan.kinds.includes(each.kind) && !each.proof.proven) lessons.idleHelpers.add(helperKey(each));
     // Later rows keep a longer warm-up only if it has helped.
@@ -194,12 +226,13 @@ export class RowTester {
     else lessons.warmupMs = plan.limits.warmupMs + MORE_WARMUP_MS;
   }
 
-  async #describe(all: readonly Detected[], row: Row, variant: Variant<string>, folder: string): Promise<Weakness[]> {
-    const session = this.#session;
+  async #describe(all: readonly Detected[], run: RowEvidence, variant: Variant<string>, folder: string): Promise<Weakness[]> {
+    const [session, { row, fault }] = [this.#session, run];
     const weaknesses: Weakness[] = [];
     for (const each of all) {
       const { detector, operation, label, sentence, evidence, remedy = detector.remedy } = each;
-      const { kind } = detector;
+      const { kind, harm } = detector;
+      const logged = each.quotesLog ? [] : describeLoggedError(run, detector.watchesAfterwards ? fault.endMs : fault.startMs);
       const number = weaknesses.filter((other) => other.kind === kind).length + 1;
       const file = `${folder}/${kind}${number === 1 ? '' : `-${number}`}.scenario.ts`;
       const thresholds = { ...variant.thresholds, ...each.thresholds };
@@ -208,11 +241,10 @@ export class RowTester {
         ...(operation && { operation: operation.name }),
         label,
         sentence,
-        evidence: [...evidence],
-        remedy,
-        isAccepted: session.accept.some(
-          (selector) => matchesWords(selector, [kind, ...namesOf(row)]) && matchesOperation(selector, operation),
-        ),
+        evidence: [...evidence, ...logged],
+        remedy: row.failure.remedyFor?.(kind) ?? remedy,
+        harm,
+        isAccepted: this.#isAccepted(each, row),
         repeat: await session.writeRepeat({ ...variant, thresholds }, file, row, each),
       });
     }
@@ -235,35 +267,22 @@ function takeFitting(runs: SharedRun[], { wanted }: Lessons): SharedRun | undefi
 }
 
 /** A dependency needs the same time in all rows that restart it alone. */
-function comebackKey(row: Row): string {
-  return row.failure.restartsCaller || row.failure.actsOn === 'system' ? `row ${rowId(row)}` : row.to;
+function comebackKey(row: Row, { stopped }: RowPlan): string {
+  return stopped.length > 1 || row.failure.actsOn === 'system' ? `row ${rowId(row)}` : row.to;
 }
 
 /** Whether the system did not start or work before the fault, or the machine was busy. */
 function looksCrowded({ evidence, problem }: JudgedRun): boolean {
   if (problem === undefined) return false;
   if (evidence === undefined || whyCold(evidence) !== undefined) return true;
-  const { result, casualties, fault } = evidence;
+  const { casualties, fault } = evidence;
   const hasFailedStart = casualties.some(({ what, atMs }) => what === 'not-started' || atMs < fault.startMs);
-  const hasOtherReason = result.invalid.length > result.faults.filter(({ proof }) => !proof.proven).length;
   return (
     hasFailedStart ||
-    hasOtherReason ||
-    (result.lateness ?? []).length > 0 ||
+    whyMismeasured(evidence) !== undefined ||
     machineState(evidence, Infinity) === 'overloaded' ||
     missingWatchMs(evidence) > 0
   );
-}
-
-/**
- * Whether requests may have hung because a container lacked CPU time, as when its error pages are costly. Containers do not report
- * their waits for a core. Silence explains a hang by itself.
- */
-function mayHaveStarved({ evidence, detected }: JudgedRun): boolean {
-  if (evidence === undefined || evidence.row.failure.isSilent || !detected.some(({ detector }) => detector === hangs))
-    return false;
-  const hasContainers = evidence.result.memberResources?.some(({ source }) => source === 'docker') === true;
-  return hasContainers && machineState(evidence, evidence.fault.endMs) !== 'calm';
 }
 
 export function describeJob(name: string): string {
@@ -276,6 +295,7 @@ function testedRow(row: Row, evidence: RowEvidence, weaknesses: Weakness[]): Mat
     id: rowId(row),
     subject: rowSubject(row),
     failure: row.failure.name,
+    imitates: row.failure.imitates?.(evidence),
     outcome: weaknesses.length === 0 ? 'passed' : weaknesses.every(({ isAccepted }) => isAccepted) ? 'accepted' : 'weak',
     cells: [...evidence.operations, ...evidence.assertions].map((each) => describeCell(each, evidence, labelsOf(each.name))),
     weaknesses,

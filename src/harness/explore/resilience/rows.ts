@@ -13,7 +13,7 @@ export interface Row extends Dependency {
 
 const BASELINE_MS = 2_000;
 /** Time for which the load goes on after the recovery, or after a failure whose recovery is not judged. */
-const WATCH_MS = { usual: 2_000, afterPause: 4_000, longer: 12_000, unjudged: 1_000 };
+const WATCH_MS = { usual: 2_000, longer: 12_000, unjudged: 1_000 };
 /** Time from the end of a failure. Common circuit breakers stay open for 30 s or 60 s by default. */
 const LONGEST_WATCH_MS = 65_000;
 
@@ -46,30 +46,37 @@ export function restartsMembers({ failure }: Row): boolean {
   return failure.actsOn !== 'link';
 }
 
-/** Returns the rows in the order of the matrix. */
+/** Returns the rows in the order of the matrix, with those that are left out. An own row replaces built-in ones of its name. */
 export function listRows(survey: Survey, ownFailures: readonly Failure[]): Row[] {
-  const { replica: ofReplicas = [], dependency: ofDependencies = [] } = Object.groupBy(FAILURES, ({ actsOn }) =>
-    actsOn === 'replica' ? 'replica' : 'dependency',
-  );
+  const failures = [...FAILURES.filter(({ name }) => ownFailures.every((own) => own.name !== name)), ...ownFailures];
+  const rowsOf = (subject: Dependency, ...places: Failure['actsOn'][]): Row[] =>
+    failures
+      .filter((failure) => places.includes(failure.actsOn) && failure.appliesTo?.(subject, survey) !== false)
+      .map((failure) => ({ ...subject, failure }));
   return [
-    ...survey.dependencies.flatMap((each) =>
-      ofDependencies.filter((failure) => failure.appliesTo?.(each, survey) ?? true).map((failure) => ({ ...each, failure })),
-    ),
-    ...survey.replicas.flatMap(({ id, service }) => ofReplicas.map((failure) => ({ from: id, to: service, failure }))),
-    ...ownFailures.map((failure) => ({ from: '', to: '', failure })),
+    ...survey.dependencies.flatMap((each) => rowsOf(each, 'link', 'dependency')),
+    ...survey.replicas.flatMap(({ id, service }) => rowsOf({ from: id, to: service }, 'replica')),
+    ...rowsOf({ from: '', to: '' }, 'system'),
   ];
+}
+
+export function isHeavy({ failure }: Row): boolean {
+  return failure.loadLevel === 'heavy';
 }
 
 export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras): RowPlan {
   // A long back-off is waited for only if a shorter run has shown the need.
-  const allowedRecoveryMs = Math.max(given.recoveryMs, row.failure.maxBackoffMs ?? 0);
+  const allowedRecoveryMs = Math.max(given.recoveryMs, row.failure.recovery?.maxBackoffMs ?? 0);
   const waitsForBackoff = allowedRecoveryMs > given.recoveryMs && (wanted.watchesLonger || wanted.watchesLongest);
   const limits = waitsForBackoff ? { ...given, recoveryMs: allowedRecoveryMs } : given;
   const extras = waitsForBackoff ? { ...wanted, watchesLonger: true, watchesLongest: true } : wanted;
-  const { faults: own, helpers = [], burstOffsetMs } = row.failure.plan(row, { ...limits, ...extras, survey });
-  const failureMs = Math.max(...own.map(({ offsetMs = 0, durationMs }) => offsetMs + durationMs));
-  const leadMs = Math.max(0, -(burstOffsetMs ?? 0), ...helpers.map(({ offsetMs = 0 }) => -offsetMs));
-  const comebackMs = restartsMembers(row) ? extras.comebackMs : 0;
+  const { faults: own, options, helpers = [], load = {} } = row.failure.plan(row, { ...limits, ...extras, survey });
+  const changesMs = (load.changes ?? []).map(({ atMs }) => atMs);
+  const failureMs = Math.max(
+    ...(own.length === 0 ? changesMs : own.map(({ offsetMs = 0, durationMs }) => offsetMs + durationMs)),
+  );
+  const leadMs = Math.max(0, ...changesMs.map((atMs) => -atMs), ...helpers.map(({ offsetMs = 0 }) => -offsetMs));
+  const comebackMs = restartsMembers(row) && own.length > 0 ? extras.comebackMs : 0;
   const roundMs = leadMs + failureMs + comebackMs + watchMs(row, limits, extras);
   const firstMs = limits.warmupMs + BASELINE_MS + extras.flowMs;
   const starts = extras.failsTwice ? [firstMs, firstMs + roundMs] : [firstMs];
@@ -87,16 +94,18 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
       })),
   );
   const failureStartMs = firstMs + leadMs;
-  const resumeMs = failureStartMs + failureMs + comebackMs + limits.recoveryMs;
-  const pause = burstOffsetMs === undefined ? undefined : { burstMs: failureStartMs + burstOffsetMs, resumeMs };
+  const changes = (load.changes ?? []).map((change) => ({ ...change, atMs: failureStartMs + change.atMs }));
   const kinds = own.map(({ fault }) => fault.kind);
   return {
+    options,
     faults,
     durationMs: firstMs + starts.length * roundMs,
     kinds,
+    stopped: own.flatMap(({ fault }) => fault.target ?? []),
     secondMs: starts[1] ?? Infinity,
     failureMs,
-    pause,
+    failureStartMs,
+    load: { ...load, changes, rates: extras.rates, rampMs: limits.warmupMs },
     allowedRecoveryMs,
     limits,
     extras,
@@ -112,6 +121,5 @@ export function helperKey({ kind, target }: { readonly kind: string; readonly ta
 function watchMs(row: Row, { recoveryMs }: Limits, { watchesLonger, watchesLongest, flowMs }: Extras): number {
   if (watchesLongest) return Math.max(LONGEST_WATCH_MS, recoveryMs + WATCH_MS.longer) + flowMs;
   if (watchesLonger) return recoveryMs + WATCH_MS.longer + flowMs;
-  if (row.failure.isIdle) return recoveryMs + WATCH_MS.afterPause + flowMs;
-  return isOutage(row) ? recoveryMs + WATCH_MS.usual + flowMs : WATCH_MS.unjudged;
+  return isOutage(row) ? recoveryMs + (row.failure.recovery?.watchMs ?? WATCH_MS.usual) + flowMs : WATCH_MS.unjudged;
 }

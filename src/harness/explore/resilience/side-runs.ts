@@ -5,12 +5,13 @@ import { JOB_MARGIN_MS } from './detectors/dies.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { playHealthy } from './healthy-runs.ts';
 import { findSuspects, showsUse } from './hidden-use.ts';
-import { type JudgedRun, judgeRun } from './judge.ts';
+import { type JudgedRun, judgeRun, spoiledRun } from './judge.ts';
 import type { RowPlan } from './row-plan.ts';
 import { planRow, type Row, rowId } from './rows.ts';
 import type { ResilienceSession } from './session.ts';
 import { commonWindows } from './survey.ts';
 import { rowVariant } from './variant.ts';
+import { findCollapsed } from './overload.ts';
 
 /** Duration of the control run after the warm-up. */
 const CONTROL_MS = 20_000;
@@ -21,6 +22,7 @@ export class SideRuns {
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
   readonly #triedAlone = new Set<string>();
+  readonly #failedAlone = new Set<string>();
 
   /** @param folder the row's folder */
   constructor(row: Row, folder: string, session: ResilienceSession, context: EvidenceContext) {
@@ -45,13 +47,24 @@ export class SideRuns {
       session.onProgress(`once more: with a link that counts the connections of ${row.from}`);
       evidence = { ...evidence, counted: await this.#playCounting(plan, `counted/run-${number}`) };
     }
+    if (needs.includes('endures')) {
+      await this.#playUndisturbed(plan, `healthy/run-${number}`);
+      if (knowledge.endures === undefined) return { ...spoiledRun('the run without the failure gave no result'), needs };
+      evidence = { ...evidence, endures: knowledge.endures };
+    }
     for (const suspect of findSuspects(judgeRun(evidence)).filter(({ name }) => !this.#triedAlone.has(name))) {
       this.#triedAlone.add(suspect.name);
       session.onProgress(`once more: ${suspect.name} alone, in case a cache hides that it uses ${row.to}`);
       const seen = await this.#playCounting(plan, `alone-${this.#triedAlone.size}/run-${number}`, suspect.load);
-      if (seen !== undefined && showsUse(suspect, seen)) knowledge.addUsed(suspect.name, row);
+      if (seen === undefined || !showsUse(suspect, seen)) continue;
+      knowledge.addUsed(suspect.name, row);
+      this.#failedAlone.add(suspect.name);
     }
-    const operations = evidence.operations.map((each) => ({ ...each, whyUnused: knowledge.whyUnused(each, row) }));
+    const operations = evidence.operations.map((each) => ({
+      ...each,
+      whyUnused: knowledge.whyUnused(each, row),
+      unusedPart: this.#failedAlone.has(each.name) ? undefined : each.unusedPart,
+    }));
     return judgeRun({ ...evidence, operations });
   }
 
@@ -65,6 +78,20 @@ export class SideRuns {
     // Another row may have played a longer one meanwhile.
     if (durationMs >= (knowledge.control?.durationMs ?? 0)) knowledge.control = { durationMs, traffic: played.details.traffic };
     knowledge.addExits(played.details.exits);
+  }
+
+  /** A system whose data grows may lose its capacity without any failure. */
+  async #playUndisturbed(plan: RowPlan, folder: string): Promise<void> {
+    const [row, session, context] = [this.#row, this.#session, this.#context];
+    if (session.signal.aborted) return;
+    session.onProgress('once more: the same load without the failure, to compare');
+    const calm = { ...plan, faults: [], kinds: [], load: { ...plan.load, changes: [] } };
+    // With retries, a stall of this machine could be a trigger too.
+    const patient = { ...calm, load: { ...calm.load, giveUpMs: undefined } };
+    const variant = rowVariant(session.target, rowId(row), patient, context.survey);
+    const played = await session.play(variant, `${this.#folder}/${folder}`, plan.durationMs);
+    const evidence = 'problem' in played ? undefined : gatherEvidence(row, calm, played, context);
+    context.knowledge.endures = evidence && findCollapsed(evidence).length === 0;
   }
 
   /** Plays the row so that the link counts every connection that the caller tries. */

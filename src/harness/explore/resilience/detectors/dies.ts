@@ -1,4 +1,5 @@
 import type { MemberFailure } from '../../../result/schema.ts';
+import { REMEDIES } from '../advice/remedies.ts';
 import { judgeCallerExit } from '../caller-exits.ts';
 import type { Detection, Scope, Suspicion, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
@@ -10,12 +11,13 @@ export const JOB_MARGIN_MS = 5_000;
 
 export const dies: WeaknessDetector = {
   kind: 'dies',
-  remedy:
-    "Handle the errors of idle connections and background tasks too, and reconnect without a limit. In Node, listen to a client's 'error' event.",
+  harm: 'lasting-outage',
+  remedy: REMEDIES.idleErrors,
   explains: [
     'spreads',
     'stale-connections',
     'no-recovery',
+    'stays-overloaded',
     'hangs',
     'needs-optional',
     'amplifies',
@@ -23,6 +25,7 @@ export const dies: WeaknessDetector = {
     'multiplies-delay',
     'drops-requests',
   ],
+  excuses: ['unproven'],
   causes: (effect, evidence) => deathsIn(evidence).some((death) => reaches(death, effect, evidence)),
   names(reason, _, evidence) {
     const casualty = reason.kind === 'casualty' ? evidence.result.casualties?.[reason.casualty] : undefined;
@@ -42,6 +45,7 @@ export const dies: WeaknessDetector = {
         label: `dies: ${names.join(', ')}`,
         sentence: `\`${names.join('`, `')}\` ${names.length === 1 ? 'dies' : 'die'} ${describeFailure(row)}.`,
         evidence: describeDeath(first),
+        quotesLog: true,
         certainty: 'certain',
         thresholds: {},
       },

@@ -4,8 +4,10 @@ import type { SubjectId } from '../../../result/parts/subjects.ts';
 import { reasonsFor } from '../../../verdict/decide.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
-import { describePastFailure, type ObservedOperation, type RowEvidence } from '../evidence.ts';
+import { describePastFailure, type RowEvidence } from '../evidence.ts';
+import type { ObservedOperation } from '../run-evidence.ts';
 import { countCalls, describeFailures, failuresAmong, type OperationId } from '../operations.ts';
+import { describeGrowth, hasWaited, OVERLOAD_REMEDY } from '../overload.ts';
 
 /** An operation works again after this many successes in a row, if it had only failed before them. */
 const MIN_SUCCESSES = 5;
@@ -18,6 +20,7 @@ const IDLE_REMEDY = `Let the pool test a connection before it lends it. ${SLOW_R
 
 export const noRecovery: WeaknessDetector = {
   kind: 'no-recovery',
+  harm: 'lasting-outage',
   remedy:
     'Discard broken connections, give each one back to its pool on every path, and reconnect with a back-off of a few seconds at most.',
   explains: ['leaks', 'needs-optional', 'no-recovery'],
@@ -61,6 +64,8 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
   const meanGap = failing.length / failuresAmong(failing).length;
   const worksAgain = after.length - failing.length >= MIN_SUCCESSES * meanGap ** 2;
   const since = formatDuration(lastFailure.startMs - fault.endMs);
+  // A caller that sends more than before, and waits in vain, has working connections to an overloaded service.
+  const growth = !worksAgain && hasWaited(operation, late) ? describeGrowth(evidence) : [];
   const detection: Detection = {
     operation,
     label: worksAgain ? `recovers only after ${since}` : isWatchedLongest ? 'does not recover' : `still fails after ${since}`,
@@ -70,8 +75,10 @@ function judgeRecovery(operation: ObservedOperation, evidence: RowEvidence): (De
     evidence: [
       `after the ${formatDuration(recoveryMs)} that it had to recover, ${describeFailures(late, operation)}`,
       `without faults, ${calm.failed} of ${calm.tried} failed`,
+      ...growth,
     ],
-    ...(worksAgain && { remedy: row.failure.isIdle ? IDLE_REMEDY : SLOW_REMEDY }),
+    ...(growth.length > 0 && { remedy: OVERLOAD_REMEDY }),
+    ...(worksAgain && { remedy: evidence.resumeMs === undefined ? SLOW_REMEDY : IDLE_REMEDY }),
     // No busy machine fails every request for a minute.
     certainty: isWatchedLongest && countCalls(after).succeeded === 0 ? 'certain' : 'likely',
     // The default verdict of a run has this rule.

@@ -4,9 +4,11 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
+import { REMEDIES } from '../advice/remedies.ts';
 import { type Detection, thresholdKey, type WeaknessDetector } from '../detector.ts';
 import { missingWatchMs } from '../doubts.ts';
-import type { ObservedOperation, RowEvidence } from '../evidence.ts';
+import type { RowEvidence } from '../evidence.ts';
+import type { ObservedOperation } from '../run-evidence.ts';
 import { countCalls, describeFailures, failuresAmong } from '../operations.ts';
 import { membersOf, readingAt, totalTraffic } from '../traffic.ts';
 import { namesUnrecovered } from './no-recovery.ts';
@@ -18,8 +20,8 @@ const LAST_CALLS = 3;
 
 export const staleConnections: WeaknessDetector = {
   kind: 'stale-connections',
-  remedy:
-    'Let the pool test a connection before it lends it, or drop one that its peer has closed. Repeat a read once on a new connection.',
+  harm: 'failed-requests',
+  remedy: REMEDIES.poolTest,
   explains: ['no-recovery'],
   // The checks and iterations of a flow fail together with its request.
   causes: ({ operation }, evidence) =>
@@ -32,7 +34,7 @@ export const staleConnections: WeaknessDetector = {
     ),
   watchesAfterwards: true,
   detect(evidence) {
-    if (!evidence.row.failure.isIdle || missingWatchMs(evidence) > 0) return [];
+    if (evidence.resumeMs === undefined || missingWatchMs(evidence) > 0) return [];
     const idle = countIdle(evidence);
     const requests = evidence.operations.filter((each) => looksStale(each, idle));
     const affected = requests.length > 0 ? requests : evidence.assertions.filter((each) => looksStale(each, idle));

@@ -14,7 +14,6 @@ export const reset: Failure = {
   summary: 'its connections are reset four times a second, for 1.5 s. On packets, new ones are then refused for 2 s',
   actsOn: 'link',
   isOutage: true,
-  isBasic: true,
   failsByChance: true,
   plan({ from, to, isShortLived }, { survey: { isOnPackets } }) {
     const between = [from, to];
@@ -34,6 +33,7 @@ export const reset: Failure = {
       helpers: [...(isShortLived === true ? [delay] : []), ...(isOnPackets ? [refusal] : [])],
     };
   },
+  imitates: () => 'a proxy or firewall that cuts connections',
   describe: ({ to }) => `when connections to \`${to}\` are reset`,
   describePast: ({ to }) => `the resets of its connections to \`${to}\``,
 };

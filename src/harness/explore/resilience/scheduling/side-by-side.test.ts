@@ -64,6 +64,11 @@ test('rows side by side give the matrix that they give in sequence, and one line
   expect(together.progress.join('\n')).toContain('plan: 6 rows, up to 3 side by side, in about 2');
 });
 
+test('the estimate counts the CPU time that each run needs', async () => {
+  const { progress } = await sideBySide(SOME, { onPlay: async () => ({ cpuMs: 15_000 }) });
+  expect(progress.join('\n')).toMatch(/plan: 6 rows, .* in about 1m0\ds/);
+});
+
 test('a row is judged after the row slow, which shows who uses the dependency', async () => {
   const { rows } = await sideBySide(['slow', 'restart'], {
     loads: { price: { executor: 'constant-vus', vus: 1, duration: '9s', workload: { kind: 'http', url: '/price' } } },
@@ -141,15 +146,20 @@ test('two runs share the fixed ports that they keep', () => {
 });
 
 test.each([
-  ['docker', 300, 'passed'],
-  ['docker', 1, 'weak'],
-  ['proc', 300, 'weak'],
-] as const)('a hang in the first two runs, with figures from %s and stalls of %i ms, is %s', async (source, stallMs, outcome) => {
-  const { rows, notes } = await sideBySide(['restart', 'reset'], {
-    stallMs,
-    respond: ({ load, isDuring, fault, run }) => load === 'orders' && isDuring && fault?.kind === 'crash' && run <= 2 && HANGS,
-    result: () => ({ memberResources: [{ member: 'api-1', service: 'api', source, at: [], figures: {} }] }),
-  });
-  expect(rows.find(({ failure }) => failure === 'restart')?.outcome).toBe(outcome);
-  expect(notes.some((note) => note.startsWith('Beside other rows, api:db:restart showed: hangs'))).toBe(outcome === 'passed');
-});
+  [0.9, 'passed'],
+  [0.1, 'weak'],
+] as const)(
+  'a hang in the first two runs, in a container that waits for a core for %d of the time, is %s',
+  async (share, outcome) => {
+    const { rows } = await sideBySide(['restart', 'reset'], {
+      respond: ({ load, isDuring, fault, run }) => load === 'orders' && isDuring && fault?.kind === 'crash' && run <= 2 && HANGS,
+      result(_, { startMs }) {
+        const at = [0, 1_000, 2_000].map((ms) => startMs + ms);
+        return {
+          memberResources: [{ member: 'api-1', service: 'api', source: 'docker', at, figures: { cpuWait: at.map(() => share) } }],
+        };
+      },
+    });
+    expect(rows.find(({ failure }) => failure === 'restart')?.outcome).toBe(outcome);
+  },
+);
