@@ -9,6 +9,8 @@ export const FAILURE_NAMES = {
   'lost response': ['lost-response'],
   /** Old connections stay dead without a reset, while new ones work. */
   'dead connections': ['dead-connections'],
+  switchover: ['read-only'],
+  'locked table': ['table-lock'],
   /** The dependency is down for a minute. */
   'long outage': ['long-outage'],
   /** The dependency restarts while no request uses the pool. */
@@ -36,6 +38,7 @@ export const WEAKNESS_NAMES = {
   'repeats a write': ['repeats-writes'],
   'ignores Retry-After': ['ignores-retry-after'],
   'uses stale connections': ['stale-connections'],
+  'stays read-only': ['stays-read-only'],
   'fails to start': ['fails-to-start'],
 } satisfies Record<string, string[]>;
 

@@ -35,7 +35,7 @@ export function describeLoggedError({ row, result, members, fault }: RunEvidence
   const found = candidates.find(({ exception }) => exception !== undefined) ?? candidates[0];
   if (found === undefined) return [];
   const [first = ''] = found.example.split('\n');
-  // The message of a long line, such as one in JSON, may come after the cut.
-  const line = found.exception ?? (first.length > MAX_LINE_LENGTH ? found.pattern : first);
+  // The message of a line in JSON may come after the cut.
+  const line = found.exception ?? (first.startsWith('{') ? found.pattern : first);
   return [`\`${found.member}\` logged: ${fit(line.trim().replaceAll('`', ''), MAX_LINE_LENGTH)}`];
 }
