@@ -440,6 +440,13 @@ describe('results', () => {
     expect(await render('junit', result)).toContain('<error message="not tested: late"');
   });
 
+  test('with forty operations, the screen gives a row one line, and the text report all', async () => {
+    const result = await resultOf(['silent'], during('orders', HANGS));
+    result.operations.unshift(...Array.from({ length: 38 }, (_, at) => `GET /${at}`));
+    expect(await render('screen', result)).toMatch(/silent +✗ GET \/orders: hangs.* \(\+38 more\)\n/);
+    expect(await render('text', result)).toContain('GET /37: not known');
+  });
+
   test('a narrow terminal lists the cells instead of cutting them', async () => {
     const result = await resultOf(['silent'], { respond: (r) => r.isDuring && HANGS });
     expect(await render('screen', result, 80)).toMatch(

@@ -32,7 +32,7 @@ function renderText(
   { page, terminal = { colour: false, width: 120 } }: ReportContext,
   maxLines: number,
 ): string {
-  return renderForTerminal(resilienceBlocks(result, page, terminal.width), terminal, maxLines);
+  return renderForTerminal(resilienceBlocks(result, page, terminal.width, maxLines < Infinity), terminal, maxLines);
 }
 
 function suiteOf(result: Resilience): Suite {

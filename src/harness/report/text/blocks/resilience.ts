@@ -33,6 +33,7 @@ export interface ShownCell {
 const MEMBERS = 'the service itself';
 /** Limit for an operation's name in the matrix of a narrow terminal. */
 const MAX_NAME_LENGTH = 30;
+const MAX_BRIEF_LINES = 3;
 const MAX_LEFT_OUT = 10;
 const TONES: Readonly<Record<ShownCell['mark'], Tone | undefined>> = {
   '': undefined,
@@ -130,15 +131,18 @@ export function untestedRows({ rows, problem }: Resilience): { readonly rows: st
   );
 }
 
-/** @param width of the terminal. A matrix that is wider is shown as a list. Default: no limit */
-export function resilienceBlocks(result: Resilience, page: string | undefined, width = Infinity): Block[] {
+/**
+ * @param width of the terminal. A matrix that is wider is shown as a list. Default: no limit
+ * @param isBrief whether a row of that list gets one line if it would need many, which leaves room for the findings
+ */
+export function resilienceBlocks(result: Resilience, page: string | undefined, width = Infinity, isBrief = false): Block[] {
   const groups = groupWeaknesses(result);
   const items = groups.map(weaknessItem);
   return [
     GAP,
     { kind: 'heading', text: quote(result.scenario), facts: resilienceFacts(result) },
     GAP,
-    matrixTable(result, width),
+    matrixTable(result, width, isBrief),
     GAP,
     { kind: 'list', marker: '✗', items, shortening: { rank: RANK.cause, keep: 1, more: (count) => `${count} more on the page` } },
     {
@@ -201,7 +205,7 @@ function withNames(sentence: string): Phrase {
   return piecesOf(sentence).map(({ text, isName }) => (isName ? quoteName(text) : text));
 }
 
-function matrixTable(result: Resilience, width: number): Table {
+function matrixTable(result: Resilience, width: number, isBrief: boolean): Table {
   const headings = matrixHeadings(result);
   const lines = result.rows.map((row, at) => ({
     lead: [
@@ -228,6 +232,11 @@ function matrixTable(result: Resilience, width: number): Table {
           ],
     );
     if (notable.length === 0) return [[...lead, { ...blank, text: 'ok' }]];
+    if (isBrief && notable.length > MAX_BRIEF_LINES) {
+      const shown =
+        notable.find(({ mark }) => mark === '✗') ?? notable.find(({ mark }) => mark !== '') ?? (notable[0] as ShownCell);
+      return [[...lead, { ...shown, text: `${shown.text} (+${notable.length - 1} more)` }]];
+    }
     return notable.map((cell, at) => [...(at === 0 ? lead : [blank, blank]), cell]);
   });
   return tableOf(['operations that were affected'], narrow);
