@@ -231,10 +231,10 @@ function matrixTable(result: Resilience, width: number, isBrief: boolean): Table
             },
           ],
     );
-    if (notable.length === 0) return [[...lead, { ...blank, text: 'ok' }]];
+    const [first] = notable;
+    if (first === undefined) return [[...lead, { ...blank, text: 'ok' }]];
     if (isBrief && notable.length > MAX_BRIEF_LINES) {
-      const shown =
-        notable.find(({ mark }) => mark === '✗') ?? notable.find(({ mark }) => mark !== '') ?? (notable[0] as ShownCell);
+      const shown = notable.find(({ mark }) => mark === '✗') ?? notable.find(({ mark }) => mark !== '') ?? first;
       return [[...lead, { ...shown, text: `${shown.text} (+${notable.length - 1} more)` }]];
     }
     return notable.map((cell, at) => [...(at === 0 ? lead : [blank, blank]), cell]);
