@@ -13,4 +13,6 @@ const routes = {
   '/customer': () => query('SELECT * FROM customers WHERE name = $1', 'user4711'),
 };
 
-createServer(async (request, response) => response.end(JSON.stringify(await routes[request.url]?.()))).listen(3000);
+const respond = async (request, response) => response.end(JSON.stringify(await routes[request.url]?.()));
+
+createServer((request, response) => void respond(request, response)).listen(3000);
