@@ -8,7 +8,6 @@ import { AREAS } from '../../tools/mutation/areas.ts';
 import { parseInvocation } from '../../src/cli/command.ts';
 import { publicCommands } from '../../src/cli/main.ts';
 import { gate } from '../../src/cli/commands/gate.ts';
-import { metricsAddressOf } from '../../src/cli/options/metrics-option.ts';
 import { run } from '../../src/cli/commands/run.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -115,12 +114,11 @@ test('the night mutates every area, and no other workflow installs Stryker', () 
   expect(installing.map(({ name }) => name)).toEqual(['nightly']);
 });
 
-test('the whole stack is checked with the metrics and traces that its Prometheus and Jaeger can have', () => {
+test('the whole stack is checked after a run that must find it without a flag', () => {
   const runs = runsOf(named('stack'));
   const load = runs.find((each) => each.includes('leader-crash')) ?? '';
-  const { host, port } = metricsAddressOf(parseInvocation(run, load.split(' run ').at(-1)?.split(' ') ?? [])) ?? {};
-  expect(host).toBe('0.0.0.0');
-  expect(readFileSync(join(ROOT, 'dashboards/prometheus/prometheus.yml'), 'utf8')).toContain(`'host.docker.internal:${port}'`);
+  const { options } = parseInvocation(run, load.split(' run ').at(-1)?.split(' ') ?? []);
+  expect(options).toEqual({ target: 'compose' });
   expect(runs.indexOf('npm run --silent check:stack')).toBeGreaterThan(runs.indexOf(load));
 });
 
