@@ -81,7 +81,7 @@ export type SizeInvocation = {
 export const EVERYDAY_INPUTS: readonly string[] = [...Object.keys(TRAFFIC_OPTIONS), 'setup', 'without', 'header'];
 
 export const INPUT_NOTE =
-  'SYSTEM is compose files, their folder or a URL, with --url, --script, --openapi or --har as its load. It may also be a scenario, which has both. --openapi logs in with API_USER and API_PASSWORD.';
+  'SYSTEM is compose files, their folder or (for run and init) a URL, with --url, --script, --openapi or --har as its load. It may also be a scenario, which has both. --openapi logs in with API_USER and API_PASSWORD.';
 
 /** For commands in which --profile has no other meaning. */
 export const PROFILE_OPTION = { ...COMPOSE_OPTIONS['compose-profile'], aliases: ['profile'] };
