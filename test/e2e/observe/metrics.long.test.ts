@@ -92,8 +92,9 @@ test('a run serves its metrics, records those of everybody, a crashed node as a 
   // The crash may cause no error.
   const names = (Object.keys(METRICS) as MetricName[]).filter((name) => name !== 'distributed_load_request_errors_total');
   // This run has no flow, and no calls between services. dashboards/prometheus.long.test.ts records a flow.
+  // The figures of the result are only pushed, which dashboards/stack.long.test.ts covers.
   expect(names.filter((name) => !recorded.has(name))).toEqual(
-    names.filter((name) => /^distributed_(flow|dependency)_/.test(name)),
+    names.filter((name) => /^distributed_(flow|dependency|result)_/.test(name)),
   );
   const active = [...text.matchAll(/^distributed_fault_active\{(.*)\} ([01]) ([\d.]+)$/gm)];
   expect(active.map(([, , value]) => value).join('')).toMatch(/^0+1+0+$/);
