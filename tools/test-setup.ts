@@ -1,6 +1,7 @@
 // Runs before each test file that Node loads itself.
 
 import { flushCompileCache, registerHooks } from 'node:module';
+import { forgetSecrets } from '../src/runtime/secrets.ts';
 
 const ROOT = new URL('..', import.meta.url).href;
 const url = new URL('node_modules/vitest/dist/index.js', ROOT).href;
@@ -22,5 +23,6 @@ vi.waitFor = (condition, options = 60_000) => waitFor(condition, options);
 beforeAll(() => flushCompileCache());
 afterAll(() => {
   hooks.deregister();
+  forgetSecrets();
   vi.waitFor = waitFor;
 });

@@ -114,6 +114,17 @@ export function addFingerprints(entries: Int32Array): void {
   for (let at = 0; at < entries.length; at += 2) add(entries[at] as number, entries[at + 1] as number);
 }
 
+/** Forgets all secrets. Test files share a process, and one file's password may be an ordinary word in the next. */
+export function forgetSecrets(): void {
+  secrets.clear();
+  spellings = [];
+  tokenSpellings = [];
+  table = undefined;
+  unreported = undefined;
+  setEnvironmentData(INHERITED, undefined);
+  setEnvironmentData(INHERITED_TABLE, undefined);
+}
+
 /** Whether any thread has remembered a secret of the load. */
 export function hasLoadSecrets(): boolean {
   return table?.isEmpty === false;
