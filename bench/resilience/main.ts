@@ -9,9 +9,9 @@ import { listedMachineTimes } from '../../src/harness/observe/resources/listed-u
 import { RESILIENCE_FILE, resilienceSchema } from '../../src/harness/result/documents/resilience.ts';
 import { readChecked } from '../../src/harness/result/storage/checked-json.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
-import { windtunnelProgram } from '../../src/runtime/package-files.ts';
 import { startProgram } from '../../src/runtime/program.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
+import { unpackPackage } from '../peers/peers.ts';
 
 interface Subject {
   readonly args: readonly string[];
@@ -27,10 +27,10 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
 };
 
 /** Returns a line with the figures. A matrix that does not pass is kept, because its time says little. */
-async function measure(name: string, { args, goalMs }: Subject): Promise<string> {
+async function measure(name: string, { args, goalMs }: Subject, program: string): Promise<string> {
   const folder = makeTemporaryFolder('resilience');
   const before = listedMachineTimes();
-  const command = [process.execPath, windtunnelProgram(), 'resilience', ...args, '--results', folder] as const;
+  const command = [process.execPath, program, 'resilience', ...args, '--results', folder] as const;
   const { code } = await startProgram(command, { stdio: ['ignore', process.stderr, 'inherit'] }).ended;
   const cpuSeconds = listedMachineTimes().busySeconds - before.busySeconds;
   const [file] = globSync(join(folder, '*', '*', RESILIENCE_FILE));
@@ -46,8 +46,11 @@ async function measure(name: string, { args, goalMs }: Subject): Promise<string>
 }
 
 const { positionals } = parseArgs({ allowPositionals: true });
+await using cleanup = new AsyncDisposableStack();
+const packed = cleanup.adopt(makeTemporaryFolder('package'), (folder) => rm(folder, { recursive: true, force: true }));
+const program = await unpackPackage(packed);
 for (const name of positionals.length > 0 ? positionals : ['shop', 'compose']) {
   const subject = SUBJECTS[name];
   if (subject === undefined) throw new Error(`the system must be one of ${Object.keys(SUBJECTS).join(', ')}, not '${name}'`);
-  process.stdout.write(`${await measure(name, subject)}\n`);
+  process.stdout.write(`${await measure(name, subject, program)}\n`);
 }
