@@ -98,6 +98,33 @@ test('baseline, latest, a commit and a ref are found as everywhere', async () =>
   }
 });
 
+describe('a commit with several results', () => {
+  const compare = async (...specs: string[]) => (await windtunnelHere('compare', ...specs, '--results', folder)).out;
+  const [shop, bench, newShop] = ['20260101T000001Z-aaaaaaa', '20260101T000002Z-aaaaaaa', '20260101T000003Z-bbbbbbb'];
+  beforeAll(async () => {
+    for (const id of [shop, bench, newShop])
+      await result(id, (run) => {
+        Object.assign(run, {
+          id,
+          microbenchmarks: [],
+          scenarios: [{ ...run.scenarios[0], name: id === bench ? 'steady' : 'shop' }],
+        });
+      });
+  });
+
+  test('stands for the newest one that has a scenario of the other side', async () => {
+    expect(await compare('aaaaaaa', 'latest')).toMatch(new RegExp(`BASE +${shop}[^]*✓ nothing gated got worse`));
+    expect(await compare('latest', 'aaaaaaa')).toContain(`HEAD  ${shop}`);
+  });
+
+  test('warns if nothing, or a result with itself, was compared', async () => {
+    expect(await compare(bench, 'latest')).toContain('? nothing was compared');
+    expect((await windtunnelHere('compare', 'bbbbbbb', 'latest', '--results', folder)).err).toContain(
+      'BASE and HEAD are the same result',
+    );
+  });
+});
+
 describe('what cannot be compared is named, with exit code 1', () => {
   const spoiled: readonly [string, (path: string) => void, RegExp][] = [
     ['truncated', (path) => truncateSync(path, 2_000), /spoiled\/run\.json is cut off after 2000 bytes/],

@@ -1,10 +1,11 @@
 // `windtunnel compare BASE HEAD`: shows recorded results side by side.
 
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
+import { chooseResults } from '../../harness/benchmarks/compare/choose-results.ts';
 import { compareRuns } from '../../harness/benchmarks/compare/compare.ts';
 import { compareRecordings } from '../../harness/benchmarks/compare/recordings.ts';
-import { type Recording, readRecorded } from '../../harness/benchmarks/formats/recording.ts';
+import type { Recording } from '../../harness/benchmarks/formats/recording.ts';
 import { withCurrentIds } from '../../harness/benchmarks/micro/former-ids.ts';
 import { renderComparisonPage } from '../../harness/report/page/comparison-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';
@@ -12,7 +13,7 @@ import { renderComparisonMarkdown } from '../../harness/report/formats/compariso
 import { renderComparison } from '../../harness/report/text/comparison/comparison-text.ts';
 import { renderSideBySide } from '../../harness/report/text/comparison/comparison-side-by-side.ts';
 import type { Comparison } from '../../harness/result/documents/comparison.ts';
-import { findRun } from '../../harness/result/storage/find.ts';
+import { findRuns } from '../../harness/result/storage/find.ts';
 import type { Run } from '../../harness/result/schema.ts';
 import { choice, type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
@@ -41,7 +42,7 @@ const OPTIONS = {
 
 export const compare: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'. They may also be files of other benchmark runners,
+  notes: `BASE and HEAD are each a path, a commit or ref (its newest result that the other can be compared with), 'latest' or 'baseline'. They may also be files of other benchmark runners,
 in the formats of gate --command.
 
 Each request has the row of the run's page: its times, failures, response bytes and calls. None of these changes the exit code.
@@ -70,14 +71,14 @@ Examples:
     const format = choice(invocation, 'format', FORMATS, 'text');
     const root = text(invocation, 'results') ?? resultsFolder();
     if (asksForResilience(invocation)) return compareMatrices(invocation, root, format);
-    const read = async (spec: string) => {
-      const run = await readRecorded(await findRun(spec, root, { clock: systemClock }));
+    const sides: [string, ...string[]][] = [];
+    for (const spec of [base, ...heads]) sides.push(await findRuns(spec, root, { clock: systemClock }));
+    const stored = await chooseResults(sides);
+    for (const run of stored)
       if (run.schema !== 'foreign' && run.unfinished === true)
         throw new UsageError(`${run.id} is unfinished, so it cannot be compared: it was killed, or still runs`);
-      return run;
-    };
-    const stored = [await read(base)];
-    for (const spec of heads) stored.push(await read(spec));
+    if (new Set(sides.map(([path]) => resolve(path))).size === 1)
+      process.stderr.write('windtunnel: BASE and HEAD are the same result; run the other commit too\n');
     const all = withCurrentIds(stored, (note) => process.stderr.write(`windtunnel: ${note}\n`));
     const [first, ...others] = all as [Run | Recording, ...(Run | Recording)[]];
     const comparisons = others.map((head) => compareAny(first, head));

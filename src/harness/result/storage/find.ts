@@ -40,26 +40,34 @@ export interface FindOptions {
  * @throws ResultError 'missing' or 'ambiguous'. Reading the file shows whether it is valid.
  */
 export async function findRun(spec: string, root: string, options: FindOptions): Promise<string> {
+  return (await findRuns(spec, root, options))[0];
+}
+
+/** Like `findRun`, but a commit's other results follow the preferred one. */
+export async function findRuns(spec: string, root: string, options: FindOptions): Promise<[string, ...string[]]> {
   const { file = RUN_FILE } = options;
   if (spec === 'baseline')
-    return required(
-      join(root, 'baseline'),
-      file,
-      `no baseline: there is no ${join(root, 'baseline', file)}; copy the folder of a result to ${join(root, 'baseline')}`,
-    );
+    return [
+      await required(
+        join(root, 'baseline'),
+        file,
+        `no baseline: there is no ${join(root, 'baseline', file)}; copy the folder of a result to ${join(root, 'baseline')}`,
+      ),
+    ];
   const results = await listResults(root, file);
   if (spec === 'latest') {
     const newest = results[0];
     if (newest === undefined) throw new ResultError('missing', `no results in ${root} yet`);
-    return join(root, newest.name, file);
+    return [join(root, newest.name, file)];
   }
-  if (results.some(({ name }) => name === spec)) return join(root, spec, file);
-  if ((await stat(spec).catch(() => undefined)) !== undefined) return required(spec, file, `no ${file} in the folder ${spec}`);
-  if (basename(spec) === 'latest') return findRun('latest', dirname(spec) === '.' ? root : dirname(spec), options);
-  return join(root, (await ofCommit(spec, root, results, options)).name, file);
+  if (results.some(({ name }) => name === spec)) return [join(root, spec, file)];
+  if ((await stat(spec).catch(() => undefined)) !== undefined)
+    return [await required(spec, file, `no ${file} in the folder ${spec}`)];
+  if (basename(spec) === 'latest') return findRuns('latest', dirname(spec) === '.' ? root : dirname(spec), options);
+  return (await ofCommit(spec, root, results, options)).map(({ name }) => join(root, name, file)) as [string, ...string[]];
 }
 
-async function ofCommit(spec: string, root: string, results: readonly Found[], options: FindOptions): Promise<Found> {
+async function ofCommit(spec: string, root: string, results: readonly Found[], options: FindOptions): Promise<Found[]> {
   let matching = /^[0-9a-f]{4,40}$/.test(spec) ? results.filter(({ commit }) => isSameCommit(commit, spec)) : [];
   if (matching.length === 0) {
     // Git would read a leading '-' as an option.
@@ -80,7 +88,7 @@ async function ofCommit(spec: string, root: string, results: readonly Found[], o
   if (commits.some((commit) => !isSameCommit(commit, commits[0] as string))) {
     throw new ResultError('ambiguous', `'${spec}' may be any of the commits ${commits.join(', ')}: use a longer prefix`);
   }
-  return matching.find(({ isDirty }) => !isDirty) ?? (matching[0] as Found);
+  return matching.some(({ isDirty }) => !isDirty) ? matching.filter(({ isDirty }) => !isDirty) : matching;
 }
 
 /** Paths of every run.json in a folder of `root`, baseline included, by name. */

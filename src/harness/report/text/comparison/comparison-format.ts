@@ -75,7 +75,7 @@ export function verdictCounts(measurements: Comparison['measurements']): string[
  * Returns the first line of a comparison. Times and failures never change the exit code. Still, the line gets no ✓ if there is a
  * large slowdown or many more failures.
  */
-export function openingOf({ exit, measurements, moreFailures = [], requests = [] }: Comparison): {
+export function openingOf({ exit, measurements, counts, moreFailures = [], requests = [] }: Comparison): {
   readonly symbol: '✓' | '!' | '?' | '✗';
   readonly mood: 'good' | 'doubtful' | 'bad';
   readonly words: string;
@@ -97,6 +97,8 @@ export function openingOf({ exit, measurements, moreFailures = [], requests = []
     return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but no time can be compared' };
   if (suspect === undefined && measurements.some(isUnjudged))
     return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but not every scenario can be compared' };
+  if (measurements.length + counts.length + requests.length === 0)
+    return { symbol: '?', mood: 'doubtful', words: 'nothing was compared: the results have no figure in common' };
   if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'nothing gated got worse' };
   const why = suspect.verdict === 'incomparable' ? 'but the two cannot be compared' : 'which two recordings cannot prove';
   return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, ${why}` };
@@ -190,7 +192,7 @@ export function speedText({ machine, drift, measurements }: Comparison): string 
     ? ' For scenarios, the correction can only make a change smaller.'
     : '';
   if (machine !== undefined)
-    return `The same work took the machine ${ratioText(machine)} as long while HEAD was recorded; "corrected" removes that factor.${limit}`;
+    return `A fixed test of the machine's speed (the yardstick) took ${ratioText(machine)} as long for HEAD as for BASE; "corrected" removes that factor.${limit}`;
   if (drift === undefined || Math.abs(Math.log(drift.ratio)) < 0.03) return undefined;
   return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: a change in all of them probably comes from the machine, not the code. "corrected" removes that factor.`;
 }

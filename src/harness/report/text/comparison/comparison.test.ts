@@ -167,7 +167,7 @@ describe('the text', () => {
     const text = renderComparison(nothing, { colour: false, width: 80 });
     expect(text).toContain('times: no times in both');
     expect(text).not.toContain('deterministic count');
-    expect(text).toContain('✓ nothing gated got worse (exit code 0)');
+    expect(text).toContain('? nothing was compared');
   });
 
   test('no text of a result steers the terminal', () => {
