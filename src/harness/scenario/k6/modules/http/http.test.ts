@@ -233,3 +233,12 @@ test.each([
   });
   expect(requests).toEqual([`GET /: ${outcome}`]);
 });
+
+test.each([
+  [200, []],
+  [401, ['the first request that failed in setup(): POST /login got status 401']],
+])('the notes after the status %d in setup are %j', async (status, notes) => {
+  const { origin } = await openServer((_request, response) => response.writeHead(status).end());
+  const setup = "export function setup() { http.post(U + '/login?key=1'); http.get(U + '/me') }";
+  expect((await runScript(`${script(origin, 'http.get(U)')}\n${setup}`)).notes).toEqual(notes);
+});

@@ -69,6 +69,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     const endMs = hop?.endMs ?? clock.now();
     if (!user.countRequest(host, name, startMs, endMs, answer)) return user.abandonIn(host);
     const response = new ScriptResponse(user, request, hop, answer, endMs - startMs);
+    if (user.load === undefined) noteSetupFailure(user, request, response.status);
     if (script.series.watchesRequests) recordRequest(user, request, response, hop);
     if (response.status === 0 && script.options.throw)
       throw new Error(`${request.method} ${shownUrl(request.url)}: ${response.error}`);
@@ -150,6 +151,13 @@ function redirected(request: ScriptRequest, from: URL, { status, headers }: Hop)
     body: keepsBody ? request.body : undefined,
     cookies: isTrusted ? request.cookies : [],
   };
+}
+
+/** No table has the requests of `setup`, although a failed login there makes all later requests fail. */
+function noteSetupFailure(user: ScriptUser, { method, url, group, expected }: ScriptRequest, status: number): void {
+  const subject = 'the first request that failed in setup()';
+  if (!group.startsWith('::setup') || expected?.statuses.includes(status) !== false || !user.script.isNewNote(subject)) return;
+  user.note(`${subject}: ${method} ${URL.parse(url)?.pathname ?? ''} got ${status === 0 ? 'no response' : `status ${status}`}`);
 }
 
 function recordRequest(user: ScriptUser, request: ScriptRequest, response: ScriptResponse, hop: Hop | undefined): void {
