@@ -180,13 +180,18 @@ export function methodText(gate: Gate): string {
       : [
           'Judged after 10, 20 and 30 rounds; after 4 for a huge change, and from 7 on if both sides agree closely. A rerun must confirm a slowdown.',
         ]),
+    ...(timed.some(({ harmless }) => harmless)
+      ? [
+          'An undecided figure passes if a large slowdown is ruled out with 93% confidence. The intervals are for a higher confidence, so they can reach further.',
+        ]
+      : []),
     ...(gate.subjects.some(({ unaffected }) => unaffected)
       ? ['Not affected: uses no file that differs between the commits. --all measures those too.']
       : []),
     ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
     isCountsOnly && timed.length === 0
       ? `Seed ${gate.seed}${setUp}.`
-      : `Seed ${gate.seed}, ${formatDuration(measuringMs(gate))} of ${formatDuration(gate.budgetSeconds * 1_000)}${setUp}.`,
+      : `Seed ${gate.seed}, ${formatDuration(measuringMs(gate))} of a budget of ${formatDuration(gate.budgetSeconds * 1_000)}${setUp}.`,
   ].join(' ');
 }
 
