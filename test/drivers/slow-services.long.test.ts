@@ -45,6 +45,8 @@ describe.skipIf(!canRun)('without spans', { timeout: 240_000 }, () => {
         .length;
     };
     await vi.waitFor(async () => expect((await jaeger.traces('api')).map(callsBelowRequest)).toContain(60), 30_000);
+    const findLinked = async () => (await jaeger.traces('api')).find(({ traceId }) => traceId === result.traces.withMostCalls);
+    await vi.waitFor(async () => expect((await findLinked())?.spans.length).toBeGreaterThan(60), 30_000);
   });
 
   test('--once lists the calls of each request', { tags: 'nightly' }, async () => {

@@ -377,7 +377,7 @@ class Measurement {
     this.#recorder.faults.began(fault, atMs);
     this.#metrics.faultBegan(fault);
     this.#memberDetails?.faultBegan();
-    this.#lasting.set(fault, `${fault.kind} ${fault.target}`);
+    this.#lasting.set(fault, `${fault.kind} ${fault.target === 'isolate-leader' ? 'of the leader' : fault.target}`);
   }
 
   #endFault(atMs: number, fault: ScheduledFault): void {

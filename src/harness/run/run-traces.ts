@@ -146,6 +146,8 @@ export class RunTraces {
   /** Each generator's source of trace IDs. The source tells whether a trace belongs to a sampled operation. */
   #ids: readonly OperationIds[] = [];
   #hasForeignSpans = false;
+  /** The number of calls that links have added to each exported trace, by its id. */
+  readonly #linkCalls = new Map<string, number>();
 
   private constructor(options: RunTracesOptions, parts: Parts) {
     this.#options = options;
@@ -256,13 +258,17 @@ export class RunTraces {
       complete: calls?.completeTrace,
       onKept: (spans) => this.#exportKept(spans),
     });
-    this.#export?.addOutgoing(outgoingSpans(withoutSecrets(calls?.passSpans() ?? [])));
+    const examples = withoutSecrets(calls?.passSpans() ?? []);
+    this.#countLinkCalls(examples);
+    this.#export?.addOutgoing(outgoingSpans(examples));
+    const [withMostCalls] = [...this.#linkCalls].sort(([, a], [, b]) => b - a)[0] ?? [];
     // Stop forwarding sampled spans: any that arrive from now on could not be exported any more.
     this.#ids = [];
     const page = this.#options.page ?? (jaeger && `${jaeger.origin}/trace/{traceId}`);
     return {
       ...traces,
       ...(destination && { sentTo: shownDestination(destination) }),
+      ...(destination && withMostCalls !== undefined && { withMostCalls }),
       ...(jaeger && { readFrom: jaeger.origin }),
       ...(page !== undefined && (destination ?? jaeger) && { page }),
     };
@@ -317,12 +323,18 @@ export class RunTraces {
   #exportKept(spans: readonly ReceivedSpan[]): void {
     const jaeger = this.#jaeger;
     this.#hasForeignSpans ||= spans.some((span) => isForeign(span) && span.scope !== LINK_SCOPE);
+    this.#countLinkCalls(spans);
     const isSent = this.#isSampled(spans[0]?.traceId ?? '');
     const hasRead =
       jaeger !== undefined && hostOf(this.#options.destination) === sameForLoopback(new URL(jaeger.origin).hostname);
     this.#export?.addOutgoing(
       outgoingSpans(spans.filter((span) => (jaeger?.has(span) === true ? !hasRead : !isSent || span.scope === LINK_SCOPE))),
     );
+  }
+
+  #countLinkCalls(spans: readonly ReceivedSpan[]): void {
+    for (const { scope, traceId } of spans)
+      if (scope === LINK_SCOPE) this.#linkCalls.set(traceId, (this.#linkCalls.get(traceId) ?? 0) + 1);
   }
 
   #isSampled(traceId: string): boolean {

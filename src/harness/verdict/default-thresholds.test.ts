@@ -157,7 +157,7 @@ test.each([
   ['operations_failed', [{ ok: 1, failed: 1 }]],
 ])('the hint of the default on %s names that metric', (metric, tries) => {
   const failed = countedScenario({ tries }).thresholds.filter(({ passed }) => !passed);
-  expect(failed.map(thresholdNote)).toEqual([`a default: set ${metric} in the thresholds of the scenario to allow more`]);
+  expect(failed.map(thresholdNote)).toEqual([`a default: set ${metric} in your thresholds to allow more`]);
 });
 
 test('a threshold on checks leaves the default for failures', () => {

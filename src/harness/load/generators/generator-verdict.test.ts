@@ -81,7 +81,9 @@ test('the generator that was latest comes first', () => {
 
 test('the remedy fits the cause: other work on the machine, or the functions that run in it', () => {
   const remedy = (cpu, loads) => generatorProblems([{ ...late, cpu }], loads, ['it']).map((text) => text.split('. ')[1]);
-  expect(remedy(0.06, scenario)).toEqual(['It was kept waiting: stop other work on its machine, or use agents']);
+  expect(remedy(0.06, scenario)).toEqual([
+    'It was kept waiting: stop other work on its machine, or send the load from agents on other machines',
+  ]);
   expect(remedy(0.06, withFunction)).toEqual([expect.stringMatching(/avoid blocking calls in the functions of sums,/)]);
   expect(remedy(0.7, withFunction)).toEqual([expect.stringMatching(/^Take slow synchronous work out of the functions of sums,/)]);
   expect(generatorProblems([good], withFunction, ['the generator'])).toEqual([]);

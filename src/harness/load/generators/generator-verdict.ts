@@ -100,5 +100,5 @@ function adviseOnLateness({ cpu }: GeneratorInstrument, functions: readonly stri
       : 'Lower the rate, or raise --generators';
   return functions.length > 0
     ? `It was kept waiting: avoid blocking calls in ${inFunctions}, or stop other work on its machine`
-    : 'It was kept waiting: stop other work on its machine, or use agents';
+    : 'It was kept waiting: stop other work on its machine, or send the load from agents on other machines';
 }

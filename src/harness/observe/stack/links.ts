@@ -36,6 +36,6 @@ export function runLinks(
   const range = { from: String(Math.floor(times.fromMs - MARGIN_MS)), to: String(Math.ceil(times.toMs + MARGIN_MS)) };
   return [
     ['dashboard', link('grafana', '/d/windtunnel-home', { 'var-run': run, ...range })],
-    ['beside another run', link('grafana', '/d/windtunnel-compare', { 'var-head': run, ...range })],
+    ['dashboard that compares runs', link('grafana', '/d/windtunnel-compare', { 'var-head': run, ...range })],
   ];
 }

@@ -111,13 +111,31 @@ describe('the screen', () => {
   test.each([72, 100])('of the committed bench has every scenario and verdict in %d columns', async (width) => {
     const run = await readRun(resolve(import.meta.dirname, '../../../../results/baseline'));
     const screen = screenOf(run, width);
-    expect(linesOf(screen).length).toBeLessThanOrEqual(42);
+    const legendLines = width === 72 ? 15 : 8;
+    const maxLines = 42 + legendLines;
+    expect(linesOf(screen).length).toBeLessThanOrEqual(maxLines);
     expect(screen).toMatch(
       /microbenchmarks[^]*steady[^]*✓ correct[^]*leader-crash[^]*during[^]*✓ correct[^]*new\s+leader[^]*✓ passed/,
     );
     expect(screen).toMatch(/bench --target docker\n.* stack up.*\n.* gate --base 'HEAD~1'\n$/);
     const troubled = { ...run, scenarios: run.scenarios.map((each) => ({ ...each, ...TROUBLE })) };
-    expect(linesOf(screenOf(troubled, width)).length).toBeLessThanOrEqual(42);
+    expect(linesOf(screenOf(troubled, width)).length).toBeLessThanOrEqual(maxLines);
+  });
+
+  test('of bench says what it measures, and suggests no gate without microbenchmarks', () => {
+    const screen = screenOf({ ...sampleRun(), command: ['bench'], microbenchmarks: [] });
+    expect(screen).toMatch(/microbenchmarks +none ran[^]*not on your application[^]*compare-and-sets/);
+    expect(screen).not.toContain('gate --base');
+  });
+
+  test('links to the slowest trace of all scenarios, and to the one with the most calls', () => {
+    const run = { ...sampleRun(), command: ['run'] };
+    const traces = { kept: 1, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, criticalPaths: [] };
+    for (const [at, scenario] of run.scenarios.slice(0, 2).entries()) {
+      const kept = { phase: 'baseline', traceId: `of-${at}`, responseMs: 1e6 + at };
+      scenario.traces = { ...traces, page: 'http://jaeger/{traceId}', list: [kept], withMostCalls: 'busy' };
+    }
+    expect(screenOf(run)).toContain('trace   http://jaeger/of-1\n  calls   http://jaeger/busy\n');
   });
 
   test('shows a violation with its drawing and file, and the last lines of a program that did not start', () => {

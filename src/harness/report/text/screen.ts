@@ -1,6 +1,8 @@
 // Renders the default output of a run, which fits on one screen. `summary.ts` renders everything.
 
 import type { Run } from '../../result/schema.ts';
+import { benchLegend } from './blocks/bench.ts';
+import { layoutOf } from './layout/text.ts';
 import { runBlocks } from './blocks/run.ts';
 import { renderSummary, type SummaryOptions } from './summary.ts';
 import { renderForTerminal } from './layout/terminal-renderer.ts';
@@ -21,5 +23,7 @@ export function renderScreen(run: Run, options: SummaryOptions): string {
   // A run without scenarios has only the table of microbenchmarks, or of the cost of tracing.
   if (run.scenarios.length === 0) return renderSummary(run, options);
   const maxLines = (MAX_LINES.get(run.command[0]) ?? DEFAULT_MAX_LINES) * run.scenarios.length;
-  return renderForTerminal(runBlocks(run, options), options, maxLines);
+  const { style, width } = layoutOf(options);
+  const legendLines = run.command[0] === 'bench' ? benchLegend(run, style, width).items.length : 0;
+  return renderForTerminal(runBlocks(run, options), options, maxLines + legendLines);
 }

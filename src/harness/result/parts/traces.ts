@@ -87,6 +87,7 @@ export const scenarioTraces = z.strictObject({
   criticalPaths: z.array(criticalPath).describe('Where the time went'),
   failedPaths: z.array(failedPath).optional().describe('Where the time of failed requests went, by error code'),
   sentTo: z.string().optional().describe('Where traces were exported, as --traces names it'),
+  withMostCalls: z.string().optional().describe('Id of the exported trace with the most calls that links have read'),
   readFrom: z.string().optional().describe("The Jaeger from which the system's spans were read"),
 });
 export type ScenarioTraces = z.infer<typeof scenarioTraces>;

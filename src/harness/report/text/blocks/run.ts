@@ -3,13 +3,14 @@
 import { dirname } from 'node:path';
 import { formatCount, formatNanoseconds, formatRate, plural } from '../../../../runtime/numbers.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
-import type { Microbenchmark, Run } from '../../../result/schema.ts';
+import type { Microbenchmark, Run, ScenarioResult } from '../../../result/schema.ts';
 import { fixedLines, RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { commandLine } from '../verdict/next-steps.ts';
 import { outcomeOf } from '../verdict/outcome.ts';
 import { slowestLink, tracePlaces } from '../causes/path-table.ts';
 import { commitText } from '../summary.ts';
 import { plainDeep, type Style } from '../layout/text.ts';
+import { afterBench, benchLegend } from './bench.ts';
 import { type Block, drawing, GAP, type List, numberColumn, OPTIONAL_GAP, paragraph, textColumn } from './block.ts';
 import { phrase, quote } from './phrase.ts';
 import { scenarioBlocks } from './scenario.ts';
@@ -33,13 +34,15 @@ const MAX_MARKDOWN_BENCHMARKS = 500;
 export function runBlocks(original: Run, files?: RunFiles): Block[] {
   const run = plainDeep(original);
   const { path = '', page } = plainDeep(files) ?? {};
+  const isBench = run.command[0] === 'bench';
   return [
     ...microbenchmarks(run.microbenchmarks),
+    ...(isBench ? [drawing((style, width) => [benchLegend(run, style, width)])] : []),
     ...run.scenarios.flatMap((scenario) => [GAP, ...scenarioBlocks(scenario, dirname(path))]),
     GAP,
     ...verdict(run),
     OPTIONAL_GAP,
-    drawing((style) => [places(run, path, page, style), ...(run.command[0] === 'bench' ? [afterBench(run, style)] : [])]),
+    drawing((style) => [places(run, path, page, style), ...(isBench ? [afterBench(run, style)] : [])]),
     footer(run),
   ];
 }
@@ -117,28 +120,26 @@ function reasonList(reasons: readonly string[]): List {
 /** Lists where to find the result, its page and its traces. The lines are not wrapped, so that they can be copied. */
 function places({ scenarios }: Run, path: string, page: string | undefined, style: Style): ScreenPart {
   const traced = scenarios.flatMap(({ traces }) => traces ?? []);
-  const [link] = traced.flatMap((traces) => slowestLink(traces) ?? []);
+  const link = slowestLink({ page: traced[0]?.page, list: traced.flatMap(({ list }) => list) });
   const rows = [
     page === undefined ? ['result', path] : ['page', page],
     ...[...new Set(traced.flatMap(tracePlaces))].map((where) => ['traces', where]),
     ...(link === undefined ? [] : [['trace', link]]),
+    ...scenarios
+      .flatMap(callsLink)
+      .filter((each) => each !== link)
+      .slice(0, 1)
+      .map((each) => ['calls', each]),
     ['more', commandLine(['report', dirname(path)])],
   ];
   return fixedLines(rows.map(([label = '', text]) => `  ${style.faint(label.padEnd('result'.length))}  ${text}`));
 }
 
-/** `bench` is the first command of a newcomer, so its last lines say how to see what it did not show. */
-function afterBench({ scenarios }: Run, style: Style): ScreenPart {
-  const hasStack = scenarios.some(({ traces }) => traces?.page !== undefined);
-  const rows = [
-    ['in containers', commandLine(['bench', '--target', 'docker'])],
-    ...(hasStack ? [] : [['Grafana, Jaeger', `${commandLine(['stack', 'up'])}, then run it again`]]),
-    ['against a commit', commandLine(['gate', '--base', 'HEAD~1'])],
-  ];
-  return fixedLines([
-    '',
-    ...rows.map(([label = '', text]) => `  ${style.faint(label.padEnd('against a commit'.length))}  ${text}`),
-  ]);
+/** Links to the trace with the most calls, because the slowest request may have overlapped others, and then shows none. */
+function callsLink({ traces }: ScenarioResult): string[] {
+  return traces?.page === undefined || traces.withMostCalls === undefined
+    ? []
+    : [traces.page.replace('{traceId}', traces.withMostCalls)];
 }
 
 /** Tells a reader of Markdown which run this was. */

@@ -125,7 +125,7 @@ function thresholdScreenParts(
   style: Style,
   width: number,
 ): ScreenPart[] {
-  const rows = thresholdRows(asked, style, width);
+  const rows = thresholdRows(asked, style, width, script !== undefined);
   const held = rows.filter((_, at) => asked[at]?.passed === true);
   const missed = rows.filter((_, at) => asked[at]?.passed === false);
   const others = (count: number, all: readonly unknown[]): string =>

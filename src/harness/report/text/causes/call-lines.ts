@@ -28,6 +28,7 @@ export function callSentences({ calls, steps = [], requests: requestRows = [], c
   const uncounted = [...new Set(steps.map(({ operation }) => operation))].filter(
     (name) => requests.has(name) && !routes.some((route) => route.name === name),
   );
+  if (configuration['countCalls'] === true && routes.length > 0) counts.push('counted in extra requests');
   if (configuration['countCalls'] === true && uncounted.length > 0)
     counts.push(`too few successes to count: ${namesInShort(uncounted)}`);
   else if (uncounted.length > 0) counts.push(`--count-calls would count the calls of ${namesInShort(uncounted)}`);

@@ -124,7 +124,7 @@ export function tracePlaces({ sentTo, readFrom }: ScenarioTraces): string[] {
 }
 
 /** Returns a link to the slowest trace, preferring complete traces after the warm-up. Undefined if no viewer is known. */
-export function slowestLink({ page, list }: ScenarioTraces): string | undefined {
+export function slowestLink({ page, list }: Pick<ScenarioTraces, 'page' | 'list'>): string | undefined {
   const rank = ({ phase, missing }: KeptTrace): number => Number(phase === 'warmup') + 2 * Number(missing !== undefined);
   const [slowest] = list.toSorted((a, b) => rank(a) - rank(b) || b.responseMs - a.responseMs);
   return slowest && page?.replace('{traceId}', slowest.traceId);

@@ -46,8 +46,8 @@ export function thresholdMarks({ passed, undecided, onlyWarns }: ThresholdResult
   return undecided === true ? { symbol: '?', tone: 'doubtful', emoji: '❔' } : { symbol: '✗', tone: 'bad', emoji: '❌' };
 }
 
-/** Returns the lines of each threshold. */
-export function thresholdRows(all: readonly ThresholdResult[], style: Style, width: number): string[][] {
+/** Returns the lines of each threshold. In a script, a failed request does not fail its iteration, which needs a remark. */
+export function thresholdRows(all: readonly ThresholdResult[], style: Style, width: number, isScript = false): string[][] {
   const rows = all.map((result): Cell[] => {
     const { metric, threshold, passed, aborted } = result;
     const { symbol, tone } = thresholdMarks(result);
@@ -59,7 +59,7 @@ export function thresholdRows(all: readonly ThresholdResult[], style: Style, wid
       },
       { text: threshold },
       { text: observedText(result), paint },
-      aborted ? { text: 'ended the run', paint: style.bad } : { text: remark(result), paint: style.faint },
+      aborted ? { text: 'ended the run', paint: style.bad } : { text: remark(result, isScript), paint: style.faint },
     ];
   });
   // Metrics often differ only at the end, so a long metric name gets its own line instead of being cut.
@@ -75,8 +75,8 @@ export function thresholdRows(all: readonly ThresholdResult[], style: Style, wid
   return lines.map((line, at) => [...line, ...(notes[at] ?? [])]);
 }
 
-function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult): string {
-  if (isDefault === true) return 'default';
+function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult, isScript: boolean): string {
+  if (isDefault === true) return isScript && metric === 'operations_failed' ? 'default, of iterations' : 'default';
   if (metric !== 'operations_failed' || threshold !== NO_SUCCESS) return '';
   // The user may have meant rate<1%, which would have failed.
   if (passed && (observed ?? 0) >= 0.01) return '1 means 100%, not 1%';
@@ -126,5 +126,5 @@ function defaultNote({ metric, threshold, isDefault, passed, onlyWarns }: Thresh
   if (threshold === NO_SUCCESS) return 'a load without any success after its warm-up fails the run, whatever else holds';
   if (metric.includes('phase:warmup'))
     return 'a default: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';
-  return `a default: set ${metricNameOf(metric)} in the thresholds of the scenario to allow more`;
+  return `a default: set ${metricNameOf(metric)} in your thresholds to allow more`;
 }
