@@ -77,7 +77,7 @@ Examples:
     for (const run of stored)
       if (run.schema !== 'foreign' && run.unfinished === true)
         throw new UsageError(`${run.id} is unfinished, so it cannot be compared: it was killed, or still runs`);
-    if (new Set(sides.map(([path]) => resolve(path))).size === 1)
+    if (format === 'text' && new Set(sides.map(([path]) => resolve(path))).size === 1)
       process.stderr.write('windtunnel: BASE and HEAD are the same result; run the other commit too\n');
     const all = withCurrentIds(stored, (note) => process.stderr.write(`windtunnel: ${note}\n`));
     const [first, ...others] = all as [Run | Recording, ...(Run | Recording)[]];
