@@ -3,6 +3,7 @@ import type { SpanContext } from '../../../telemetry/span.ts';
 import type { CriticalPath } from '../../result/schema.ts';
 import type { AssembledTrace } from './assembly.ts';
 import { type PathOfTrace, pathShares } from './path-shares.ts';
+import { LINK_SCOPE } from './received-span.ts';
 import { addWrite, TraceBuilder, type WriteTimes } from '../../../../bench/traces/trace-builder.ts';
 
 function traced(times: WriteTimes, more: Partial<PathOfTrace> = {}): PathOfTrace {
@@ -69,4 +70,18 @@ test('spans of the system itself are parts by their names, the largest ones, and
     ...Array.from({ length: 15 }, (_, at) => [`api: step ${letterOf(20 - at)}`, 20 - at]),
     ['other', 15],
   ]);
+});
+
+test('a request to which links could not attribute calls does not lower the mean of the others', () => {
+  const withCalls = (count: number) => {
+    const builder = new TraceBuilder();
+    const root = builder.add('load.operation', '1', 0, 20);
+    const details = { name: 'SELECT items', kind: 'client', service: 'api' } as const;
+    for (let at = 0; at < count; at++)
+      Object.assign(builder.add('client.execute', '1', at, at + 1, root, details), { scope: LINK_SCOPE });
+    return { ...traced({}), trace: builder.assemble(root) };
+  };
+  const [path] = pathShares([10, 0, 0, 10, 0].map(withCalls));
+  expect([path.traces, path.shares.find(({ calls }) => calls)]).toMatchObject([2, { calls: 10, share: 0.5 }]);
+  expect(pathShares([0, 0].map(withCalls))).toMatchObject([{ traces: 2 }]);
 });

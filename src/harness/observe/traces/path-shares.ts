@@ -8,7 +8,7 @@ import type { AssembledTrace } from './assembly.ts';
 import { type Awaited, awaitedSpans } from './awaited-spans.ts';
 import { responseSteps } from './critical-path.ts';
 import { exceptionsOf } from './exceptions.ts';
-import type { ReceivedSpan } from './received-span.ts';
+import { LINK_SCOPE, type ReceivedSpan } from './received-span.ts';
 import type { ChosenTrace } from './selection.ts';
 import { isForeignServer, labelOf } from './self-time.ts';
 import { hasFailed, isForeign, type PartLabel } from './span-names.ts';
@@ -70,7 +70,14 @@ function byLoadAndPhase(all: readonly PathOfTrace[]): (Pick<PathOfTrace, 'load' 
   );
 }
 
-function meanOf(all: readonly Tallied[]): Omit<CriticalPath, 'load' | 'phase' | 'bucket'> {
+/** Links add calls only to requests that ran alone. The other requests must not count as if they had made none. */
+function withKnownCalls(all: readonly Tallied[]): readonly Tallied[] {
+  const hasLinkCalls = all.some(({ trace }) => trace.spans.some(({ scope }) => scope === LINK_SCOPE));
+  return hasLinkCalls ? all.filter(({ trace }) => trace.spans.some(isForeign)) : all;
+}
+
+function meanOf(candidates: readonly Tallied[]): Omit<CriticalPath, 'load' | 'phase' | 'bucket'> {
+  const all = withKnownCalls(candidates);
   const shares = sharesOf(all.map(({ tallies }) => tallies));
   const likeness = ({ tallies }: Tallied): number =>
     sum(shares, ({ part, share }) => Math.min(share, tallies.get(part)?.share ?? 0));
