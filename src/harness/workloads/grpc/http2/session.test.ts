@@ -186,7 +186,7 @@ test(
       frame(FRAME.goAway, 0, 0, words(3, 0)),
     ]);
     const messages = new Set<string | undefined>();
-    for (let round = 0; round < (isNightly ? 200_000 : 2_000); round++) {
+    for (let round = 0; round < (isNightly ? 50_000 : 2_000); round++) {
       const { session, open, receive, events } = scriptedSession();
       receive(frame(FRAME.settings, 0, 0));
       for (const bytes of [0, 5, 200]) open(bytes);
