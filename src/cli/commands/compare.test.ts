@@ -117,6 +117,17 @@ describe('a commit with several results', () => {
     expect(await compare('latest', 'aaaaaaa')).toContain(`HEAD  ${shop}`);
   });
 
+  test('passes over a failed result as BASE, but never as HEAD', async () => {
+    const [sound, failed] = ['20250101T000001Z-ccccccc', '20250101T000002Z-ccccccc'];
+    for (const id of [sound, failed])
+      await result(id, (run) => {
+        const thresholds = [{ metric: 'operations_failed', threshold: 'rate<0.01', passed: id === sound, aborted: false }];
+        Object.assign(run, { id, microbenchmarks: [], scenarios: [{ ...run.scenarios[0], name: 'shop', thresholds }] });
+      });
+    expect(await compare('ccccccc', 'latest')).toContain(`BASE  ${sound}`);
+    expect(await compare('aaaaaaa', 'ccccccc')).toContain(`HEAD  ${failed}`);
+  });
+
   test('warns if nothing, or a result with itself, was compared', async () => {
     expect(await compare(bench, 'latest')).toContain('? nothing was compared');
     expect((await windtunnelHere('compare', 'bbbbbbb', 'latest', '--results', folder)).err).toContain(

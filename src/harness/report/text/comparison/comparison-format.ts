@@ -87,7 +87,7 @@ export function openingOf({ exit, measurements, counts, moreFailures = [], reque
   const suspect = byWorsening.find(looksMuchSlower);
   if (moreFailures.length > 0) {
     const and = slower === undefined ? 'failures are not gated' : `${timesSlower(slower)}; neither is gated`;
-    return { symbol: '!', mood: 'bad', words: `many more operations fail; ${and}` };
+    return { symbol: '!', mood: 'bad', words: `many more requests fail; ${and}` };
   }
   const risen = new Set(requests.flatMap(({ verdict, quantity }) => (verdict === 'more' ? QUANTITY_WORDS[quantity].worse : [])));
   if (risen.size > 0)
@@ -150,17 +150,20 @@ export function causePhrases({
 }: Comparison): Phrase[] {
   const failures = moreFailures.map(
     ({ scenario, base, head }) =>
-      phrase`${quoteName(scenario)}: ${formatShare(head)} of operations failed, ${formatShare(base)} before`,
+      phrase`${quoteName(scenario)}: ${formatShare(head)} of requests failed, ${formatShare(base)} before`,
   );
   const obstacles = measurements
     .filter(isUnjudged)
     .map(({ name, reason = '' }) => phrase`${quoteName(name)} cannot be compared: ${quote(reason)}`);
   const distinctObstacles = [...new Map(obstacles.map((each) => [plainText(each), each])).values()];
   const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quote(sentence)}`);
-  const gaps = uncounted.map(
-    (name) =>
-      phrase`${quoteName(name)}: the calls of some requests were not counted, because they were never alone; record both runs with --count-calls`,
-  );
+  // Failed requests are not counted either, and --count-calls would not help there.
+  const gaps = uncounted
+    .filter((name) => !moreFailures.some(({ scenario }) => scenario === name))
+    .map(
+      (name) =>
+        phrase`${quoteName(name)}: the calls of some requests were not counted, because they were never alone; record both runs with --count-calls`,
+    );
   // Without any span, a growth would only repeat that the requests got slower.
   const explained = growth.filter(({ parts }) => parts.some(({ part }) => part !== 'other'));
   return [failures, distinctObstacles, explained.map(growthPhrase), findings, gaps].flatMap((all) => all.slice(0, MAX_CAUSES));

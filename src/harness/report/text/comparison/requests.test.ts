@@ -95,6 +95,11 @@ test('requests that were never alone are compared by the mean of all calls', () 
   );
 });
 
+test('requests that failed are not said to have overlapped', () => {
+  const comparison = { ...compareRuns(runWith(), runWith({ failed: 399 })), uncounted: ['shop'] };
+  expect(renderComparison(comparison, TERMINAL)).not.toContain('never alone');
+});
+
 test('the comment has one row for a slower request, and the page counts failed requests', () => {
   const [shown = ''] = renderComparisonMarkdown(compareRuns(runWith(), runWith({ ms: 150 }))).split('<details>');
   expect(shown.match(/^\|.*GET.*/gm)).toHaveLength(1);
