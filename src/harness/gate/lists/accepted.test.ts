@@ -211,6 +211,13 @@ describe('the report', () => {
     expect(harmless).toContain('<summary>1 undecided, probably not slower by more than 20%</summary>');
   });
 
+  test('advises no larger budget after a regression has ended the measuring', () => {
+    const reasons = ['cut short by another regression after 4 rounds', 'HEAD: checks did not hold'];
+    const ended = gateOf(reasons.map((reason) => slower(1, [0.9, 1.3], { verdict: 'undecided', reason })));
+    expect(renderGateMarkdown(ended)).toContain('Fix or accept the regression');
+    expect(renderGateMarkdown(ended)).not.toContain('gives every benchmark');
+  });
+
   test('in markdown has what changed above what is folded, and no markup of anybody else', () => {
     const markdown = renderGateMarkdown(gate);
     expect(markdown).toMatch(/^<!-- windtunnel: changed -->\n\n\*\*Windtunnel ❌ slower\*\* · .*: 100ns → 115ns \(\+15\.0%\)\n/);

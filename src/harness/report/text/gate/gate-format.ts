@@ -132,6 +132,7 @@ export function adviceText(gate: Gate): string | undefined {
   if (open.size === 0 || gate.scenarios?.some(({ countsOnly }) => countsOnly) === true) return undefined;
   if (subjects.some(({ measure, verdict }) => measure === 'failures' && verdict === 'slower'))
     return 'Fix the failures, and run the gate again to decide the rest.';
+  if (subjects.some(isOvertaken)) return 'Fix or accept the regression, and run the gate again to decide the rest.';
   const missing = [...open.values()].map(({ first, seconds }) => {
     const rounds = first.rounds.length;
     return rounds === 0 ? seconds + MAX_ROUNDS : (seconds / rounds) * Math.max(0, MAX_ROUNDS - rounds);
