@@ -259,6 +259,8 @@ export class RunTraces {
       onKept: (spans) => this.#exportKept(spans),
     });
     const examples = withoutSecrets(calls?.passSpans() ?? []);
+    // These traces have all calls of their request. A kept iteration may lack those of a request that overlapped another.
+    if (examples.some(({ scope }) => scope === LINK_SCOPE)) this.#linkCalls.clear();
     this.#countLinkCalls(examples);
     this.#export?.addOutgoing(outgoingSpans(examples));
     const [withMostCalls] = [...this.#linkCalls].sort(([, a], [, b]) => b - a)[0] ?? [];

@@ -17,6 +17,13 @@ describe('a subject that never succeeded', () => {
     ]);
   });
 
+  test('names a failure in setup, and does not advise allowing its consequences', () => {
+    const note = 'a request failed in setup(): POST /login got status 401';
+    expect(decideInWords({ ...countedScenario({ tries: [list, buy], thresholds: {} }), notes: [note] })).toEqual([
+      `99 \`buy\` never succeeded: 5 of 5 operations failed (HTTP_500), after ${note}`,
+    ]);
+  });
+
   test.each([
     [{ operations_failed: 'rate<0.5' }, [99]],
     [{ operations_failed: 'count>=1' }, [99]],

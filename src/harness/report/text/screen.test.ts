@@ -122,6 +122,16 @@ describe('the screen', () => {
     expect(linesOf(screenOf(troubled, width)).length).toBeLessThanOrEqual(maxLines);
   });
 
+  test('names the statement that failed most often', () => {
+    const edge = { from: 'app', to: 'db', calls: 50 };
+    const byName = [
+      { ...edge, name: 'SELECT id', errors: 1 },
+      { ...edge, name: 'SELECT titel', errors: 7 },
+    ];
+    const run = httpRun({ calls: { dependencies: [{ ...edge, errors: 8 }], byName, routes: [] } });
+    expect(screenOf({ ...run, command: ['run'] })).toContain('8 failed, most often `SELECT titel`');
+  });
+
   test('of bench says what it measures, and suggests no gate without microbenchmarks', () => {
     const screen = screenOf({ ...sampleRun(), command: ['bench'], microbenchmarks: [] });
     expect(screen).toMatch(/microbenchmarks +none ran[^]*not on your application[^]*compare-and-sets/);

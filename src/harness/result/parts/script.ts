@@ -38,3 +38,6 @@ export const scriptResult = z.strictObject({
     .describe('The figures that `handleSummary` gets. Absent if the run does not call it'),
 });
 export type ScriptResult = z.infer<typeof scriptResult>;
+
+/** Begins the note that names a failed request of a script's `setup`. */
+export const SETUP_FAILURE = 'a request failed in setup()';

@@ -121,7 +121,7 @@ function thresholds(scenario: ScenarioResult): Block[] {
 
 function thresholdScreenParts(
   asked: readonly ThresholdResult[],
-  { script }: ScenarioResult,
+  { script, invalid }: ScenarioResult,
   style: Style,
   width: number,
 ): ScreenPart[] {
@@ -134,7 +134,8 @@ function thresholdScreenParts(
     {
       rank: script ? RANK.cause : RANK.detail,
       items: held,
-      more: (count) => `    ${style.good('✓')} ${others(count, held)} held`,
+      more: (count) =>
+        `    ${style.good('✓')} ${others(count, held)} held${invalid.length > 0 ? ' on these invalid numbers' : ''}`,
     },
     { rank: RANK.verdict, items: missed, keep: 1, more: (count) => style.bad(`    ✗ ${others(count, missed)} did not hold`) },
   ];

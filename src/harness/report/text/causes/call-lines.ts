@@ -35,9 +35,12 @@ export function callSentences({ calls, steps = [], requests: requestRows = [], c
   return [
     ...(counts.length > 0 ? [counts.join('; ')] : []),
     ...dependencies.map(({ from, to, calls: count, errors, meanMs }) => {
+      const [worst] = calls.byName
+        .filter((each) => each.from === from && each.to === to && each.errors > 0)
+        .sort((a, b) => b.errors - a.errors);
       const [mean, failed] = [
         meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`,
-        `, ${formatCount(errors)} failed`,
+        `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${worst.name}\``}`,
       ];
       return `${from} → ${to}: ${plural(count, 'call')}${mean}${errors > 0 ? failed : ''}`;
     }),

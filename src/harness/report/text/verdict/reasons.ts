@@ -141,7 +141,7 @@ function slownessWords(scenario: ScenarioResult): string | undefined {
   const of = hasLoads ? ` of the load '${load}'` : '';
   const [own, before] = [entryOf(phase), phase === 'fault' ? entryOf('baseline') : undefined];
   const took = isP99 && own !== undefined ? p99Words(own) : formatDuration(slowest.responseMs);
-  const compared = isP99 && before?.p99 !== undefined ? `, ${p99Words(before)} before` : '';
+  const compared = isP99 && before?.p99 !== undefined ? ` (${p99Words(before)} before)` : '';
   const [p99, slow] = operationNoun(scenario) === 'iteration' ? ['p99 of iterations', 'iterations'] : ['p99', 'requests'];
   const what = isP99 ? `${p99}${of} was ${took}` : `the slowest ${slow}${of} took about ${took}`;
   return `${what}${phaseWords(phase, faults.length)}${compared}: ${whereItWent(slowest)}`;

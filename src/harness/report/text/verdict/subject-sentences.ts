@@ -4,6 +4,7 @@ import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import type { ReasonOf } from '../../../result/parts/reasons.ts';
+import { SETUP_FAILURE } from '../../../result/parts/script.ts';
 import type { Phase, ScenarioResult } from '../../../result/schema.ts';
 import {
   ABORTED,
@@ -32,6 +33,8 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
   const name = nameSubject(subject, scenario);
   if (reason.kind === 'never-succeeded') {
     const never = `${name} never ${subject.kind === 'check' ? 'passed' : 'succeeded'}: ${countFailures(reason, scenario)}`;
+    const setupFailure = scenario.notes?.find((note) => note.startsWith(SETUP_FAILURE));
+    if (setupFailure !== undefined) return `${never}, after ${setupFailure}`;
     if (reason.exitCode !== EXIT.passed) return `${never}. To allow that, set ${allowance(subject, scenario)}`;
     if (scenario.script?.onlyThresholds === true) return never;
     return reason.isCaught === true

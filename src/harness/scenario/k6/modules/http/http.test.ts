@@ -236,7 +236,7 @@ test.each([
 
 test.each([
   [200, []],
-  [401, ['the first request that failed in setup(): POST /login got status 401']],
+  [401, ['a request failed in setup(): POST /login got status 401']],
 ])('the notes after the status %d in setup are %j', async (status, notes) => {
   const { origin } = await openServer((_request, response) => response.writeHead(status).end());
   const setup = "export function setup() { http.post(U + '/login?key=1'); http.get(U + '/me') }";

@@ -1,6 +1,7 @@
 // Sends a script's request with the connections of its flow. As in k6, a status throws nothing, and each redirect is a request of
 // its own.
 
+import { SETUP_FAILURE } from '../../../../result/parts/script.ts';
 import { sleep } from '../../../../../runtime/clock.ts';
 import { shownUrl } from '../../../../../runtime/hidden-values.ts';
 import type { RequestTimeout } from '../../../../workloads/clients/client-use.ts';
@@ -153,11 +154,13 @@ function redirected(request: ScriptRequest, from: URL, { status, headers }: Hop)
   };
 }
 
-/** No table has the requests of `setup`, although a failed login there makes all later requests fail. */
+/** Notes the first failure in `setup`. No table has its requests, although a failed login makes all later ones fail. */
 function noteSetupFailure(user: ScriptUser, { method, url, group, expected }: ScriptRequest, status: number): void {
-  const subject = 'the first request that failed in setup()';
-  if (!group.startsWith('::setup') || expected?.statuses.includes(status) !== false || !user.script.isNewNote(subject)) return;
-  user.note(`${subject}: ${method} ${URL.parse(url)?.pathname ?? ''} got ${status === 0 ? 'no response' : `status ${status}`}`);
+  if (!group.startsWith('::setup') || expected?.statuses.includes(status) !== false || !user.script.isNewNote(SETUP_FAILURE))
+    return;
+  user.note(
+    `${SETUP_FAILURE}: ${method} ${URL.parse(url)?.pathname ?? ''} got ${status === 0 ? 'no response' : `status ${status}`}`,
+  );
 }
 
 function recordRequest(user: ScriptUser, request: ScriptRequest, response: ScriptResponse, hop: Hop | undefined): void {
