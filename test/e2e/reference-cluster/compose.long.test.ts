@@ -57,6 +57,15 @@ const STANDS_IN_FOR_JAEGER = `
     response.end();
   }).listen(4318);`;
 
+/** Accepts pushed metrics, and prints their names. */
+const STANDS_IN_FOR_PROMETHEUS = `
+  require('node:http').createServer(async (request, response) => {
+    const body = Buffer.concat(await Array.fromAsync(request));
+    const plain = request.headers['content-encoding'] === 'gzip' ? require('node:zlib').gunzipSync(body) : body;
+    console.log(...new Set(plain.toString('latin1').match(/distributed_[a-z_]+/g)));
+    response.end();
+  }).listen(9090);`;
+
 let environment: Readonly<Record<string, string>> = ports;
 let files: readonly string[] = ['docker-compose.yml'];
 
@@ -87,8 +96,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     chmodSync(folder, 0o755);
     const changes = join(folder, 'changes.yml');
     const jaeger = { image: `windtunnel:${tag}`, entrypoint: ['node', '-e', STANDS_IN_FOR_JAEGER] };
-    const takesPushes = 'http.createServer((request, response) => request.resume().on("end", () => response.end())).listen(9090)';
-    const prometheus = { ...jaeger, entrypoint: ['node', '-e'], command: [takesPushes], stop_signal: 'SIGKILL' };
+    const prometheus = { ...jaeger, entrypoint: ['node', '-e'], command: [STANDS_IN_FOR_PROMETHEUS], stop_signal: 'SIGKILL' };
     writeFileSync(
       changes,
       JSON.stringify({ services: { jaeger, prometheus, harness: { volumes: [`${folder}:/scenarios:ro`] } } }),
@@ -203,16 +211,12 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
       const found = await containers();
       const container = (name: string) => client.getById(found.find(({ service }) => service === name)?.id ?? '');
       const said = async (name: string) => (await container(name).logs({ stdout: true, stderr: true })).toString();
-      const askHarness = ['node', '-e', "fetch('http://harness:7409/metrics').then((r) => r.text()).then(console.log)"];
-      await vi.waitFor(async () => {
-        const { stdout } = await client.exec(container('n1'), askHarness);
-        expect(stdout).toMatch(/^distributed_load_started_total [1-9]/m);
-      }, PATIENCE);
       const { StatusCode: code } = (await container('harness').wait()) as { StatusCode: number };
       const printed = await said('harness');
       expect(code, printed).toBe(0);
       expect(printed).toMatch(/✓ correct: .*linearizability/s);
       expect(printed).toContain('/results/');
+      expect(await said('prometheus')).toContain('distributed_load_started');
       await vi.waitFor(async () => expect(await said('jaeger')).toMatch(/v1\/traces .*windtunnel-node/), PATIENCE);
       expect(await said('jaeger')).toMatch(/v1\/traces .*windtunnel\b(?!-)/);
     },

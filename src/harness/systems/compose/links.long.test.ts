@@ -10,7 +10,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { withRule } from '../../faults/network/disturbance.ts';
 import { bothWays } from '../../faults/network/traffic.ts';
-import { shareImages } from '../docker/shared-images.ts';
+import { sharedImages, shareImages } from '../docker/shared-images.ts';
 import { CLIENT } from '../links/rule.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { launchComposeFile } from './launch.ts';
@@ -223,10 +223,11 @@ describe.skipIf(problem !== undefined)('with any version', { tags: 'nightly', ti
 
   test('runs that share images build once, and the owner removes the images', async () => {
     const { image: _, ...api } = services.api;
-    const shared = () =>
-      docker('image', 'ls', '--quiet', '--filter=label=windtunnel.harness', '--filter=reference=windtunnel-shared-*');
-    const before = shared();
     const sharing = await shareImages();
+    // Other tests share images in the same engine.
+    const { name } = sharedImages();
+    const shared = () => docker('image', 'ls', '--quiet', '--filter=label=windtunnel.harness', `--filter=reference=${name}`);
+    const before = shared();
     const stamps = [];
     for (const _run of [1, 2]) {
       const { system } = await launch({ services: { api: { ...api, build: { context: '.', no_cache: true } } } });
