@@ -45,7 +45,6 @@ const server = (NAME, PORT, more = {}) => ({
 async function launch(file, more = {}, context = { needsLinks: true }) {
   const [folder, systemId] = [makeTemporaryFolder('test'), `links${process.pid}`];
   writeFileSync(join(folder, 'compose.yaml'), JSON.stringify(file));
-  writeFileSync(join(folder, 'Dockerfile'), `FROM ${image.name}\nRUN date +%N > /built\n`);
   onTestFinished(() => {
     rmSync(folder, { recursive: true, force: true });
     expect(leftOf(systemId)).toEqual([]);
@@ -228,9 +227,13 @@ describe.skipIf(problem !== undefined)('with any version', { tags: 'nightly', ti
     const { name } = sharedImages();
     const shared = () => docker('image', 'ls', '--quiet', '--filter=label=windtunnel.harness', `--filter=reference=${name}`);
     const before = shared();
+    // Only builds from the same folder share an image.
+    const context = makeTemporaryFolder('test');
+    onTestFinished(() => rmSync(context, { recursive: true, force: true }));
+    writeFileSync(join(context, 'Dockerfile'), `FROM ${image.name}\nRUN date +%N > /built\n`);
     const stamps = [];
     for (const _run of [1, 2]) {
-      const { system } = await launch({ services: { api: { ...api, build: { context: '.', no_cache: true } } } });
+      const { system } = await launch({ services: { api: { ...api, build: { context, no_cache: true } } } });
       stamps.push(docker('exec', system.containerName('api'), 'cat', '/built'));
       await system.stop();
     }
