@@ -169,11 +169,11 @@ test.each([
 
 const FUZZ_SEED = Number(process.env['HTTP2_SEED'] ?? (isNightly ? freshSeed() : 1));
 
-test(
-  `damaged frames end each stream exactly once, and throw only ConnectionError (HTTP2_SEED=${FUZZ_SEED})`,
+test.for(Array.from({ length: isNightly ? 4 : 1 }, (_, at) => FUZZ_SEED + at))(
+  'damaged frames end each stream exactly once, and throw only ConnectionError (HTTP2_SEED=%i)',
   { timeout: 300_000 },
-  () => {
-    const random = new Random(FUZZ_SEED);
+  (seed) => {
+    const random = new Random(seed);
     const sound = Buffer.concat([
       settings(SETTING.initialWindowSize, 10),
       frame(FRAME.headers, FLAG.padded | FLAG.priority, 1, [1, ...words(0), 1, 0x48, 0x82, 0x64, 0x02, 0]),
