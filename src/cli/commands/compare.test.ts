@@ -128,6 +128,20 @@ describe('a commit with several results', () => {
     expect(await compare('aaaaaaa', 'ccccccc')).toContain(`HEAD  ${failed}`);
   });
 
+  test('never passes over a result of HEAD that violates correctness', async () => {
+    const [sound, wrong] = ['20250101T000001Z-ddddddd', '20250101T000002Z-ddddddd'];
+    for (const id of [sound, wrong])
+      await result(id, (run) => {
+        if (id === wrong) run.scenarios[0].verdicts.correct = 'violated';
+        Object.assign(run, {
+          id,
+          microbenchmarks: [],
+          scenarios: [{ ...run.scenarios[0], name: id === wrong ? 'bank' : 'shop' }],
+        });
+      });
+    expect(await compare('bbbbbbb', 'ddddddd')).toContain('(exit code 95)');
+  });
+
   test('warns if nothing, or a result with itself, was compared', async () => {
     expect(await compare(bench, 'latest')).toContain('? nothing was compared');
     expect((await windtunnelHere('compare', 'bbbbbbb', 'latest', '--results', folder)).err).toContain(

@@ -20,7 +20,7 @@ export async function chooseResults(sides: readonly (readonly [string, ...string
   const preferred: Result[] = [];
   for (const [path] of sides) preferred.push(await readRecorded(path));
   const [base, ...heads] = preferred;
-  if (heads.every((head) => fitOf(base, head) === FIT.comparable)) return preferred;
+  if (heads.some(decidesExitCode) || heads.every((head) => fitOf(base, head) === FIT.comparable)) return preferred;
 
   const candidates: Result[][] = [];
   for (const paths of sides) candidates.push(await readFinished(paths));
@@ -34,6 +34,14 @@ export async function chooseResults(sides: readonly (readonly [string, ...string
     if (others.length === candidates.length) return [...others, last];
   }
   return preferred;
+}
+
+/** Such a result fails the comparison whatever its base is, so an older one must not replace it. */
+function decidesExitCode(head: Result): boolean {
+  return (
+    head.schema !== 'foreign' &&
+    (head.unfinished === true || head.scenarios.some(({ verdicts }) => verdicts.correct === 'violated'))
+  );
 }
 
 async function readFinished(paths: readonly string[]): Promise<Run[]> {
