@@ -39,8 +39,9 @@ export default {
         name: 'loop',
         kind: 'sync',
         operation() {
-          for (let step = 0; step < ${steps}; step++) state = Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + step;
-          return state;
+          let next = state;
+          for (let step = 0; step < ${steps}; step++) next = (Math.imul(next ^ (next >>> 15), 0x2c1b3c6d) + step) | 0;
+          return (state = next);
         },
         count: () => ({ operations: 10, counted: { messages: ${messages} } }),
       },

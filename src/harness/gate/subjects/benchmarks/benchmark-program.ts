@@ -85,7 +85,7 @@ async function sizeOfSample(): Promise<{ readonly calls: number; readonly sample
   let calls = await calibrate(each, ownTime, CALIBRATION_MS, never, SAMPLE_MS);
   let sampleMs = 0;
   for (let attempt = 0; attempt < SIZE_ATTEMPTS; attempt++) {
-    sampleMs = ((await sample(calls, undefined)).nanoseconds * calls * each.operationsPerCall) / 1e6;
+    sampleMs = await timeBatch(calls);
     if (sampleMs >= SAMPLE_MS / 2 && (sampleMs <= 2 * SAMPLE_MS || calls === 1)) break;
     calls = Math.max(1, Math.min(MAX_CALLS, Math.round((calls * SAMPLE_MS) / sampleMs)));
   }
@@ -128,6 +128,11 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
     // A benchmark that runs a child process gives up its core, which would look like preemption.
     preempted: !each.isProcess && wasPreempted(elapsedMs - helpedMs, before, after),
   };
+}
+
+/** Returns the milliseconds that one sample of this many calls takes. */
+async function timeBatch(calls: number): Promise<number> {
+  return ((await sample(calls, undefined)).nanoseconds * calls * theBenchmark().operationsPerCall) / 1e6;
 }
 
 /** Node exposes `gc` only behind a flag. Setting the flag at run time affects only new contexts. */
@@ -224,7 +229,8 @@ async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
     case 'time-imports':
       return { is: 'timed-imports', nanoseconds: await timeImports(command.calls) };
     case 'calibrate-injection': {
-      const units = await unitsPerBatch(command.injection, batchOf(theBenchmark(), command.calls), clock);
+      const { injection, calls } = command;
+      const units = await unitsPerBatch(injection, () => timeBatch(calls), ownTime);
       return { is: 'calibrated-injection', units };
     }
     case 'sample': {

@@ -50,24 +50,26 @@ function workOf(kind: InjectionKind): (units: number) => void {
 /**
  * Calibrates the injection. Times batches and extra work of about equal length alternately, so that a busy machine disturbs both
  * equally. Uses the lower quartile of each, because disturbances only add time.
+ * @param timeBatch runs one batch, and returns its milliseconds
+ * @param clock must leave out waits for a CPU, as samples do. The scheduler may interrupt the same half of every pair.
  */
 export async function unitsPerBatch(
   { kind }: Injection,
-  batch: () => void | Promise<void>,
-  clock: Clock,
+  timeBatch: () => Promise<number>,
+  clock: Pick<Clock, 'now'>,
 ): Promise<UnitsPerBatch> {
   const work = workOf(kind);
-  const timed = async (what: () => void | Promise<void>) => {
+  const timeWork = (units: number): number => {
     const startMs = clock.now();
-    await what();
+    work(units);
     return clock.now() - startMs;
   };
-  await timed(() => work(FIRST_UNITS));
-  const units = Math.max(1, Math.round((FIRST_UNITS * (await timed(batch))) / (await timed(() => work(FIRST_UNITS)))));
+  timeWork(FIRST_UNITS);
+  const units = Math.max(1, Math.round((FIRST_UNITS * (await timeBatch())) / timeWork(FIRST_UNITS)));
   const [batches, works]: [number[], number[]] = [[], []];
   for (let time = 0; time < TIMED_TIMES; time++) {
-    batches.push(await timed(batch));
-    works.push(await timed(() => work(units)));
+    batches.push(await timeBatch());
+    works.push(timeWork(units));
   }
   return (units * lowerQuartile(batches)) / lowerQuartile(works);
 }
