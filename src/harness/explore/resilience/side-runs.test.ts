@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { testModel } from './testing/model.ts';
+import { during, testModel } from './testing/model.ts';
 
 /** Tests a restart that needs a run with counted connections. The orders stay down in the runs whose folders match. */
 function restartWithRace(folders: RegExp) {
@@ -35,4 +35,24 @@ test('the second failure of a search for leaks does not turn a draining queue in
   expect(variants.at(-1)?.faults).toHaveLength(2);
   expect(rows[0]?.outcome).toBe('passed');
   expect(notes.join()).not.toContain('does not recover');
+});
+
+test.for([
+  { refused: 25, outcome: 'weak' },
+  { refused: 3, outcome: 'passed' },
+])('$refused attempts are judged although the readings of the traffic came late', async ({ refused, outcome }) => {
+  const model = { ...during('orders', { refused }), missesReadings: true, comebackMs: 450 };
+  const { rows } = await testModel(['api:db:restart'], model);
+  expect(rows[0]?.outcome).toBe(outcome);
+});
+
+test.for([
+  { failing: 'counted/run-1', row: { outcome: 'weak' } },
+  { failing: 'counted', row: { outcome: 'untested', problem: 'the run that counts connections gave no result' } },
+])('a row does not pass because $failing gave no result', async ({ failing, row }) => {
+  const { rows } = await testModel(['api:db:restart'], {
+    ...during('orders', { refused: 25 }),
+    onPlay: async (folder) => folder.includes(failing) && { problem: 'db did not start' },
+  });
+  expect(rows[0]).toMatchObject(row);
 });

@@ -66,6 +66,8 @@ export class SideRuns {
       unusedPart: this.#failedAlone.has(each.name) ? undefined : each.unusedPart,
     }));
     const run = judgeRun({ ...evidence, operations });
+    if (needs.includes('counted') && evidence.counted === undefined)
+      return { ...run, problem: run.problem ?? 'the run that counts connections gave no result' };
     const mayRelapse = !evidence.isWatchedLongest && findLastingInSideRun(run).length > 0;
     return mayRelapse ? { ...run, needs: [...run.needs, 'watchesLongest'] } : run;
   }

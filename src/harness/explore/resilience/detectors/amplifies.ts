@@ -18,6 +18,9 @@ const HANDSHAKE_BYTES = 4_096;
 /** With fewer bytes for each request, the healthy traffic is too rare to compare with. */
 const MIN_BYTES = 10;
 const MIN_REQUESTS = 5;
+/** The reading at a fault's end is taken within this time. */
+const READING_DELAY_MS = 200;
+const MIN_PERIOD_MS = 500;
 
 export const amplifies: WeaknessDetector = {
   kind: 'amplifies',
@@ -38,7 +41,10 @@ export const amplifies: WeaknessDetector = {
 function judgeRefused(evidence: RowEvidence): (Detection | Suspicion)[] {
   const { row, fault, traffic, counted } = evidence;
   if (row.failure.actsOn !== 'dependency' || traffic.some(({ isOnPackets }) => isOnPackets)) return [];
-  if (counted !== undefined) return judgeLink(row, counted.fault.startMs, counted);
+  if (counted !== undefined)
+    return startsOf(counted)
+      .flatMap((startMs) => judgeLink(row, startMs, counted))
+      .slice(0, 1);
   return judgeLink(row, fault.startMs, evidence, true).map(() => ({ service: row.from, needs: 'counted' }));
 }
 
@@ -65,7 +71,7 @@ function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atM
   // Begin at the first reading in the fault, so that its start and earlier requests do not count.
   const firstMs = evidence.traffic.find(({ atMs }) => atMs >= startMs)?.atMs ?? startMs;
   const endMs = Math.min(fault.endMs, fault.startMs + failureMs);
-  const failing = measure(link, firstMs, endMs + 200, evidence);
+  const failing = measure(link, firstMs, endOfCounting(firstMs, endMs, evidence), evidence);
   const calls = callsOn(link, evidence.linkCalls, evidence.members);
   const rate = calls.length === 0 ? undefined : measureCallRate(link, calls, [startMs, endMs], evidence);
   if (rate !== undefined && rate.factor >= CALL_FACTOR) return atMost ? [] : [describeCalls(link, rate, evidence)];
@@ -96,6 +102,12 @@ function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atM
       certainty: factor < 2 * FACTOR ? 'possible' : 'likely',
     },
   ];
+}
+
+/** A busy machine may take no further reading before `plannedEndMs`. The next one within the fault then ends the period. */
+function endOfCounting(firstMs: number, plannedEndMs: number, { traffic, fault }: RowEvidence): number {
+  const next = traffic.find(({ atMs }) => atMs >= firstMs + MIN_PERIOD_MS && atMs <= fault.endMs + READING_DELAY_MS);
+  return Math.max(plannedEndMs + READING_DELAY_MS, next?.atMs ?? 0);
 }
 
 function describeCalls({ from, to }: Dependency, rate: CallRate, { row }: RowEvidence): Detection {

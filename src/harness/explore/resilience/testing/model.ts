@@ -56,6 +56,8 @@ export interface Model {
   /** Replaces the requests, which otherwise come ten times a second at any rate. */
   readonly calls?: (scenario: ValidScenario) => Call[];
   readonly stallMs?: number;
+  /** Whether the traffic is read only when a failure begins and ends, as on a busy machine. */
+  readonly missesReadings?: boolean;
   /** Time that a stopped member needs to start. */
   readonly comebackMs?: number;
   readonly isOnPackets?: boolean;
@@ -189,7 +191,8 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
   );
   const seconds = Array.from({ length: Math.ceil(valid.totalDurationMs / 1_000) + 1 }, (_, second) => second * 1_000);
   const begun = (atMs: number) => failures.filter(({ startMs }) => startMs < atMs).length;
-  const traffic = [...seconds, ...faults.map(({ startMs }) => startMs)]
+  const delay = (atMs: number): number => failures.find(({ startMs, endMs }) => atMs > startMs && atMs < endMs)?.endMs ?? atMs;
+  const traffic = [...(model.missesReadings === true ? seconds.map(delay) : seconds), ...faults.map(({ startMs }) => startMs)]
     .toSorted((a, b) => a - b)
     .map((atMs): TrafficReading => {
       const earlier = sent.filter(({ call }) => call.startMs < atMs);
