@@ -118,10 +118,10 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
     { tags: 'nightly', timeout: TIMEOUT_MS },
     async ([way, destination], { skip }) => {
       skip(way === 'otlp' && !takesOtlp(), 'OTLP needs jaeger (version 2) on the PATH');
-      const load = (workload: string) => `{ executor: 'constant-vus', vus: 2, duration: '4s', workload: ${workload} }`;
+      const load = (workload: string) => `{ executor: 'constant-vus', vus: 2, duration: '7s', workload: ${workload} }`;
       const path = folder.writeOwn(`warmup: '1s', warmupLimit: '1s', recovery: '1s', thresholds: ${JSON.stringify(ALLOW_OUTAGES)},
         loads: { registers: ${load(`{ kind: 'registers', keys: 5 }`)}, elements: ${load(`{ kind: 'set' }`)} },
-        faults: [{ kind: 'pause', target: 'leader', at: '2s', duration: '500ms' }]`);
+        faults: [{ kind: 'pause', target: 'leader', at: '2s', duration: '3s' }]`);
       const results = join(folder.path, 'results');
       // A repeated test must not find the traces of its first attempt.
       const service = `load-${folder.scenario}`;
