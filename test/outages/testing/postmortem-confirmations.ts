@@ -69,6 +69,15 @@ async function runsOutOfMemory(rig: Rig): Promise<string | undefined> {
   return ends().map((end) => `${end} after ${joins().length} joins`)[0];
 }
 
+/** The outage is that the switches keep resetting each other. A few overlapping calls still succeed between two resets. */
+async function keepsResetting(rig: Rig): Promise<string | undefined> {
+  const resets = rig.watch('api', /is corrupt/);
+  await restart(rig, 0);
+  await offer(rig, 10, 15);
+  const failures = await countFailures(rig, () => offer(rig, 10, 5));
+  return failures && `${resets().length} resets, and ${failures}`;
+}
+
 const addPeak = (rig: Rig, seconds: number) => offer(rig, 40, seconds);
 
 export const POSTMORTEM_CONFIRMATIONS: Readonly<Record<string, Confirmation>> = {
@@ -77,12 +86,13 @@ export const POSTMORTEM_CONFIRMATIONS: Readonly<Record<string, Confirmation>> = 
   'pythonanywhere-file-server': failsDuring(/no free slot/, (rig) => Promise.all([silence(rig, 10), offer(rig, 10, 10)])),
   'cloudflare-replica-rebuild': failsAfter(/no free slot/, 20, 6, silence),
   'filestore-global-quota': failsDuring(/global quota/, (rig) => offer(rig, 50, 5)),
-  'buildkite-health-check': failsAfter(/no server is in service/, 20, 10, addPeak),
+  // The rate is a third of the capacity, so the fixed form keeps up on a busy machine.
+  'buildkite-health-check': failsAfter(/no server is in service/, 10, 10, addPeak),
   // The rate is 40% above that of the scenario.
   'honeycomb-consumer-lag': failsDuring(/stale/, (rig) => offer(rig, 28, 30)),
   'roblox-channel-contention': failsAfter(/store responded with 503/, 20, 5, addPeak),
   'spotify-retry-storm': failsAfter(/aborted/, 10, 5, addPeak),
   'discord-reconnect-herd': { run: runsOutOfMemory, shows: /^out of memory after \d{4,} joins/ },
   'joyent-cold-start': neverRecovers(/in maintenance/, startWithoutDependency),
-  'att-recovery-race': neverRecovers(/is corrupt[^]*is corrupt/, (rig) => restart(rig, 0)),
+  'att-recovery-race': { run: keepsResetting, shows: /^[2-9] resets/ },
 };

@@ -1,6 +1,7 @@
 // Starts one form of an outage without Windtunnel, with a plain proxy in front of the dependency that is to fail.
 
-import { chmodSync, chownSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { widened } from '../../../src/harness/systems/members/find-program.ts';
@@ -172,7 +173,8 @@ export class Rig implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const name of [...this.#instances.keys()].reverse()) await this.stop(name);
     releasePorts([this.proxy.port, ...[...this.#instances.values()].map(({ port }) => port)]);
-    rmSync(this.#folder, { recursive: true, force: true });
+    // A synchronous removal would pause the loads of the other rigs in this process.
+    await rm(this.#folder, { recursive: true, force: true });
   }
 
   async #prepare(name: string): Promise<void> {
