@@ -50,6 +50,12 @@ export async function runMatrix(program: string, results: string, trial: Trial, 
   closeSync(output);
 }
 
+/** Runs only the rows that can name the outage, and nothing if there are none. */
+export async function runNamingRows(program: string, results: string, trial: Trial): Promise<void> {
+  const { namedBy } = trial.outage;
+  if (namedBy !== 'no row') await runMatrix(program, results, trial, selectRows(namedBy));
+}
+
 /** Returns the newest matrix of a form, or undefined if the command has written none. */
 export function readMatrix(results: string, trial: Trial): Resilience | undefined {
   const cwd = join(trialFolder(results, trial), RESILIENCE_FOLDER);

@@ -6,7 +6,7 @@ import { errorMessage } from '../../src/runtime/error-message.ts';
 import { inLanes } from '../../src/runtime/lanes.ts';
 import { windtunnelProgram } from '../../src/runtime/package-files.ts';
 import { CORPORA } from './corpora.ts';
-import { chooseResultsFolder, readMatrix, runMatrix, selectRows } from './matrices.ts';
+import { chooseResultsFolder, readMatrix, runMatrix, runNamingRows } from './matrices.ts';
 import { FORMS, parseForm, requireInstallation } from './members.ts';
 import { type Outage, outageName } from './outages.ts';
 import { formatScore, formatTally, scoreMatrix } from './score.ts';
@@ -53,10 +53,9 @@ async function main(): Promise<void> {
   const results = resolve(values.from ?? chooseResultsFolder());
   print(`results: ${results}\n`);
   const scores = await inLanes(trials, Number(values.jobs), async (trial) => {
-    const { namedBy } = trial.outage;
     if (values.from === undefined) {
-      if (!values.quick) await runMatrix(windtunnelProgram(), results, trial, only);
-      else if (namedBy !== 'no row') await runMatrix(windtunnelProgram(), results, trial, selectRows(namedBy));
+      if (values.quick) await runNamingRows(windtunnelProgram(), results, trial);
+      else await runMatrix(windtunnelProgram(), results, trial, only);
     }
     const score = scoreMatrix(trial, readMatrix(results, trial));
     print(formatScore(score));
