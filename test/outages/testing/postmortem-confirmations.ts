@@ -13,7 +13,9 @@ async function offer(rig: Rig, rate: number, seconds: number, send: () => Promis
   const startMs = systemClock.now();
   for (let sent = 1; sent <= rate * seconds; sent++) {
     void send();
-    await sleep(systemClock, Math.max(0, startMs + (1_000 * sent) / rate - systemClock.now()));
+    const aheadMs = startMs + (1_000 * sent) / rate - systemClock.now();
+    // Even a sleep of 0 ms waits for the event loop, so a busy process could never catch up.
+    if (aheadMs > 0) await sleep(systemClock, aheadMs);
   }
 }
 
@@ -88,8 +90,8 @@ export const POSTMORTEM_CONFIRMATIONS: Readonly<Record<string, Confirmation>> = 
   'filestore-global-quota': failsDuring(/global quota/, (rig) => offer(rig, 50, 5)),
   // The rate is a third of the capacity, so the fixed form keeps up on a busy machine.
   'buildkite-health-check': failsAfter(/no server is in service/, 10, 10, addPeak),
-  // The rate is 40% above that of the scenario.
-  'honeycomb-consumer-lag': failsDuring(/stale/, (rig) => offer(rig, 28, 30)),
+  // The rate is 40% above the consumer's capacity.
+  'honeycomb-consumer-lag': failsDuring(/stale/, (rig) => offer(rig, 35, 20)),
   'roblox-channel-contention': failsAfter(/store responded with 503/, 20, 5, addPeak),
   'spotify-retry-storm': failsAfter(/aborted/, 10, 5, addPeak),
   'discord-reconnect-herd': { run: runsOutOfMemory, shows: /^out of memory after \d{4,} joins/ },
