@@ -144,7 +144,12 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
         async () => {
           const stored = await jaeger.traces(service);
           expect(stored.map(({ traceId }) => traceId)).toEqual(expect.arrayContaining(kept));
-          expect(stored.flatMap(({ spans }) => spans.flatMap(({ warnings }) => warnings))).toEqual([]);
+          for (const { spans } of stored)
+            for (const { parentSpanId, warnings } of spans) {
+              // A paused node handles a call after its caller has given up, which Jaeger takes for a wrong clock.
+              const hasParentFailed = spans.some(({ spanId, tags }) => spanId === parentSpanId && tags['error'] === true);
+              expect(warnings.filter((text) => !(hasParentFailed && text.startsWith('clock skew')))).toEqual([]);
+            }
           return stored;
         },
         { timeout: 20_000, interval: 200 },
