@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ofGhz, ofH2load } from './grpc-peers.ts';
 import { ofAutocannon, ofVegeta, ofWrk } from './peers.ts';
-import { goalRows } from './ratios.ts';
+import { estimateRatio, goalRows } from './ratios.ts';
 import { lowerMedianOf, peersSchema, type PeersResult, peersText } from './result.ts';
 import { limitOf, withResult } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
@@ -126,4 +126,9 @@ test('the limit is the resource that is used most, if it is nearly used up', () 
   expect(limitOf(cores, 2)).toBe("the machine's cores");
   expect(limitOf(cores, 8)).toBe('no core or thread');
   expect(limitOf({ ...cores, nodeThread: 0.9 }, 8)).toBe("a node's main thread");
+});
+
+test('a ratio leaves out the rounds in which a value is missing or not positive', () => {
+  expect(estimateRatio([6, -1, -8, 5, 7], [3, 2, -1, 0])).toEqual({ estimate: expect.closeTo(2), interval: undefined });
+  expect(estimateRatio([-1], [2])).toBeUndefined();
 });

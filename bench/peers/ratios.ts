@@ -73,14 +73,16 @@ const GOALS: readonly Goal[] = [
   startGoal('memory', 'memoryBytes', 2),
 ];
 
-/** Returns the Hodges-Lehmann estimate of the ratio, from the rounds in which both figures were measured. Undefined without any. */
+/** Returns the ratio of two figures, from the rounds in which both were measured. Undefined without any. */
 export function ratioIn({ peers }: Contest, ours: Figure, theirs: Figure): Ratio | undefined {
   const valuesOf = ([name, field]: Figure) =>
     peers.find(({ peer }) => peer === name)?.rounds.map((one: Measurement) => one[field] ?? NaN) ?? [];
-  const others = valuesOf(theirs);
-  const logs = valuesOf(ours)
-    .map((value, round) => Math.log(value / (others[round] ?? NaN)))
-    .filter(Number.isFinite);
+  return estimateRatio(valuesOf(ours), valuesOf(theirs));
+}
+
+/** Returns the Hodges-Lehmann estimate of the ratio, from the rounds in which both values are positive. Undefined without any. */
+export function estimateRatio(ours: readonly number[], theirs: readonly number[]): Ratio | undefined {
+  const logs = ours.map((value, round) => Math.log(value) - Math.log(theirs[round] ?? NaN)).filter(Number.isFinite);
   if (logs.length === 0) return undefined;
   const { estimate, low, high, confidence } = estimateDifference(logs, CONFIDENCE);
   return { estimate: Math.exp(estimate), interval: confidence < CONFIDENCE ? undefined : [Math.exp(low), Math.exp(high)] };

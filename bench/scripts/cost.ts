@@ -2,9 +2,9 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { estimateDifference } from '../../src/harness/benchmarks/compare/signed-rank.ts';
 import { medianOf } from '../../src/runtime/median.ts';
 import { printed } from '../peers/peers.ts';
+import { estimateRatio, type Ratio } from '../peers/ratios.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/windtunnel.js');
 const LONGEST_RUN_SECONDS = 300;
@@ -66,8 +66,8 @@ export interface CostOptions {
 export interface Cost {
   /** Median CPU time of a request in microseconds, without that of a run's start. */
   readonly cpuUs: Readonly<Record<Subject, number>>;
-  /** The script's CPU time divided by the flow's, with its 95 % interval if there are six rounds or more. */
-  readonly ratio: { readonly estimate: number; readonly interval: readonly [low: number, high: number] | undefined };
+  /** The script's CPU time divided by the flow's. Undefined if the noise of a run's start hid the requests in every round. */
+  readonly ratio: Ratio | undefined;
   /** Highest resident memory of the whole run. */
   readonly memoryBytes: Readonly<Record<Subject, number>>;
 }
@@ -95,13 +95,9 @@ export async function measureCost({ url, folder, rounds, iterations, manyUsers }
     }
   const memoryOf = async (subject: Subject): Promise<number> =>
     (await run(subject, { VUS: manyUsers, ITERATIONS: 10 * manyUsers, PAUSE: 1 })).maxRSS * 1_024;
-  const { estimate, low, high } = estimateDifference(
-    cpuUs.script.map((us, round) => Math.log(us / (cpuUs.flow[round] ?? NaN))),
-    0.95,
-  );
   return {
     cpuUs: { script: medianOf(cpuUs.script), flow: medianOf(cpuUs.flow) },
-    ratio: { estimate: Math.exp(estimate), interval: rounds < 6 ? undefined : [Math.exp(low), Math.exp(high)] },
+    ratio: estimateRatio(cpuUs.script, cpuUs.flow),
     memoryBytes: { script: await memoryOf('script'), flow: await memoryOf('flow') },
   };
 }
