@@ -135,7 +135,10 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       expect(code, printed).toBe(0);
       const [id = ''] = readdirSync(results);
       const traces = (await readRun(join(results, id))).scenarios[0]?.traces;
-      expect(traces).toMatchObject({ spansLost: 0, incomplete: 0, page });
+      expect(traces).toMatchObject({ spansLost: 0, page });
+      // A leader that resumes may ask a follower for its spans on a connection that has broken during the pause.
+      const missing = traces?.list.flatMap((trace) => trace.missing ?? []);
+      expect(missing?.filter((text) => !text.startsWith('the append of '))).toEqual([]);
       const kept = (traces?.list ?? []).map(({ traceId }) => traceId);
       expect(kept.length).toBeGreaterThan(10);
 
