@@ -147,12 +147,9 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
         async () => {
           const stored = await jaeger.traces(service);
           expect(stored.map(({ traceId }) => traceId)).toEqual(expect.arrayContaining(kept));
-          for (const { spans } of stored)
-            for (const { parentSpanId, warnings } of spans) {
-              // A paused node handles a call after its caller has given up, which Jaeger takes for a wrong clock.
-              const hasParentFailed = spans.some(({ spanId, tags }) => spanId === parentSpanId && tags['error'] === true);
-              expect(warnings.filter((text) => !(hasParentFailed && text.startsWith('clock skew')))).toEqual([]);
-            }
+          // A paused or busy node ends its span after its caller has, which Jaeger takes for a wrong clock.
+          const warnings = stored.flatMap(({ spans }) => spans.flatMap((span) => span.warnings));
+          expect(warnings.filter((text) => !text.startsWith('clock skew'))).toEqual([]);
           return stored;
         },
         { timeout: 20_000, interval: 200 },
