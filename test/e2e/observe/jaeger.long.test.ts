@@ -134,11 +134,13 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       const printed = running.out() + running.err();
       expect(code, printed).toBe(0);
       const [id = ''] = readdirSync(results);
-      const traces = (await readRun(join(results, id))).scenarios[0]?.traces;
+      const [result] = (await readRun(join(results, id))).scenarios;
+      const traces = result?.traces;
       expect(traces).toMatchObject({ spansLost: 0, page });
       // A leader that resumes may ask a follower for its spans on a connection that has broken during the pause.
-      const missing = traces?.list.flatMap((trace) => trace.missing ?? []);
-      expect(missing?.filter((text) => !text.startsWith('the append of '))).toEqual([]);
+      const resumedMs = result?.faults[0]?.endMs ?? 0;
+      for (const { startMs, missing = [] } of traces?.list ?? [])
+        expect(missing.filter((text) => startMs > resumedMs || !text.startsWith('the append of '))).toEqual([]);
       const kept = (traces?.list ?? []).map(({ traceId }) => traceId);
       expect(kept.length).toBeGreaterThan(10);
 
@@ -147,9 +149,9 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
         async () => {
           const stored = await jaeger.traces(service);
           expect(stored.map(({ traceId }) => traceId)).toEqual(expect.arrayContaining(kept));
-          // A paused or busy node ends its span after its caller has, which Jaeger takes for a wrong clock.
+          // A paused or busy node ends its span after its caller has, which Jaeger would move back. No span may begin early.
           const warnings = stored.flatMap(({ spans }) => spans.flatMap((span) => span.warnings));
-          expect(warnings.filter((text) => !text.startsWith('clock skew'))).toEqual([]);
+          expect(warnings.filter((text) => !/^clock skew .* delta of -/.test(text))).toEqual([]);
           return stored;
         },
         { timeout: 20_000, interval: 200 },
