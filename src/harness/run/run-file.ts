@@ -2,7 +2,7 @@
 // namespaces and leaks nothing into the next one, and a user can repeat a try from its scenario file.
 
 import { readdir, readFile, rename, rmdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
 import { windtunnelProgram } from '../../runtime/package-files.ts';
 import { readRun, RUN_FILE } from '../result/storage/files.ts';
@@ -40,14 +40,17 @@ export function runScenarioFile(file: string, options: RunFileOptions): Promise<
 }
 
 /** Moves the run's files up into `folder` from the subfolder that the run created, and reads run.json. */
-async function collectResult(folder: string): Promise<Run> {
+export async function collectResult(folder: string): Promise<Run> {
   const inner = (await readdir(folder, { withFileTypes: true })).find((entry) => entry.isDirectory());
   if (inner !== undefined) {
     for (const name of await readdir(join(folder, inner.name))) await rename(join(folder, inner.name, name), join(folder, name));
     await rmdir(join(folder, inner.name));
-    // Messages in the result name the paths of logs, which have moved too.
+    // Messages in the result name the paths of logs, which have moved too. The subfolder's name alone does not identify it:
+    // a folder further up has the same name if its command began in the same second as the run.
+    const parent = JSON.stringify(`/${basename(folder)}/`).slice(1, -1);
     const text = await readFile(join(folder, RUN_FILE), 'utf8').catch(() => '');
-    if (text.includes(`/${inner.name}/`)) await writeFile(join(folder, RUN_FILE), text.replaceAll(`/${inner.name}/`, '/'));
+    const moved = text.replaceAll(`${parent}${inner.name}/`, () => parent);
+    if (moved !== text) await writeFile(join(folder, RUN_FILE), moved);
   }
   return readRun(join(folder, RUN_FILE));
 }
