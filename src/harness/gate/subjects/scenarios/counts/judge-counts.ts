@@ -109,7 +109,10 @@ function judgeLoss(scenario: string, { load, name, base, head }: CountedRoute): 
   if (head.sent < MIN_REQUESTS) return [];
   const route = hideSecrets(`${scenario} ${load}: ${name}`);
   if (alwaysFails(base) && alwaysFails(head)) {
-    const remedy = head.failedStatus === 401 ? 'log in, as with -H or --user' : 'repair the request, or leave it out';
+    const remedy =
+      head.failedStatus === 401
+        ? 'log in with valid credentials, in the script or with -H or --user'
+        : 'repair the request, or leave it out';
     return [withoutCounts(route, 'undecided', `it fails in both commits${describeStatus(head)}: ${remedy}`)];
   }
   if (base.requests.length === 0) return [];
