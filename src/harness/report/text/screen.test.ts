@@ -138,6 +138,13 @@ describe('the screen', () => {
     expect(screen).not.toContain('gate --base');
   });
 
+  test('of bench suggests containers only after a run without them', () => {
+    const run = { ...sampleRun(), command: ['bench'] };
+    expect(screenOf(run)).toContain('bench --target docker');
+    const scenarios = run.scenarios.map((scenario) => ({ ...scenario, target: 'docker' }));
+    expect(screenOf({ ...run, scenarios })).not.toContain('bench --target docker');
+  });
+
   test('links to the slowest trace of all scenarios, and to the one with the most calls', () => {
     const run = { ...sampleRun(), command: ['run'] };
     const traces = { kept: 1, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, criticalPaths: [] };

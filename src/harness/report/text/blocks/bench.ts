@@ -31,7 +31,9 @@ export function benchLegend({ microbenchmarks }: Run, style: Style, width: numbe
 
 /** Lists the commands for what `bench` did not show. */
 export function afterBench({ scenarios, microbenchmarks }: Run, style: Style): ScreenPart {
-  const rows: Row[] = [['in containers', commandLine(['bench', '--target', 'docker'])]];
+  const rows: Row[] = [];
+  if (!scenarios.some(({ target }) => target === 'docker'))
+    rows.push(['in containers', commandLine(['bench', '--target', 'docker'])]);
   if (scenarios.every(({ traces }) => traces?.page === undefined))
     rows.push(['Grafana, Jaeger', `${commandLine(['stack', 'up'])}, then run it again`]);
   if (microbenchmarks.length > 0) rows.push(['against a commit', commandLine(['gate', '--base', 'HEAD~1'])]);
