@@ -1,0 +1,119 @@
+// Makes the exit code and the headline of every judging command from its questions. A command lists them from its inputs, so
+// missing evidence leaves a question open, and cannot make it vanish.
+
+import { EXIT } from '../../runtime/exit-code.ts';
+import { formatCount, plural } from '../../runtime/numbers.ts';
+import type { PlannedQuestion, Question } from '../result/parts/questions.ts';
+
+export interface VerdictOptions {
+  /** The headline of a pass. Default 'passed'. */
+  readonly passed?: string | undefined;
+  /**
+   * Set if the user stopped the command. An interruption of 'the measurement' may itself cause failures, so it outranks them. If
+   * 'a series' of separate runs is interrupted, the failures of its finished runs stand.
+   */
+  readonly interrupted?: 'the measurement' | 'a series' | undefined;
+}
+
+export interface CommandVerdict {
+  readonly code: number;
+  readonly headline: string;
+  /** A sentence for everything that prevents a pass, the most serious first. */
+  readonly reasons: string[];
+}
+
+type BlockingQuestion = Extract<Question, { readonly answer: 'failed' | 'not answered' }>;
+
+/** The most serious first. A violation is certain even in an interrupted or unsound measurement. */
+const SERIOUSNESS: readonly (number | NonNullable<VerdictOptions['interrupted']> | 'unsound')[] = [
+  EXIT.violated,
+  'the measurement',
+  EXIT.configuration,
+  'unsound',
+  EXIT.thresholds,
+  EXIT.regression,
+  'a series',
+  EXIT.error,
+  EXIT.invalid,
+];
+
+interface Objection {
+  readonly code: number;
+  readonly rank: (typeof SERIOUSNESS)[number];
+  readonly summary: string;
+  readonly sentence: string;
+}
+
+const INTERRUPTION = { code: EXIT.interrupted, summary: 'interrupted', sentence: 'interrupted before the end' };
+const NO_QUESTION = 'nothing was judged';
+
+/** Returns the answers, and adds each planned question that has none as not answered. */
+export function completeAnswers(
+  planned: readonly PlannedQuestion[],
+  answers: readonly Question[],
+  explain: (open: PlannedQuestion) => { readonly reason: string; readonly remedy?: string },
+): Question[] {
+  const keyOf = ({ topic, name, figure }: PlannedQuestion): string => JSON.stringify([topic, name, figure]);
+  const answered = new Set(answers.map(keyOf));
+  const open = planned.filter((each) => !answered.has(keyOf(each)));
+  return [...answers, ...open.map((each): Question => ({ ...each, answer: 'not answered', ...explain(each) }))];
+}
+
+/** Whether a question prevents a pass. */
+export function isBlocking(question: Question): question is BlockingQuestion {
+  return (question.answer === 'failed' || question.answer === 'not answered') && question.accepted === undefined;
+}
+
+/** Decides a command's exit code and headline. A command without any question does not pass. */
+export function judgeQuestions(questions: readonly Question[], options: VerdictOptions = {}): CommandVerdict {
+  const { passed = 'passed', interrupted } = options;
+  const objections = questions.filter(isBlocking).map(toObjection);
+  if (interrupted !== undefined) objections.push({ ...INTERRUPTION, rank: interrupted });
+  else if (questions.length === 0) return { code: EXIT.invalid, headline: NO_QUESTION, reasons: [NO_QUESTION] };
+  objections.sort((a, b) => SERIOUSNESS.indexOf(a.rank) - SERIOUSNESS.indexOf(b.rank));
+  const [first] = objections;
+  const reasons = [...new Set(objections.map(({ sentence }) => sentence).filter(Boolean))];
+  return { code: first?.code ?? EXIT.passed, headline: first?.summary ?? passed, reasons };
+}
+
+function toObjection(question: BlockingQuestion): Objection {
+  const sentence = describeAnswer(question);
+  if (question.answer === 'failed')
+    return { code: question.exitCode, rank: question.exitCode, summary: question.summary, sentence };
+  const { spoilsOthers, summary = 'not everything could be judged' } = question;
+  return { code: EXIT.invalid, rank: spoilsOthers === true ? 'unsound' : EXIT.invalid, summary, sentence };
+}
+
+/** Returns the reason for an answer, followed by its remedy. */
+export function describeAnswer(question: BlockingQuestion): string {
+  const remedy = question.answer === 'not answered' ? question.remedy : undefined;
+  return remedy === undefined ? question.reason : `${question.reason.replace(/\.$/, '')}. ${remedy}`;
+}
+
+/**
+ * Says how much was judged, such as 'Judged: 41 of 43 routes. Outside the scope: 1 row.' A thing counts as judged if one of its
+ * questions failed, or if none is open. Empty for an older result, which has no questions.
+ */
+export function describeCoverage(questions: readonly Question[] = []): string {
+  const parts = { Judged: [] as string[], 'Accepted without an answer': [] as string[], 'Outside the scope': [] as string[] };
+  for (const [topic, ofTopic] of Map.groupBy(questions, (each) => each.topic)) {
+    const things = Map.groupBy(ofTopic, ({ name }) => name).values();
+    const { judged = [], open = [], accepted = [], outside = [] } = Object.groupBy(things, classify);
+    const counted = (count: number): string => plural(count, topic, topic.endsWith('s') ? topic : undefined);
+    const asked = judged.length + open.length + accepted.length;
+    if (asked > 0) parts.Judged.push(`${formatCount(judged.length)} of ${counted(asked)}`);
+    if (accepted.length > 0) parts['Accepted without an answer'].push(counted(accepted.length));
+    if (outside.length > 0) parts['Outside the scope'].push(counted(outside.length));
+  }
+  return Object.entries(parts)
+    .flatMap(([label, counts]) => (counts.length === 0 ? [] : `${label}: ${counts.join(', ')}.`))
+    .join(' ');
+}
+
+function classify(ofThing: readonly Question[]): 'judged' | 'open' | 'accepted' | 'outside' {
+  const has = (answer: Question['answer'], among = ofThing): boolean => among.some((each) => each.answer === answer);
+  const blocking = ofThing.filter(isBlocking);
+  if (has('failed', blocking)) return 'judged';
+  if (has('not answered')) return blocking.length > 0 ? 'open' : 'accepted';
+  return has('held') || has('failed') ? 'judged' : 'outside';
+}
