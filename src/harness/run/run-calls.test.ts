@@ -48,7 +48,14 @@ test('keeps 1,000 names, and counts the rest together', async () => {
 
 test('names a pool that began TLS before the load, and lets no threshold pass on it', async () => {
   const unread = [{ reason: 'tls', connections: 5, remedy: 'Connect without TLS.' }];
-  const calls = await collect({ edges: [{ from: 'api-1', to: 'db', unread }] });
+  const calls = await collect(
+    { edges: [{ from: 'api-1', to: 'db', unread }] },
+    { unreadTraffic: MEMBERS.map(({ id }) => ({ from: id, to: 'db', roundTrips: 2, bytes: 50 })) },
+  );
+  expect(calls.analyse().result).toMatchObject({
+    dependencies: [{ calls: 0, unreadTraffic: { roundTrips: 4, bytes: 100 } }],
+    byName: [],
+  });
   expect(calls.notes).toEqual(['calls from api to db were not seen, because they use TLS. Connect without TLS.']);
   expect(observeCalls(calls.analyse().counted, {}, { kind: 'max' })).toEqual({ note: 'the calls from api to db were not seen' });
 });

@@ -13,8 +13,15 @@ type UnreadReason = EdgeTotals['unread'][number]['reason'];
 interface EdgeSums extends Edge {
   connectionsOpened: number;
   refusedReports: number;
+  unreadTraffic?: { roundTrips: number; bytes: number };
   /** The remedy for each reason why a connection was not read. */
   readonly unread: Map<UnreadReason, string | undefined>;
+}
+
+export interface UnreadLink extends Edge {
+  /** A clause about the calls that can follow 'because'. */
+  readonly cause: string;
+  readonly remedy: string;
 }
 
 const UNREAD: Readonly<Record<UnreadReason, string>> = {
@@ -33,7 +40,12 @@ export class CallSums {
     this.#serviceOf = serviceOf;
   }
 
-  add({ totals, edges }: Pick<CallReport, 'totals' | 'edges'>): void {
+  add({ totals, edges, unreadTraffic = [] }: Pick<CallReport, 'totals' | 'edges' | 'unreadTraffic'>): void {
+    for (const each of unreadTraffic) {
+      const sums = (this.#edgeOf(each).unreadTraffic ??= { roundTrips: 0, bytes: 0 });
+      sums.roundTrips += each.roundTrips;
+      sums.bytes += each.bytes;
+    }
     for (const each of totals) this.#addTotals(each);
     for (const each of edges) if (each.connectionsOpened > 0) this.#edgeOf(each).connectionsOpened += each.connectionsOpened;
     for (const sums of new Set(edges.filter(({ isRefused }) => isRefused).map((each) => this.#edgeOf(each))))
@@ -56,7 +68,7 @@ export class CallSums {
   }
 
   dependencies(): Dependency[] {
-    return [...this.#edges.values()].map(({ from, to, connectionsOpened, refusedReports, unread }) => {
+    return [...this.#edges.values()].map(({ from, to, connectionsOpened, refusedReports, unread, unreadTraffic }) => {
       const own = [...this.#byName.values()].filter((each) => each.from === from && each.to === to);
       const timed = own.filter(({ role }) => role !== 'wait');
       return {
@@ -69,17 +81,21 @@ export class CallSums {
         connectionsOpened,
         ...(refusedReports > this.#reports / 2 && { refused: true }),
         ...(unread.size > 0 && { unread: [...unread.keys()] }),
+        ...(unreadTraffic !== undefined && { unreadTraffic }),
       };
     });
   }
 
   /** Says which calls were not seen, and how to show them. */
   notes(): string[] {
+    return this.unreadLinks().map(
+      ({ from, to, cause, remedy }) => `calls from ${from} to ${to} were not seen, because ${cause}. ${remedy}`,
+    );
+  }
+
+  unreadLinks(): UnreadLink[] {
     return [...this.#edges.values()].flatMap(({ from, to, unread }) =>
-      [...unread].map(
-        ([reason, remedy = `Spans of ${from} would show them.`]) =>
-          `calls from ${from} to ${to} were not seen, because ${UNREAD[reason]}. ${remedy}`,
-      ),
+      [...unread].map(([reason, remedy = `Spans of ${from} would show them.`]) => ({ from, to, cause: UNREAD[reason], remedy })),
     );
   }
 

@@ -28,6 +28,10 @@ const dependency = z.strictObject({
     .array(z.enum(['tls', 'unknown-protocol', 'unreadable']))
     .optional()
     .describe('Why some connections were not read. Their calls are missing from all counts'),
+  unreadTraffic: z
+    .strictObject({ roundTrips: count, bytes: count })
+    .optional()
+    .describe('Totals of the connections that were not read, with handshakes and heartbeats. Bytes are those of both directions'),
 });
 export type Dependency = z.infer<typeof dependency>;
 
@@ -71,6 +75,10 @@ export const scenarioCalls = z.strictObject({
   routes: z.array(routeCalls).describe('The calls of one request, for each request that was alone at times'),
 });
 export type ScenarioCalls = z.infer<typeof scenarioCalls>;
+
+export function linkName({ from, to }: Pick<Dependency, 'from' | 'to'>): string {
+  return `${from} -> ${to}`;
+}
 
 /** Identifies the calls that are counted together. */
 export function callKey({ from, to, name }: Pick<CallFigures, 'from' | 'to' | 'name'>): string {

@@ -79,6 +79,27 @@ export interface ObservedConnection extends Edge {
   readonly readyMs: number;
 }
 
+/** One millisecond of the connections of an edge that the link cannot read. */
+export interface UnreadTraffic extends Edge {
+  readonly atMs: number;
+  /** How often the member sent after the caller had sent, on the same connection. */
+  readonly roundTrips: number;
+  /** Bytes of both directions. */
+  readonly bytes: number;
+  /** New connections minus closed ones. */
+  readonly addedConnections: number;
+}
+
+/** Calls that pass no link. */
+export interface LinkGap {
+  /** The service whose calls are missed, in both directions. Absent: all services. */
+  readonly service?: string;
+  /** A clause that can follow 'because'. */
+  readonly reason: string;
+  /** Whether links were planned, and did not work. */
+  readonly isFailure?: boolean;
+}
+
 /** Everything that has happened since the previous report. A call is reported when it has ended. */
 export interface CallReport {
   readonly totals: readonly CallTotals[];
@@ -87,6 +108,7 @@ export interface CallReport {
   readonly calls: readonly ObservedCall[];
   /** The first new connections, up to a limit. */
   readonly connections: readonly ObservedConnection[];
+  readonly unreadTraffic?: readonly UnreadTraffic[];
   /** If a limit was reached: calls that ended from this time until the report are only in `totals`. */
   readonly truncatedFromMs?: number | undefined;
   /** The largest share of the time since the previous report in which one of the links' processes used the CPU, from 0 to 1. */

@@ -62,10 +62,11 @@ function drawBox({ service, column, row, rows, calledBy, isRepeated }: Box, dura
 }
 
 /** Returns the texts above and below an arrow. */
-function labelsOf({ calls, errors, meanMs, protocols, unread }: Dependency, durationMs: number): [string, string] {
-  if (calls === 0)
-    return unread === undefined ? ['no calls', ''] : ['not seen', unread.includes('tls') ? 'TLS' : 'unknown protocol'];
-  const rate = `${formatRate((1_000 * calls) / (durationMs || 1))} calls/s`;
+function labelsOf({ calls, errors, meanMs, protocols, unread, unreadTraffic }: Dependency, durationMs: number): [string, string] {
+  const perSecond = (count: number): string => formatRate((1_000 * count) / (durationMs || 1));
+  const seen = unreadTraffic === undefined ? 'not seen' : `${perSecond(unreadTraffic.roundTrips)} round trips/s`;
+  if (calls === 0) return unread === undefined ? ['no calls', ''] : [seen, unread.includes('tls') ? 'TLS' : 'unknown protocol'];
+  const rate = `${perSecond(calls)} calls/s`;
   const failed = errors === 0 ? 'no errors' : `${formatShare(errors / calls)} failed`;
   return [
     meanMs === undefined ? rate : `${rate} · ${formatLatency(meanMs)} each`,

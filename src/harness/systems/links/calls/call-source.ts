@@ -26,6 +26,7 @@ function mergeReports(reports: readonly CallReport[]): CallReport {
     edges: reports.flatMap(({ edges }) => edges),
     calls: reports.flatMap(({ calls }) => calls).sort((a, b) => a.endMs - b.endMs),
     connections: reports.flatMap(({ connections }) => connections),
+    unreadTraffic: reports.flatMap(({ unreadTraffic = [] }) => unreadTraffic),
     busyShare: Math.max(0, ...reports.map(({ busyShare }) => busyShare)),
     ...(truncations.length > 0 && { truncatedFromMs: Math.min(...truncations) }),
   };

@@ -4,6 +4,7 @@ import type { CallTotals, Edge, EdgeTotals, ObservedConnection } from '../call-r
 import type { CallLabel, PendingCall, UnreadReason } from '../protocols/wire-protocol.ts';
 import { directionKey } from '../rule.ts';
 import { CallPacker, type PackedReport } from './packed-report.ts';
+import { UnreadTally } from './unread-tally.ts';
 
 /** Limit for the names of one edge in one report. */
 export const MAX_NAMES = 500;
@@ -17,6 +18,7 @@ interface EdgeState extends Edge {
   connectionsOpened: number;
   connectionsOpen: number;
   readonly unread: Mutable<EdgeTotals['unread'][number]>[];
+  readonly unreadTally: UnreadTally;
   /** The positions of each name in the totals. A name has several if its calls differ in their protocol or role. */
   readonly positions: Map<string, number[]>;
 }
@@ -43,6 +45,7 @@ export class CallTally {
       connectionsOpened: 0,
       connectionsOpen: 0,
       unread: [],
+      unreadTally: new UnreadTally(),
       positions: new Map(),
     };
     this.#edges.set(key, edge);
@@ -58,6 +61,10 @@ export class CallTally {
   addReady({ edge: { from, to }, number, openedMs }: TalliedConnection, readyMs: number): void {
     if (this.#connections.length < MAX_SINGLE_CONNECTIONS)
       this.#connections.push({ from, to, connection: number, openedMs, readyMs });
+  }
+
+  addUnreadTraffic({ edge }: TalliedConnection, atMs: number, roundTrips: number, bytes: number, addedConnections = 0): void {
+    if (!edge.unreadTally.add(atMs, roundTrips, bytes, addedConnections)) this.#truncatedFromMs ??= atMs;
   }
 
   addUnread({ edge: { unread } }: TalliedConnection, reason: UnreadReason, remedy: string): void {
@@ -95,6 +102,7 @@ export class CallTally {
       totals: this.#totals.splice(0),
       connections: this.#connections.splice(0),
       calls: this.#packer.take(),
+      unreadTraffic: [...this.#edges.values()].map(({ from, to, unreadTally }) => ({ from, to, steps: unreadTally.take() })),
       truncatedFromMs,
     };
   }

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { listen } from '../../../../runtime/listen.ts';
 import { Random } from '../../../../runtime/random.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { LinkTable } from '../link-table.ts';
 import { pg, resp } from '../protocols/testing/messages.ts';
@@ -15,6 +16,7 @@ import { CallObserver } from './call-observer.ts';
 import { createCallSource } from './call-source.ts';
 import { MAX_NAMES } from './call-tally.ts';
 import { MAX_SINGLE_CALLS, unpackReport } from './packed-report.ts';
+import { MAX_UNREAD_STEPS } from './unread-tally.ts';
 
 const PLAN = { services: { api: 'api', 'db-1': 'db', 'db-2': 'db' } };
 const EDGE = { from: 'api', to: 'db-1' };
@@ -53,6 +55,34 @@ test("a call has the outcome that its caller saw, also if that was a fault's", a
     { name: 'GET /b', calls: 1, errors: 1 },
   ]);
   expect(table.calls().calls.map(({ status }) => status)).toEqual([200, 503]);
+});
+
+test.for([
+  ['TLS', ['\x16\x03\x01hello', 'certificate']],
+  ['PostgreSQL with TLS', ['\0\0\0\x08\x04\xd2\x16\x2f', 'S']],
+  ['an unknown protocol', ['version\r\n', 'VERSION 1\r\n']],
+] as const)('%s has round trips and bytes, but no calls', ([, handshake]) => {
+  const {
+    unreadTraffic = [],
+    calls,
+    totals,
+  } = play([handshake, ['ab', 'cde'], ['', 'push'], ['no reply', ''], ['f', 'g']], (bytes) =>
+    [...bytes].map((byte) => Buffer.of(byte)),
+  );
+  const later = unreadTraffic.filter(({ atMs }) => atMs >= 10);
+  expect([sum(unreadTraffic, (each) => each.roundTrips), sum(later, (each) => each.bytes), calls, totals]).toEqual([
+    3,
+    19,
+    [],
+    [],
+  ]);
+  expect(unreadTraffic.flatMap((each) => each.addedConnections || [])).toEqual([1, -1]);
+});
+
+test('round trips stay exact beyond the limit of a report', () => {
+  const { unreadTraffic = [], truncatedFromMs } = play(Array.from({ length: MAX_UNREAD_STEPS }, () => ['?', '!']));
+  expect([unreadTraffic.length, sum(unreadTraffic, (each) => each.roundTrips)]).toEqual([MAX_UNREAD_STEPS, MAX_UNREAD_STEPS]);
+  expect(truncatedFromMs).toBeDefined();
 });
 
 test('neither the load nor the peers of a service are read', () => {

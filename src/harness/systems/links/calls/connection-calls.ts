@@ -1,4 +1,5 @@
-// Recognises the protocol of one connection, runs its decoder, and gives the calls their times and transactions.
+// Recognises the protocol of one connection, runs its decoder, and gives the calls their times and transactions. If no
+// decoder can read the connection, its round trips and bytes are counted.
 
 import { WIRE_PROTOCOLS } from '../protocols/registry.ts';
 import {
@@ -31,6 +32,12 @@ export class ConnectionCalls implements CallSink {
   #decoder: CallDecoder | undefined;
   /** The bytes that came before the protocol was known, in Latin-1. */
   readonly #first = { caller: '', member: '' };
+  #isUnread = false;
+  #lastSender: Sender | undefined;
+  /** The bytes since the other side has last sent. */
+  #turnBytes = 0;
+  /** Whether those bytes are a response. */
+  #isResponse = false;
   #nowMs: number;
   #lastEndMs: number;
   #transactions = 0;
@@ -46,20 +53,29 @@ export class ConnectionCalls implements CallSink {
   read(sender: Sender, bytes: Buffer, atMs: number): void {
     if (!this.isReading) return;
     this.#nowMs = atMs;
+    const isNewTurn = sender !== this.#lastSender;
+    if (isNewTurn) this.#isResponse = this.#lastSender === 'caller';
+    this.#turnBytes = bytes.length + (isNewTurn ? 0 : this.#turnBytes);
+    this.#lastSender = sender;
+    if (this.#isUnread)
+      return this.#tally.addUnreadTraffic(this.#connection, atMs, Number(isNewTurn && this.#isResponse), bytes.length);
     try {
       if (this.#decoder === undefined) this.#detect(sender, bytes);
       else if (sender === 'caller') this.#decoder.fromCaller(bytes);
       else this.#decoder.fromMember(bytes);
     } catch (error) {
       const { reason, remedy } = error instanceof StopReading ? error : new StopReading('unreadable');
-      if (reason !== 'no-calls') this.#tally.addUnread(this.#connection, reason, remedy ?? REMEDIES[reason]);
+      if (reason === 'no-calls') this.isReading = false;
+      else this.#beginUnread(reason, remedy);
       this.#stop();
     }
   }
 
   close(atMs: number): void {
     this.#nowMs = atMs;
-    if (this.#first.caller !== '') this.#tally.addUnread(this.#connection, 'unknown-protocol', REMEDIES['unknown-protocol']);
+    if (this.#first.caller !== '') this.#beginUnread('unknown-protocol');
+    if (this.#isUnread) this.#tally.addUnreadTraffic(this.#connection, atMs, 0, 0, -1);
+    this.isReading = false;
     for (const call of this.#stop()) {
       call.error ??= 'closed';
       call.transaction ??= this.#transaction;
@@ -113,9 +129,15 @@ export class ConnectionCalls implements CallSink {
     if (request !== '') this.#decoder.fromCaller(Buffer.from(request, 'latin1'));
   }
 
+  #beginUnread(reason: UnreadReason, remedy = REMEDIES[reason]): void {
+    this.#isUnread = true;
+    this.#tally.addUnread(this.#connection, reason, remedy);
+    const bytes = this.#first.caller.length + this.#first.member.length || this.#turnBytes;
+    this.#tally.addUnreadTraffic(this.#connection, this.#nowMs, Number(this.#isResponse), bytes, 1);
+  }
+
   #stop(): Iterable<PendingCall> {
     const decoder = this.#decoder;
-    this.isReading = false;
     this.#decoder = undefined;
     this.#first.caller = this.#first.member = '';
     return decoder?.close() ?? [];

@@ -3,6 +3,7 @@
 
 import type { CallReport, CallTotals, ObservedCall } from '../call-report.ts';
 import type { PendingCall } from '../protocols/wire-protocol.ts';
+import { type PackedUnreadTraffic, unpackUnreadTraffic } from './unread-tally.ts';
 
 /** Limit for the single calls in one report of one process. */
 export const MAX_SINGLE_CALLS = 5_000;
@@ -23,7 +24,8 @@ const COLUMN = {
 const COLUMNS = Object.keys(COLUMN).length;
 const ABSENT = -1;
 
-export interface PackedReport extends Omit<CallReport, 'calls'> {
+export interface PackedReport extends Omit<CallReport, 'calls' | 'unreadTraffic'> {
+  readonly unreadTraffic: readonly PackedUnreadTraffic[];
   /** The time of the report. All its times are on the wall clock of the links' process. */
   readonly nowMs: number;
   /** `rows` is a Float64Array in base64. Its errors and traces are positions in `texts`. */
@@ -106,6 +108,7 @@ export function unpackReport(packed: PackedReport, offsetMs: number): CallReport
     edges,
     calls,
     connections,
+    unreadTraffic: packed.unreadTraffic.flatMap((each) => unpackUnreadTraffic(each, offsetMs)),
     busyShare,
     ...(truncatedFromMs !== undefined && { truncatedFromMs: truncatedFromMs + offsetMs }),
   };

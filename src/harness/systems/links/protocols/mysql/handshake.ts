@@ -16,7 +16,7 @@ const FLAG = {
 const MARIADB_CACHE_METADATA = 1 << 4;
 
 const TLS_REMEDY =
-  'Turn TLS off in the driver for the test. For Connector/J, add sslMode=DISABLED&allowPublicKeyRetrieval=true to the URL.';
+  'Turn TLS off in the driver for the test. For PyMySQL, pass ssl_disabled=True. For Connector/J, add sslMode=DISABLED&allowPublicKeyRetrieval=true to the URL.';
 
 export interface ServerOffer {
   readonly flags: number;
