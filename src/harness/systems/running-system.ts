@@ -2,7 +2,7 @@
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
-import type { CallSource } from './links/call-report.ts';
+import type { CallSource, LinkGap } from './links/call-report.ts';
 import type { SeenMember } from './members/seen-member.ts';
 import type { Part, Parts } from './parts.ts';
 
@@ -103,6 +103,8 @@ export interface RunningSystem extends Parts {
   readonly awaited?: string | undefined;
   /** Present if links read the calls between the system's services. Take its last report before `stop`. */
   readonly calls?: CallSource | undefined;
+  /** The calls that should be read, but pass no link. */
+  readonly linkGaps?: readonly LinkGap[];
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports against the system's invariants. Call it after `stop`. `operations` is the number of reports. */

@@ -96,10 +96,10 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const random = new Random(freshSeed());
   const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
-  const launchWith = (network: NetworkChoice, whyNoLinks?: string): Promise<ComposeSystem> =>
+  const launchWith = (network: NetworkChoice, whyNoLinks?: string, haveLinksFailed = false): Promise<ComposeSystem> =>
     // Each moved port may need a free one, and may be among the chosen ones, where it would have two meanings.
     launchOnFreePorts(most + 2 * moved.size, random, async (ports) => {
-      const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks };
+      const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks, haveLinksFailed };
       const usable = ports.filter((port) => !moved.has(port));
       const attempt = await launchOn(usable, { ...common, read: structuredClone(read) });
       launched = attempt;
@@ -111,7 +111,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     if (error instanceof StartWithLinksError) {
       const reason = `the system did not start with links (${error.message.replace(/(?:\. |\n).*/s, '')})`;
       onNote(`${reason}, so it starts again without them. \`readCalls: false\` in the scenario leaves them out at once`);
-      return launchWith('direct', reason);
+      return launchWith('direct', reason, true);
     }
     if (!(error instanceof SwitchError) || choice !== 'packets or links') throw error;
     onNote(error.message);
@@ -149,6 +149,7 @@ interface Attempt extends ComposeFileOptions {
   readonly random: Random;
   readonly network: NetworkChoice;
   readonly whyNoLinks: string | undefined;
+  readonly haveLinksFailed: boolean;
   readonly read: ReadProject;
   readonly sealPlan: SealPlan;
   readonly outline: readonly ServiceOutline[];

@@ -33,6 +33,8 @@ test.each<[string, Record<string, ModelService>, string[]]>([
     [],
   ],
   ['a store on another port is known by its image', { a: { image: 'redis:7', expose: [7000] }, b: redis('') }, ['api: a b']],
+  ['stores with unknown protocols have links', { db: { image: 'mongo:8' }, cache: { expose: [11_211] } }, ['api: db cache']],
+  ['a replica set of MongoDB has no links', { db: { image: 'mongo:8', command: '--replSet rs0' } }, []],
   ['numbered services that name each other are peers', { n1: peer, n2: peer }, ['api: n1 n2']],
   ['a collector of spans has no links', { jaeger: { expose: [16_686, 4318] } }, []],
 ])('%s', (_, services, links) => expect(choose(services).links).toEqual(links));
@@ -42,6 +44,6 @@ test('a note names the services that are left out', () => {
     choose({ queue: { image: 'confluentinc/cp-kafka:7' }, db: { networks: { default: { ipv4_address: '10.0.0.2' } } } }),
   ).toEqual({
     links: [],
-    notes: [expect.stringContaining('queue has a protocol that links do not read, db has a fixed IP address')],
+    notes: [expect.stringContaining('queue tells its clients where to connect, db has a fixed IP address')],
   });
 });

@@ -1,6 +1,7 @@
 // Chooses the services that get links only so that their calls can be read. Behind a link, a name has another IP address, and so
 // has each caller. The peers of a cluster advertise and check such addresses, so they keep their direct connections.
 
+import type { LinkGap } from '../links/call-report.ts';
 import { isStorePort } from './front.ts';
 import type { ComposeModel } from './model.ts';
 import { longRunning, type ServiceOutline } from './outline.ts';
@@ -11,18 +12,20 @@ export interface ObservedServices {
   readonly targets: ReadonlyMap<string, readonly string[]>;
   /** Says which services are left out, and why. */
   readonly notes: readonly string[];
+  readonly gaps: readonly LinkGap[];
 }
 
-/** Usual ports of stores that speak PostgreSQL's, MySQL's or Redis's protocol, or HTTP. */
-const READABLE_STORE_PORTS = new Set([3306, 5432, 6379, 6432, 9200, 26_257]);
 /** Spans that are sent to a collector are no calls of a request. */
 const COLLECTOR_PORTS = new Set([4317, 4318, 9411, 14_268]);
-const UNREADABLE_IMAGE =
-  /(?:^|[/-])(?:kafka|redpanda|zookeeper|rabbitmq|nats|mongo(?:db)?|cassandra|scylla|memcached|\w*ftpd?)(?:$|[:@])/;
-const STORE_IMAGE = /(?:^|\/)(?:redis|valkey|postgres(?:ql)?|mysql|mariadb)(?:$|[:@])/;
+/** These servers tell their clients where to connect, even if there is only one of them. */
+const ADVERTISING_IMAGE = /(?:^|[/-])(?:kafka|redpanda|cassandra|scylla|\w*ftpd?)(?:$|[:@])/;
+/** The same for DNS, Oracle, Neo4j, Cassandra, Kafka and Redis Sentinel. */
+const ADVERTISING_PORTS = new Set([53, 1521, 7687, 9042, 9092, 29_092, 26_379]);
+const STORE_IMAGE =
+  /(?:^|\/)(?:redis|valkey|postgres(?:ql)?|mysql|mariadb|mongo(?:db)?|rabbitmq|nats|memcached|zookeeper)(?:$|[:@])/;
 const CLUSTER_IMAGE = /sentinel|(?:redis|valkey)-cluster|(?:^|\/)(?:consul|hazelcast|spark|flink|hadoop)(?:$|[:@])/;
 const CLUSTER_SETTING =
-  /cluster-enabled\W+yes|--cluster\s+create|--sentinel\b|sentinel\s+monitor|^(?:command|entrypoint)=\S*-sentinel\b|^RELEASE_NODE=|\bjgroups|seed[-_.]?(?:nodes|hosts)/i;
+  /cluster-enabled\W+yes|--cluster\s+create|--sentinel\b|sentinel\s+monitor|^(?:command|entrypoint)=\S*-sentinel\b|--replSet\b|^MONGODB_REPLICA_SET_MODE=|--routes\W+nats|^RELEASE_NODE=|\bjgroups|seed[-_.]?(?:nodes|hosts)/i;
 
 export function chooseObservedServices(
   model: ComposeModel,
@@ -39,8 +42,7 @@ export function chooseObservedServices(
     const own = model.services?.[members[0] ?? name];
     if (own?.network_mode !== undefined) return 'has a network_mode';
     if (Object.values(own?.networks ?? {}).some((each) => each?.ipv4_address !== undefined)) return 'has a fixed IP address';
-    if (UNREADABLE_IMAGE.test(image) || (isStore(service) && !ports.some((port) => READABLE_STORE_PORTS.has(port))))
-      return 'has a protocol that links do not read';
+    if (ADVERTISING_IMAGE.test(image) || ADVERTISING_PORTS.has(ports[0] ?? 0)) return 'tells its clients where to connect';
     return CLUSTER_IMAGE.test(image) || configures(service, CLUSTER_SETTING) ? 'belongs to a cluster' : undefined;
   };
   const arePeers = (a: ServiceOutline, b: ServiceOutline): boolean =>
@@ -61,11 +63,14 @@ export function chooseObservedServices(
     );
     return called.length === 0 ? [] : caller.members.map((member) => [member, called.flatMap(({ members }) => members)] as const);
   });
-  const reasons = [...obstacles].flatMap(([{ name }, obstacle]) => (obstacle === undefined ? [] : [`${name} ${obstacle}`]));
-  const hasNote = reasons.length > 0 && services.length > 1;
+  const gaps = [...obstacles].flatMap(([{ name }, obstacle]) =>
+    obstacle === undefined || services.length === 1 ? [] : [{ service: name, reason: `${name} ${obstacle}` }],
+  );
+  const reasons = gaps.map(({ reason }) => reason);
   return {
     targets: new Map(targets),
-    notes: hasNote ? [`the calls to and from some services were not read: ${reasons.join(', ')}`] : [],
+    gaps,
+    notes: gaps.length > 0 ? [`the calls to and from some services were not read: ${reasons.join(', ')}`] : [],
   };
 }
 

@@ -51,6 +51,8 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   readonly observed?: ObservedServices | undefined;
   /** Why the members get no links although their calls should be read. */
   readonly whyNoLinks?: string | undefined;
+  /** Whether that reason is a failed start with links. */
+  readonly haveLinksFailed?: boolean;
   /** See `ContainerLinksOptions`. */
   readonly relayAddresses?: Readonly<Record<string, string>>;
   /** See `ComposeMemberOptions`. */
@@ -97,8 +99,9 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#options = options;
     this.#created = created;
     this.notes.push(...(options.observed?.notes ?? []));
+    this.linkGaps.push(...(options.observed?.gaps ?? []));
     const whyNoLinks = options.packetFaults === undefined ? options.whyNoLinks : SWITCH_READS_NO_CALLS;
-    if (whyNoLinks !== undefined) this.noteUnreadCalls(whyNoLinks);
+    if (whyNoLinks !== undefined) this.noteUnreadCalls(whyNoLinks, options.haveLinksFailed);
     this.#ports = new Map(places.map(({ name, outline }) => [name, insidePorts(outline)]));
     this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
     const modes = new Map(places.map(({ name, container }) => [`container:${container.created.Id}`, name]));

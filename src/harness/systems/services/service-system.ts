@@ -1,6 +1,7 @@
 // A running system of services. Subclasses decide whether members are programs or containers.
 
 import { known } from '../../../runtime/assert.ts';
+import type { LinkGap } from '../links/call-report.ts';
 import type { ObservationPlan } from '../links/calls/call-observer.ts';
 import { CLIENT } from '../links/rule.ts';
 import type { LinkPlan } from '../links/link-table.ts';
@@ -48,6 +49,7 @@ export abstract class ServiceSystem<
   readonly data: DataControl = { wipe: (member) => this.server(member).wipe() };
   readonly roles: Roles | undefined;
   readonly notes: string[] = [];
+  readonly linkGaps: LinkGap[] = [];
   /** Undefined if no calls are to be read, or if the system has only one service. */
   protected readonly observation: ObservationPlan | undefined;
   readonly #options: LocalSystemOptions;
@@ -79,8 +81,10 @@ export abstract class ServiceSystem<
   }
 
   /** Says in the result why the system has no `calls`, if it should have them. */
-  protected noteUnreadCalls(reason: string): void {
-    if (this.observation !== undefined) this.notes.push(`the calls between services were not read, because ${reason}`);
+  protected noteUnreadCalls(reason: string, isFailure = false): void {
+    if (this.observation === undefined) return;
+    this.linkGaps.push({ reason, isFailure });
+    this.notes.push(`the calls between services were not read, because ${reason}`);
   }
 
   protected abstract memberOf(place: P, common: Member): M;
