@@ -36,6 +36,12 @@ export function showFigure(figure: string): string {
   return figure.replace(/\bstatements$/, 'queries');
 }
 
+/** Returns the words with which the id of a route's count ends. @param service the called service of an unread link */
+export function nameCount(quantity: string, service = ''): string {
+  if (quantity === 'link bytes') return `bytes to and from ${service}`;
+  return quantity === 'round trips' ? `round trips to ${service}` : quantity;
+}
+
 /** Returns the id of a gate's figure without the name of a load that has none. */
 export function showId(id: string): string {
   return id.replace(new RegExp(`^(\\S+) ${UNNAMED_LOAD}: `), '$1 ');

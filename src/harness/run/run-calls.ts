@@ -8,13 +8,13 @@ import type { Ended } from '../load/statistics/ended.ts';
 import type { Listener } from '../load/statistics/recorder.ts';
 import { RequestFilter } from '../load/statistics/request-filter.ts';
 import { type CallAnalysis, analyseCalls } from '../observe/calls/call-analysis.ts';
-import { CallSums } from '../observe/calls/call-totals.ts';
+import { CallSums, type UnreadLink } from '../observe/calls/call-totals.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { TrafficLog } from '../observe/calls/traffic-log.ts';
 import type { CallFigures } from '../result/parts/calls.ts';
 import { requestLine } from '../scenario/request-line.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { CallReport, CallSource } from '../systems/links/call-report.ts';
+import type { CallReport, CallSource, UnreadTraffic } from '../systems/links/call-report.ts';
 import type { SystemFacts } from '../systems/system-kind.ts';
 
 const POLL_INTERVAL_MS = 1_000;
@@ -32,6 +32,7 @@ export class RunCalls implements Listener {
   readonly #sums: CallSums;
   readonly #filter = new RequestFilter();
   readonly #routes = new Map<string, SentRequest>();
+  readonly #unreadInPass: UnreadTraffic[] = [];
   #startedWallMs: number;
   #load: TrafficLog | undefined;
   #pass: TrafficLog | undefined;
@@ -111,7 +112,7 @@ export class RunCalls implements Listener {
     const request: SentRequest = {
       load,
       operation,
-      name: this.#requestLines.get(load) ?? operation,
+      name: this.nameRequest(load, operation),
       // Think time shifts the start of an iteration, whose own clients may have sent requests before it.
       fromMs: offsetMs + sentMs - (exchange === undefined ? pausedMs : 0),
       toMs: offsetMs + atMs,
@@ -121,6 +122,20 @@ export class RunCalls implements Listener {
     };
     this.#active?.addRequest(request);
     if (outcome === 'ok') this.#routes.set(routeKey(request), request);
+  }
+
+  nameRequest(load: string, operation: string): string {
+    return this.#requestLines.get(load) ?? operation;
+  }
+
+  /** The links that cannot be read, and their traffic during the pass. */
+  get unread(): { readonly links: readonly UnreadLink[]; readonly traffic: readonly UnreadTraffic[] } {
+    return { links: this.#sums.unreadLinks(), traffic: this.#unreadInPass };
+  }
+
+  /** Why the links have stopped reporting, if they have. */
+  get problem(): string | undefined {
+    return this.#problem;
   }
 
   /** Returns the totals of the load so far. */
@@ -170,6 +185,14 @@ export class RunCalls implements Listener {
 
   #add(report: CallReport): void {
     this.#active?.addReport(report, this.#clock.wallTime());
+    if (this.#pass !== undefined)
+      for (const { from, to, atMs, ...amounts } of report.unreadTraffic ?? [])
+        this.#unreadInPass.push({
+          ...amounts,
+          from: this.#serviceOf(from),
+          to: this.#serviceOf(to),
+          atMs: atMs - this.#originWallMs,
+        });
     if (!this.#isLoading) return this.#sums.addUnread(report.edges);
     this.#sums.add(report);
     if (report.busyShare >= MAX_BUSY_SHARE) this.#busyReports++;

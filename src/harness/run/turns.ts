@@ -83,6 +83,6 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     return { ...result, memberResources: seen.resources };
   }
 
-  const beginPass = () => beginSinglePass(scenario, generators, system.calls, options);
+  const beginPass = () => beginSinglePass(scenario, generators, system, options);
   return { system, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
 }

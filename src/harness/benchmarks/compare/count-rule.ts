@@ -12,6 +12,11 @@ const LIMITS: Readonly<Record<CountedQuantity, { readonly factor: number; readon
   calls: { factor: 1.5, allowance: 3 },
   rows: { factor: 2, allowance: 100 },
   'response bytes': { factor: 2, allowance: 1_024 },
+  'repeated statements': { factor: 1.5, allowance: 3 },
+  'repeated calls': { factor: 1.5, allowance: 3 },
+  'round trips': { factor: 1.5, allowance: 3 },
+  // About 100 rows, or a TLS handshake with its certificates.
+  'link bytes': { factor: 2, allowance: 10_240 },
 };
 
 const MAX_CAUSES = 3;

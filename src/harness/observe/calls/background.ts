@@ -15,17 +15,22 @@ export function workEndMs({ toMs, outcome }: SentRequest): number {
   return outcome === 'abandoned' ? toMs + ABANDONED_MS : toMs;
 }
 
+export function findIdleTimes({ requests, complete }: Traffic): Interval[] {
+  const busy = unionOf(
+    requests.map((each): Interval => ({ fromMs: each.fromMs - CLOCK_SLACK_MS, toMs: workEndMs(each) + TRAILING_MS })),
+  );
+  return complete.flatMap((window) => holesOf(window, busy));
+}
+
 export class Background {
   readonly #idleMs: number;
   /** Share of the time in which a request was in flight. */
   readonly busyShare: number;
   readonly #idleCalls = new Map<string, number>();
 
-  constructor({ requests, calls, complete }: Traffic) {
-    const busy = unionOf(
-      requests.map((each): Interval => ({ fromMs: each.fromMs - CLOCK_SLACK_MS, toMs: workEndMs(each) + TRAILING_MS })),
-    );
-    const idle = complete.flatMap((window) => holesOf(window, busy));
+  constructor(traffic: Traffic) {
+    const { calls, complete } = traffic;
+    const idle = findIdleTimes(traffic);
     const starts = idle.map(({ fromMs }) => fromMs);
     this.#idleMs = totalMs(idle);
     this.busyShare = 1 - this.#idleMs / (totalMs(complete) || 1);

@@ -5,6 +5,15 @@ import { z } from 'zod';
 /** The quantities that the pass of single requests counts for each route. */
 export const COUNTED_QUANTITIES = ['statements', 'calls', 'rows', 'response bytes'] as const;
 
+/** The gate also judges each statement or call by itself, and the traffic of each link that cannot be read. */
+export const GATED_QUANTITIES = [
+  ...COUNTED_QUANTITIES,
+  'repeated statements',
+  'repeated calls',
+  'round trips',
+  'link bytes',
+] as const;
+
 export const cause = z.strictObject({
   kind: z.enum(['statement', 'call', 'function']),
   name: z.string().describe('The statement or route without its values, or the function with its file'),

@@ -1,7 +1,7 @@
 // Schema of gate.json, from which text and markdown are made.
 
 import { z } from 'zod';
-import { cause, COUNTED_QUANTITIES } from './causes.ts';
+import { cause, GATED_QUANTITIES } from './causes.ts';
 import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
 import { environment } from '../schema.ts';
@@ -73,7 +73,8 @@ export type GrownFunction = z.infer<typeof grownFunction>;
 
 const routeCount = z.strictObject({
   route: z.string().describe("The name of the request, such as 'GET /orders'"),
-  quantity: z.enum(COUNTED_QUANTITIES),
+  quantity: z.enum(GATED_QUANTITIES),
+  service: z.string().optional().describe('The called service, for the round trips and bytes of a link that cannot be read'),
   requests: z.int().min(1).describe('Single requests on the side that had fewer'),
   limit: z.number().min(0).describe('The highest value of HEAD that passes'),
 });

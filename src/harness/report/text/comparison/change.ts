@@ -6,6 +6,7 @@ import { fit } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
+import type { RouteCount } from '../../../result/documents/gate.ts';
 import { showFigure } from '../../../result/shown-names.ts';
 import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, textColumn } from '../blocks/block.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
@@ -13,12 +14,14 @@ import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phra
 /** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
 const DIRECTIONS = ['worse', 'failed', 'accepted', 'better', 'small', 'open', 'none'] as const;
 
+type ShownQuantity = RequestQuantity | RouteCount['quantity'];
+
 export interface Change {
   /** The request or the benchmark. */
   readonly name: string;
   /** The figure, such as 'p50' or 'queries'. Empty for the time of a benchmark. */
   readonly figure: string;
-  readonly quantity?: RequestQuantity | undefined;
+  readonly quantity?: ShownQuantity | undefined;
   /** Whether the row sums up other rows, which say more exactly what changed. */
   readonly isTotal?: boolean;
   readonly base: ShownValue;
@@ -53,13 +56,17 @@ export const CHANGE_MARKS: Readonly<Record<Change['direction'], Omit<MarkedCell,
 
 /** The words for each quantity. Their order is that of a report: a count explains a time, and queries explain rows. */
 export const QUANTITY_WORDS: Readonly<
-  Record<RequestQuantity, { readonly figure: string; readonly worse: string; readonly better: string }>
+  Record<ShownQuantity, { readonly figure: string; readonly worse: string; readonly better: string }>
 > = {
   failures: { figure: 'failures', worse: 'more failures', better: 'fewer failures' },
   statements: { figure: showFigure('statements'), worse: 'more queries', better: 'fewer queries' },
   calls: { figure: 'calls', worse: 'more calls', better: 'fewer calls' },
+  'repeated statements': { figure: showFigure('repeated statements'), worse: 'more queries', better: 'fewer queries' },
+  'repeated calls': { figure: 'repeated calls', worse: 'more calls', better: 'fewer calls' },
+  'round trips': { figure: 'round trips', worse: 'more round trips', better: 'fewer round trips' },
   'response bytes': { figure: 'response bytes', worse: 'larger response', better: 'smaller response' },
   rows: { figure: 'rows', worse: 'more rows', better: 'fewer rows' },
+  'link bytes': { figure: 'bytes', worse: 'more traffic', better: 'less traffic' },
 };
 
 export const SMALL_CHANGE = 'within its limit';
@@ -102,7 +109,7 @@ export function findLargest<Each extends Change>(changes: readonly Each[]): Each
 export function changeSentence(change: Change): Phrase {
   const { name, figure, quantity, base, head, causes: [cause] = [] } = change;
   const size = sizeText(change) === '–' ? '' : ` (${sizeText(change)})`;
-  const isCount = quantity === 'statements' || quantity === 'calls' || quantity === 'rows';
+  const isCount = quantity !== undefined && !['failures', 'response bytes', 'link bytes'].includes(quantity);
   const values = `${base.text} → ${head.text}`;
   const start = phrase`${quoteName(name)}${isCount ? `: ${values} ${figure}${change.isTotal === true ? ' on average' : ''}` : [figure && ' ', figure, `: ${values}${size}`]}`;
   if (cause === undefined) return start;

@@ -69,7 +69,8 @@ export function isAboutSubject(reason: string, { id }: GateSubject): boolean {
   return reason.startsWith(id) && /^(:| is | failed | takes )/.test(reason.slice(id.length));
 }
 
-const OF_REQUEST = /^(?<load>[^\s:]+): (?<row>.+) (?<figure>p\d+|failures|statements|calls|rows|response bytes)$/s;
+const OF_REQUEST =
+  /^(?<load>[^\s:]+): (?<row>.+?) (?<figure>p\d+|failures|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
 
 /** Names rows as the page of a run does. The scenario and the load are added only where they tell rows apart. */
 function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'] = []) {

@@ -1,14 +1,19 @@
-// Pairs the single requests of both sides by route, and decides whether a count of a route has changed.
+// Pairs the single requests of both sides by route, and finds the totals of a route that have changed.
 
 import { lengthOf, quantileOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
-import type { CountedQuantity } from '../../../../benchmarks/compare/count-rule.ts';
-import { mannWhitney } from '../../../../benchmarks/compare/mann-whitney.ts';
-import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
-import { type Call, isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
+import { findCountCauses } from '../../../../benchmarks/compare/count-rule.ts';
+import { MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
+import { isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
+import type { RequestWithTraffic } from '../../../../observe/calls/round-trips.ts';
+import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
+import { linkName } from '../../../../result/parts/calls.ts';
 import type { PassReading } from '../../../../run/single-pass.ts';
+import type { Edge, LinkGap } from '../../../../systems/links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
+import { compareCounts, type CountChange } from './count-change.ts';
+import { addAsRoundTrips } from './unread-links.ts';
 
 export type PassReadings = Readonly<Record<Side, PassReading>>;
 
@@ -17,52 +22,74 @@ export interface RouteSide {
   readonly failed: number;
   /** The HTTP status of the last request that failed, if it got a response. */
   readonly failedStatus: number | undefined;
-  /** Empty if too few requests succeeded alone. */
-  readonly requests: readonly SingleRequest[];
+  /** Empty if too few requests succeeded alone. One or two suffice if no others were sent. */
+  readonly requests: readonly RequestWithTraffic[];
 }
 
 export interface CountedRoute extends Pick<SentRequest, 'load' | 'name' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
 
-/** A count whose medians differ. */
-export interface CountChange extends Readonly<Record<Side, number>> {
-  readonly quantity: CountedQuantity;
-  /** False if the requests vary so much that chance could explain the difference. */
-  readonly isCertain: boolean;
-}
-
-/** A count repeats if its range is within this share of its median. Ids and dates change the size of a response a little. */
-const MAX_SPREAD = 0.05;
-/** Two-sided significance level for values that do not repeat. */
-const VARYING_LEVEL = 0.001;
-
-const VALUES: Readonly<Record<CountedQuantity, (request: SingleRequest) => number | undefined>> = {
+const VALUES: Readonly<Record<(typeof COUNTED_QUANTITIES)[number], (request: SingleRequest) => number | undefined>> = {
   statements: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'statement').length,
   calls: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'call').length,
   rows: ({ calls }) => sum(calls.filter(isCounted), ({ rows = 0 }) => rows),
   'response bytes': ({ responseBytes }) => responseBytes,
 };
 
-/** Leaves out the calls that only one side could read, because they would look new or removed. */
+export function isMissed({ from, to }: Edge, { service }: LinkGap): boolean {
+  return service === undefined || service === from || service === to;
+}
+
+/** Returns the links that both sides have, and that carried unread traffic on either. */
+export function listUnreadLinks({ base, head }: PassReadings): Edge[] {
+  const gaps = [...base.gaps, ...head.gaps];
+  const used = new Set([...base.single, ...head.single].flatMap(({ unread }) => [...unread.keys()]));
+  const links = new Map([...base.links, ...head.links].map((link) => [linkName(link), link]));
+  return [...links.values()].filter((link) => used.has(linkName(link)) && !gaps.some((gap) => isMissed(link, gap)));
+}
+
+/**
+ * Calls that only one side could read would look new or removed. They count as round trips, or not at all if the other side has
+ * no link for them.
+ */
 export function pairRoutes({ base, head }: PassReadings): CountedRoute[] {
-  const unread = [...base.unread, ...head.unread];
-  const isRead = (call: Call): boolean =>
-    base.hasLinks && head.hasLinks && !unread.some(({ from, to }) => from === call.from && to === call.to);
-  const index = ({ sent, single }: PassReading) => {
-    const [all, alone] = [Map.groupBy(sent, routeKey), Map.groupBy(single, routeKey)];
-    return (key: string): RouteSide => ({
-      sent: all.get(key)?.length ?? 0,
-      failed: all.get(key)?.filter(({ outcome }) => outcome !== 'ok').length ?? 0,
-      failedStatus: all.get(key)?.findLast(({ outcome }) => outcome !== 'ok')?.status,
-      requests: (alone.get(key) ?? []).map((request) => ({ ...request, calls: request.calls.filter(isRead) })),
-    });
+  const gaps = [...base.gaps, ...head.gaps];
+  const isPartlyRead = (link: string): boolean =>
+    [base, head].every(
+      ({ single, unread }) =>
+        unread.some((each) => linkName(each) === link) &&
+        single.some(({ calls }) => calls.some((call) => isCounted(call) && linkName(call) === link)),
+    );
+  const unreadLinks = new Set(
+    listUnreadLinks({ base, head })
+      .map(linkName)
+      .filter((link) => !isPartlyRead(link)),
+  );
+  const toComparable = (request: RequestWithTraffic): RequestWithTraffic => {
+    const linked = request.calls.filter((call) => !gaps.some((gap) => isMissed(call, gap)));
+    const { read = [], unread = [] } = Object.groupBy(linked, (call) => (unreadLinks.has(linkName(call)) ? 'unread' : 'read'));
+    return { ...request, calls: read, unread: addAsRoundTrips(request.unread, unread) };
+  };
+  const index = (reading: PassReading) => {
+    const [all, alone] = [Map.groupBy(reading.sent, routeKey), Map.groupBy(reading.single, routeKey)];
+    return (key: string): RouteSide => {
+      const [sent = [], single = []] = [all.get(key), alone.get(key)];
+      const failed = sent.filter(({ outcome }) => outcome !== 'ok');
+      const requests = single.length < Math.min(MIN_REQUESTS, sent.length) ? [] : single.map(toComparable);
+      return { sent: sent.length, failed: failed.length, failedStatus: failed.at(-1)?.status, requests };
+    };
   };
   const [inBase, inHead] = [index(base), index(head)];
   const routes = new Map([...base.sent, ...head.sent].map((request) => [routeKey(request), request]));
   return [...routes].map(([key, { load, name, operation }]) => ({ load, name, operation, base: inBase(key), head: inHead(key) }));
 }
 
-export function isCompared({ base, head }: CountedRoute): boolean {
-  return base.requests.length > 0 && head.requests.length > 0;
+/** Returns the number of single requests on the side that has fewer. */
+export function countRequests({ base, head }: CountedRoute): number {
+  return Math.min(base.requests.length, head.requests.length);
+}
+
+export function isCompared(route: CountedRoute): boolean {
+  return countRequests(route) > 0;
 }
 
 export function alwaysFails({ sent, failed }: RouteSide): boolean {
@@ -72,23 +99,15 @@ export function alwaysFails({ sent, failed }: RouteSide): boolean {
 /** Whether the single requests take twice as long in HEAD: both the typical one, and the fastest, which noise affects least. */
 export function isMuchSlower(route: CountedRoute): boolean {
   const timeAt = (side: Side, share: number): number => quantileOf(route[side].requests.map(lengthOf), share);
-  return isCompared(route) && [0, 0.5].every((share) => timeAt('head', share) > 2 * timeAt('base', share));
+  return countRequests(route) >= MIN_REQUESTS && [0, 0.5].every((share) => timeAt('head', share) > 2 * timeAt('base', share));
 }
 
-export function findChanges(route: CountedRoute): CountChange[] {
+export function findChangedTotals(route: CountedRoute): CountChange[] {
   return COUNTED_QUANTITIES.flatMap((quantity) => {
     const valuesOf = (side: Side): number[] => route[side].requests.flatMap((request) => VALUES[quantity](request) ?? []);
-    const [before, after] = [valuesOf('base'), valuesOf('head')];
-    if (before.length === 0 || after.length === 0) return [];
-    const [base, head] = [quantileOf(before, 0.5), quantileOf(after, 0.5)];
-    const repeats = spreadOf(before) <= MAX_SPREAD * base && spreadOf(after) <= MAX_SPREAD * head;
-    const isCertain = repeats
-      ? Math.abs(head - base) > spreadOf(before) + spreadOf(after)
-      : mannWhitney(before, after) < VARYING_LEVEL;
-    return base === head ? [] : [{ quantity, base, head, isCertain }];
+    const change = compareCounts(quantity, valuesOf('base'), valuesOf('head'));
+    if (change === undefined) return [];
+    const [before, after] = [summariseRoute(route.base.requests), summariseRoute(route.head.requests)];
+    return [{ ...change, causes: findCountCauses(before, after, quantity, Math.sign(change.head - change.base)) }];
   });
-}
-
-function spreadOf(values: readonly number[]): number {
-  return quantileOf(values, 1) - quantileOf(values, 0);
 }

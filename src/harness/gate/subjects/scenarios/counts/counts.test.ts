@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
-import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import type { Call } from '../../../../observe/calls/call.ts';
+import type { RequestTraffic, RequestWithTraffic } from '../../../../observe/calls/round-trips.ts';
 import type { PassReading } from '../../../../run/single-pass.ts';
 import { accept } from '../../../lists/accepted.ts';
+import { ignoreSmallChanges } from '../../../lists/min-change.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
 import type { RunningSide } from '../running-side.ts';
 import { ScenarioMetrics } from '../scenario-metrics.ts';
@@ -21,7 +22,13 @@ interface Behaviour {
   readonly ordersMs?: number;
   readonly ownMs?: number;
   readonly outcome?: 'ok' | 'failed';
+  /** How often the request makes further statements. */
+  readonly others?: Readonly<Record<string, number>>;
+  /** Replaces all statements. */
+  readonly tls?: Partial<RequestTraffic>;
 }
+
+const LINK = { from: 'api', to: 'db' };
 
 function createRequest({
   items = 0,
@@ -30,20 +37,54 @@ function createRequest({
   ordersMs = 1,
   ownMs = 1,
   outcome = 'ok',
-}: Behaviour): SingleRequest {
+  others = {},
+  tls,
+}: Behaviour): RequestWithTraffic {
   const call = (name: string, fromMs: number, ms: number, more: Partial<Call> = {}) =>
-    ({ from: 'api', to: 'db', kind: 'statement', name, fromMs, toMs: fromMs + ms, responseBytes: 0, ...more }) as Call;
+    ({ ...LINK, requestBytes: 0, kind: 'statement', name, fromMs, toMs: fromMs + ms, responseBytes: 0, ...more }) as Call;
   const loop = Array.from({ length: items }, (_, at) => call('SELECT items', ordersMs + at, 1));
-  const calls = [call('BEGIN', 0, 0, { role: 'control' }), call('SELECT orders', 0, ordersMs, { rows }), ...loop];
+  const further = Object.entries(others).flatMap(([name, length]) => Array.from({ length }, () => call(name, 0, 0)));
+  const traffic = {
+    roundTrips: 1,
+    bytes: 100 * (tls?.roundTrips ?? 1),
+    background: { roundTrips: 0, bytes: 0 },
+    growsPool: false,
+    ...tls,
+  };
+  const unread = new Map(tls && [['api -> db', traffic]]);
+  const calls = tls
+    ? []
+    : [call('BEGIN', 0, 0, { role: 'control' }), call('SELECT orders', 0, ordersMs, { rows }), ...loop, ...further];
   const window = { fromMs: 0, toMs: ordersMs + items + ownMs };
-  return { load: 'web', name: 'GET /orders', operation: 'GET /orders', outcome, responseBytes: bytes, calls, window, ...window };
+  return {
+    load: 'web',
+    name: 'GET /orders',
+    operation: 'GET /orders',
+    outcome,
+    responseBytes: bytes,
+    calls,
+    unread,
+    window,
+    ...window,
+  };
 }
 
 function read(behaviour: Behaviour | ((round: number) => Behaviour) = {}, length = 10): PassReading {
   const sent = Array.from({ length }, (_, round) =>
     createRequest(typeof behaviour === 'function' ? behaviour(round) : behaviour),
   );
-  return { sent, single: sent.filter(({ outcome }) => outcome === 'ok'), hasLinks: true, unread: [], notes: [] };
+  const unread = sent.some((each) => each.unread.size > 0) ? [{ ...LINK, cause: 'they use TLS', remedy: 'Turn it off.' }] : [];
+  return {
+    sent,
+    single: sent.filter(({ outcome }) => outcome === 'ok'),
+    hasLinks: true,
+    links: [LINK],
+    unread,
+    gaps: [],
+    rounds: length,
+    warmUp: [],
+    isTruncated: false,
+  };
 }
 
 const judge = (base: PassReading, head: PassReading, thresholds: Threshold[] = []) =>
@@ -56,13 +97,23 @@ test.for<[Behaviour, Behaviour, ...string[]]>([
   [{}, { items: 1 }, 'statements 1 2 same'],
   [{}, { items: 3 }, 'statements 1 4 same'],
   [{}, { items: 4 }, 'statements 1 5 slower'],
-  [{ items: 19 }, { items: 29 }, 'statements 20 30 same'],
+  [{ items: 19 }, { items: 29 }, 'statements 20 30 same', 'repeated statements 19 29 slower'],
+  [{ items: 19 }, { items: 28 }, 'statements 20 29 same'],
   [{ items: 19 }, { items: 30 }, 'statements 20 31 slower'],
   [{ items: 20 }, {}, 'statements 21 1 faster'],
   [{}, { rows: 120 }, 'rows 20 120 same'],
   [{ rows: 0 }, { rows: 101 }, 'rows 0 101 slower'],
   [{ bytes: 100 }, { bytes: 900 }, 'response bytes 100 900 same'],
   [{}, { bytes: 40_000 }, 'response bytes 2000 40000 slower'],
+  [{ tls: {} }, { tls: {} }],
+  [{ tls: {} }, { tls: { roundTrips: 2, bytes: 5_000 } }, 'round trips 1 2 same'],
+  [{ tls: {} }, { tls: { roundTrips: 31 } }, 'round trips 1 31 slower'],
+  [{ tls: {} }, { tls: { roundTrips: 31, bytes: 100 } }, 'round trips 1 31 slower'],
+  [{ tls: {} }, { tls: { bytes: 300_000 } }, 'link bytes 100 300000 slower'],
+  [{ tls: {} }, { tls: { roundTrips: 9, background: { roundTrips: 50, bytes: 0 } } }, 'round trips 1 9 undecided'],
+  [{ items: 20 }, { tls: { roundTrips: 22 } }],
+  [{}, { tls: { roundTrips: 32 } }, 'round trips 2 32 slower'],
+  [{ tls: { roundTrips: 2 } }, { items: 30 }, 'round trips 2 32 slower'],
 ])('%j becomes %j', ([base, head, ...changes]) => {
   expect(listChanges(read(base, 3), read(head, 3))).toEqual(changes);
 });
@@ -105,26 +156,121 @@ test('an N+1 over a list that grows in every round is found', () => {
   ).toMatchObject([{ verdict: 'slower' }]);
 });
 
-test.for([{ hasLinks: false }, { unread: [{ from: 'api', to: 'db' }] }])('calls are not new if BASE has %j', (blind) => {
+const singles = (prefix: string, length = 60) => Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, 1]));
+const readBusy = (others: Behaviour['others'] = {}) => read({ others: { ...singles('option'), ...others } });
+
+test.for<[string, Behaviour['others'], Behaviour['others'], ...string[]]>([
+  ['a new loop', {}, { meta: 10 }, 'meta 0 10'],
+  ['a statement that becomes a loop', { meta: 1 }, { meta: 11 }, 'meta 1 11'],
+  ['ten different statements', {}, singles('new', 10)],
+  ['a reworded loop beside new statements', { old: 10 }, { meta: 10, ...singles('new', 8) }],
+  ['statements that now share a text', singles('old', 10), { meta: 10 }],
+  ['a reworded loop that grew', { old: 10 }, { meta: 20 }, 'meta 10 20'],
+  ['a new loop beside a reworded one', { old: 20 }, { renamed: 20, meta: 5 }, 'meta 0 5'],
+  ['a new loop beside reworded statements', singles('old', 20), { ...singles('new', 20), meta: 10 }, 'meta 0 10'],
+])('among many statements: %s', ([, before, after, ...expected]) => {
+  const failing = judge(readBusy(before), readBusy(after)).changes.filter(({ verdict }) => verdict !== 'same');
+  expect(
+    failing.map(({ causes, base, head, verdict }) => verdict === 'slower' && `${causes?.[0]?.name} ${base} ${head}`),
+  ).toEqual(expected);
+});
+
+test('a reworded loop over lists of random length is not accused', () => {
+  const random = new Random(2);
+  const draw = (name: string) => read(() => ({ others: { [name]: random.integer(4, 40) } }));
+  const verdicts = Array.from({ length: 50 }, () => judge(draw('old'), draw('new')).changes)
+    .flat()
+    .map(({ verdict }) => verdict);
+  expect(new Set(verdicts)).toEqual(new Set(['undecided']));
+});
+
+test.for([
+  ['GET /orders repeated queries', readBusy(), readBusy({ meta: 10 })],
+  ['GET /orders round trips to db', read({ tls: {} }), read({ tls: { roundTrips: 10 } })],
+  ['GET /orders bytes to and from db', read({ tls: { bytes: 9_000 } }), read({ tls: { bytes: 90_000 } })],
+] as const)('the lists and --min-change apply to %s', ([benchmark, base, head]) => {
+  const subjects = [...judge(base, head).changes];
+  const fails = (ratio: number) =>
+    [
+      subjects.map((each) => accept(each, [{ benchmark, ratio, reason: 'x', commit: '0123456' }])),
+      judge(base, head, [{ benchmark, change: `${100 * (ratio - 1)}%` }]).changes,
+      ignoreSmallChanges({ subjects, counts: [] }, ratio - 1).subjects,
+    ].map((all) => all.some(({ verdict }) => verdict === 'slower'));
+  expect([fails(9), fails(11)]).toEqual([
+    [true, true, true],
+    [false, false, false],
+  ]);
+});
+
+test('neither a growing pool nor the luck of a pipeline is a regression', () => {
+  const connecting = read((round) => ({ tls: round < 7 ? { roundTrips: 7, growsPool: true } : {} }));
+  expect(listChanges(read({ tls: {} }), connecting)).toEqual([]);
+  const pipelined = (least: number, bytes = 3_000) => read((round) => ({ tls: { roundTrips: least + (round % 5), bytes } }));
+  expect(listChanges(pipelined(1), pipelined(6))).toEqual([]);
+  expect(listChanges(pipelined(1), pipelined(20))).toEqual(['round trips 3 22 undecided']);
+  expect(listChanges(pipelined(1), pipelined(20, 9_000))).toEqual(['round trips 3 22 slower']);
+});
+
+test('a median that jumps between a hit and a miss leaves no doubt', () => {
+  const cached = (misses: number) => read((round) => ({ items: round < misses ? 20 : 0 }), 30);
+  expect(listChanges(cached(14), cached(16))).toEqual([]);
+});
+
+const NO_LINKS = { hasLinks: false, links: [] };
+const OFF = { ...NO_LINKS, gaps: [{ reason: 'off' }] };
+const BROKEN = { ...NO_LINKS, gaps: [{ reason: 'no start', isFailure: true }] };
+const FIXED_ADDRESS = { links: [], gaps: [{ service: 'db', reason: 'db has a fixed IP address' }] };
+
+test.for([OFF, BROKEN, FIXED_ADDRESS])('calls are not new if BASE has %j', (blind) => {
   expect(listChanges({ ...read(), ...blind }, read({ items: 20 }))).toEqual([]);
 });
 
-test('a route that fails in both commits is undecided, with its status', () => {
-  const failing = read({ outcome: 'failed' });
-  const refused = { ...failing, sent: failing.sent.map((request) => ({ ...request, status: 401 })) };
-  expect(judge(refused, refused)).toMatchObject({
-    losses: [{ verdict: 'undecided', reason: expect.stringContaining('(status 401): log in') }],
-    notes: [expect.stringContaining('GET /orders (status 401)')],
-  });
+test.for<[Partial<PassReading>, Partial<PassReading>, ...string[]]>([
+  [{}, {}, 'shop api -> db: held'],
+  [NO_LINKS, NO_LINKS],
+  [OFF, OFF, 'shop links: outside the scope'],
+  [BROKEN, BROKEN, 'shop links: not answered'],
+  [{}, BROKEN, 'shop links: not answered'],
+  [FIXED_ADDRESS, FIXED_ADDRESS, 'shop links of db: outside the scope'],
+  [{}, FIXED_ADDRESS, 'shop api -> db: not answered'],
+])('the links of %j and %j', ([base, head, ...expected]) => {
+  const { questions } = judge({ ...read(), ...base }, { ...read(), ...head });
+  expect(questions.flatMap(({ topic, name, answer }) => (topic === 'link' ? `${name}: ${answer}` : []))).toEqual(expected);
 });
 
-test('a route that loses its counts in HEAD is no pass', () => {
-  expect(judge(read(), read({ outcome: 'failed' })).losses).toMatchObject([{ measure: 'failures', verdict: 'slower' }]);
-  expect(judge(read(), { ...read(), single: [] }).losses).toMatchObject([{ verdict: 'undecided' }]);
-  expect(judge(read({ outcome: 'failed' }), read())).toMatchObject({
-    losses: [],
-    notes: [expect.stringContaining('GET /orders')],
-  });
+const failing = read({ outcome: 'failed' });
+const refused = { ...failing, sent: failing.sent.map((request) => ({ ...request, status: 401 })) };
+const neverAlone = { ...read(), single: [] };
+const truncated = { ...neverAlone, isTruncated: true };
+const rare = (length: number, behaviour: Behaviour = {}, rounds = 30) => ({ ...read(behaviour, length), rounds });
+const login = { ...rare(0), warmUp: read().sent };
+
+test.for<[string, PassReading, PassReading, RegExp]>([
+  ['is refused', refused, refused, /not answered.*GET .orders.*status 401.*Log in/],
+  ['is new', failing, read(), /outside the scope.*only in HEAD/],
+  ['always overlaps', neverAlone, neverAlone, /outside the scope.*alone/],
+  ['overlaps only in HEAD', read(), neverAlone, /not answered.*HEAD overlapped/],
+  ['makes too many calls', truncated, truncated, /not answered.*more calls/],
+  ['mostly fails in HEAD', read(), read((round) => ({ outcome: round < 2 ? 'ok' : 'failed' })), /not answered.*8 of 10/],
+  ['is rare', rare(1), rare(2), /held/],
+  ['only BASE got', rare(1), rare(0), /not answered.*HEAD never/],
+  ['only HEAD got', rare(0), rare(1), /not answered.*BASE never/],
+  ['is a login', login, login, /outside the scope.*first iteration/],
+])('a route that %s', ([, base, head, expected]) => {
+  const { questions, losses } = judge(base, head);
+  expect(questions[0]).toMatchObject({ topic: 'route', name: 'shop web: GET /orders', figure: 'counts' });
+  expect([JSON.stringify(questions[0]), losses]).toEqual([expect.stringMatching(expected), []]);
+});
+
+test('a rare route gets more requests until it is decided', () => {
+  expect(judge(rare(4, {}, 10), rare(4, {}, 10)).needsMore).toBe(true);
+  expect(judge(rare(1), rare(0)).needsMore).toBe(true);
+  expect(judge(rare(1), rare(1, { items: 20 }))).toMatchObject({ needsMore: true, changes: [{ verdict: 'undecided' }] });
+  expect(judge(rare(1), rare(1)).needsMore).toBe(false);
+});
+
+test('a route that fails only in HEAD is a regression', () => {
+  expect(judge(read(), failing).losses).toMatchObject([{ measure: 'failures', verdict: 'slower' }]);
 });
 
 test.for<[string, Parameters<typeof read>[0], ...string[]]>([
@@ -176,5 +322,5 @@ test('both sides get equally many rounds, however slow one is', async () => {
     await together(60_000, false),
     await playPassApart(async (side) => createSide(side === 'base' ? 6_000 : 60_000), surroundings),
   ];
-  expect(passes.map(({ base, head }) => `${base.sent.length} ${head.sent.length}`)).toEqual(['10 10', '30 30', '3 3', '5 5']);
+  expect(passes.map(({ base, head }) => `${base.sent.length} ${head.sent.length}`)).toEqual(['10 10', '90 90', '3 3', '5 5']);
 });

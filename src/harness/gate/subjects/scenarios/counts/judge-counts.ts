@@ -1,35 +1,59 @@
 // Turns a pass of single requests into subjects of the gate's result.
 
-import { formatCount } from '../../../../../runtime/numbers.ts';
+import { plural } from '../../../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../../../runtime/secrets.ts';
-import { countLimit, findCountCauses } from '../../../../benchmarks/compare/count-rule.ts';
+import { countLimit, selectLargest } from '../../../../benchmarks/compare/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
-import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
+import { linkName } from '../../../../result/parts/calls.ts';
+import type { Question } from '../../../../result/parts/questions.ts';
+import { nameCount, showFigure } from '../../../../result/shown-names.ts';
+import type { Edge } from '../../../../systems/links/call-report.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
+import type { CountChange } from './count-change.ts';
+import { answerLinks, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
 import {
   alwaysFails,
-  type CountChange,
   type CountedRoute,
-  findChanges,
+  countRequests,
+  findChangedTotals,
   isCompared,
+  listUnreadLinks,
   pairRoutes,
   type PassReadings,
-  type RouteSide,
 } from './counted-routes.ts';
+import { FIRST_ROUNDS } from './play-pass.ts';
+import { findRepeatedCalls } from './repeated-calls.ts';
+import { findTrafficChanges } from './unread-links.ts';
 
 export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
   /** The counts that changed. */
   readonly changes: readonly GateSubject[];
-  /** The routes that only BASE has counts for, or that fail in both commits. The rounds judge those, if there are any. */
+  /** The routes that always fail in HEAD, and never in BASE. The rounds judge those, if there are any. */
   readonly losses: readonly GateSubject[];
+  /** Whether each link, and each route that is not among the losses, could be compared. */
+  readonly questions: readonly Question[];
   /** Whether more requests could decide a count, or reach a rare route. */
   readonly needsMore: boolean;
   readonly notes: readonly string[];
 }
 
-const MAX_NAMED_ROUTES = 5;
+interface CountContext {
+  readonly scenario: string;
+  readonly thresholds: readonly Threshold[];
+  readonly readings: PassReadings;
+  readonly unreadLinks: readonly Edge[];
+}
+
+/** The median of a count with two usual values, as behind a cache, jumps by chance. From this many requests on, the mean can clear it. */
+const MIN_REQUESTS_FOR_MEAN = 20;
+const WORST_FIRST: readonly GateSubject['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
+/** The total that includes each count of a single statement or call. */
+const TOTALS: Partial<Record<CountChange['quantity'], CountChange['quantity']>> = {
+  'repeated statements': 'statements',
+  'repeated calls': 'calls',
+};
 const NO_ROUNDS: GateRatios = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
 const COUNT = {
   kind: 'scenario',
@@ -42,17 +66,29 @@ const COUNT = {
 
 export function judgeCounts(scenario: string, readings: PassReadings, thresholds: readonly Threshold[]): JudgedCounts {
   const routes = pairRoutes(readings);
-  const changes = routes.flatMap((route) =>
-    findChanges(route).flatMap((change) => judgeChange(scenario, route, change, thresholds)),
-  );
-  const uncounted = routes.filter((route) => !isCompared(route));
-  const isRare = ({ base, head }: CountedRoute) => [base, head].every((side) => !alwaysFails(side) || side.sent < MIN_REQUESTS);
+  const context: CountContext = { scenario, thresholds, readings, unreadLinks: listUnreadLinks(readings) };
+  const changes = routes.filter(isCompared).flatMap((route) => judgeRoute(route, context));
+  const { lost = [], kept = [] } = Object.groupBy(routes, (route) => (isLost(route) ? 'lost' : 'kept'));
   return {
     routes,
     changes,
-    losses: uncounted.flatMap((route) => judgeLoss(scenario, route)),
-    needsMore: changes.some(({ verdict }) => verdict === 'undecided') || uncounted.some(isRare),
-    notes: [...describeLinks(readings), ...describeUncounted(uncounted)],
+    losses: lost.map((route) => ({
+      ...COUNT,
+      id: `${nameRoute(scenario, route)} failures`,
+      measure: 'failures',
+      unit: 'percent',
+      verdict: 'slower',
+      base: 0,
+      head: 100,
+    })),
+    questions: [
+      ...kept.map((route) => answerRoute(scenario, route, readings)),
+      ...listFirstOnlyRoutes(scenario, readings),
+      ...answerLinks(scenario, readings),
+    ],
+    needsMore:
+      changes.some(({ verdict }) => verdict === 'undecided') || routes.some((route) => isRare(route, readings.head.rounds)),
+    notes: describeLinks(context).filter((note) => !changes.some(({ reason }) => reason === note)),
   };
 }
 
@@ -61,81 +97,106 @@ export function withoutCounts(scenario: string, verdict: 'failed' | 'undecided',
   return { ...COUNT, id: `${scenario} counts`, verdict, reason: hideSecrets(reason) };
 }
 
-function judgeChange(
-  scenario: string,
-  route: CountedRoute,
-  change: CountChange,
-  thresholds: readonly Threshold[],
-): GateSubject[] {
-  const { quantity, base, head, isCertain } = change;
-  const id = hideSecrets(`${scenario} ${route.load}: ${route.name} ${quantity}`);
-  // An entry that ends with the quantity replaces the rule. A wider entry may be meant for times, so it only loosens the rule.
-  const own = leastChangeFor(
-    id,
-    thresholds.filter(({ benchmark }) => benchmark.endsWith(quantity)),
-  );
-  const wider = leastChangeFor(id, thresholds) ?? leastChangeFor(scenario, thresholds) ?? 0;
-  const limitFor = (value: number): number => {
-    const listed = Number((value * Math.exp(own ?? wider)).toFixed(3));
-    return Math.floor(own === undefined ? Math.max(listed, countLimit(quantity, value)) : listed);
+function isLost({ base, head }: CountedRoute): boolean {
+  return base.sent > 0 && base.failed === 0 && head.sent >= MIN_REQUESTS && alwaysFails(head);
+}
+
+function isRare(route: CountedRoute, rounds: number): boolean {
+  const sides = [route.base, route.head];
+  if (sides.some((side) => alwaysFails(side) && side.sent >= MIN_REQUESTS)) return false;
+  const isOccasional = sides.every(({ sent, failed }) => sent - failed < rounds);
+  // A flow that skips a route in some iterations may have branches that it has not taken yet.
+  if (rounds <= FIRST_ROUNDS) return isOccasional || !isCompared(route);
+  return isOccasional && !isCompared(route) && sides.some(({ sent, failed }) => sent - failed < MIN_REQUESTS);
+}
+
+function judgeRoute(route: CountedRoute, context: CountContext): GateSubject[] {
+  const judge = (changes: readonly CountChange[]): GateSubject[] =>
+    changes.flatMap((change) => judgeChange(route, change, context));
+  const totals = judge(findChangedTotals(route));
+  // A total names its loops already. A second row with the same verdict would need a second entry in accepted.json.
+  const isCovered = ({ quantity, isCertain }: CountChange): boolean => {
+    const verdict = totals.find(({ counted }) => counted?.quantity === TOTALS[quantity])?.verdict;
+    return verdict === 'slower' || (verdict === 'undecided' && !isCertain);
   };
-  const limit = limitFor(base);
-  if (!isCertain && head <= limit) return [];
-  const verdict = !isCertain ? 'undecided' : head > limit ? 'slower' : base > limitFor(head) ? 'faster' : 'same';
-  const requests = Math.min(route.base.requests.length, route.head.requests.length);
-  const causes = findCountCauses(
-    summariseRoute(route.base.requests),
-    summariseRoute(route.head.requests),
-    quantity,
-    Math.sign(head - base),
+  const loops = findRepeatedCalls(route).filter((loop) => !isCovered(loop));
+  const traffic = context.unreadLinks.flatMap((link) => findTrafficChanges(link, route.base.requests, route.head.requests));
+  const parts = judge([...loops, ...traffic]).filter(
+    ({ verdict, counted }) => verdict !== 'same' || counted?.quantity === 'round trips',
   );
+  return [...totals, ...[...Map.groupBy(parts, ({ id }) => id).values()].flatMap(selectWorst)];
+}
+
+/** The loops of a route share an id, and so do its links to one service. The worst stands for all, and names their causes. */
+function selectWorst(subjects: readonly GateSubject[]): GateSubject[] {
+  const causes = selectLargest(subjects.flatMap((each) => each.causes ?? []));
+  return subjects
+    .toSorted(
+      (a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict) || (b.first.ratio ?? 1) - (a.first.ratio ?? 1),
+    )
+    .slice(0, 1)
+    .map((worst) => (worst.causes === undefined ? worst : { ...worst, causes: [...new Set([...worst.causes, ...causes])] }));
+}
+
+function judgeChange(route: CountedRoute, change: CountChange, context: CountContext): GateSubject[] {
+  const { quantity, base, head, isCertain, means, link, causes = [] } = change;
+  const name = nameRoute(context.scenario, route);
+  const limitFor = findLimit(name, change, context);
+  const [limit, requests] = [limitFor(base), countRequests(route)];
+  if (!isCertain && (head <= limit || (requests >= MIN_REQUESTS_FOR_MEAN && means.head <= limitFor(means.base)))) return [];
+  const verdict = !isCertain ? 'undecided' : head > limit ? 'slower' : base > limitFor(head) ? 'faster' : 'same';
+  const doubt =
+    requests < MIN_REQUESTS
+      ? `only ${plural(requests, 'request')} could be counted. Send the route in every iteration`
+      : `the count varies too much among ${requests} requests. Let them ask for the same data, or raise the limit in thresholds.json`;
   return [
     {
       ...COUNT,
-      id,
-      ...(quantity === 'response bytes' && { measure: 'traffic', unit: 'bytes' }),
+      id: `${name} ${nameCount(quantity, link?.to)}`,
+      ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
       verdict,
-      ...(!isCertain && { fewSamples: true, reason: `too few samples: the count varies too much among ${requests} requests` }),
+      ...(link !== undefined && verdict === 'slower' && { reason: describeUnreadLink(link, context.readings) }),
+      ...(!isCertain && { fewSamples: true, reason: `too few samples: ${doubt}` }),
       base,
       head,
       first: { ...NO_ROUNDS, ratio: Math.max(1, head) / Math.max(1, base) },
-      counted: { route: hideSecrets(route.name), quantity, requests, limit },
+      counted: { route: hideSecrets(route.name), quantity, ...(link !== undefined && { service: link.to }), requests, limit },
       ...(causes.length > 0 && { causes }),
     },
   ];
 }
 
-function judgeLoss(scenario: string, { load, name, base, head }: CountedRoute): GateSubject[] {
-  if (head.sent < MIN_REQUESTS) return [];
-  const route = hideSecrets(`${scenario} ${load}: ${name}`);
-  if (alwaysFails(base) && alwaysFails(head)) {
-    const remedy =
-      head.failedStatus === 401
-        ? 'log in with valid credentials, in the script or with -H or --user'
-        : 'repair the request, or leave it out';
-    return [withoutCounts(route, 'undecided', `it fails in both commits${describeStatus(head)}: ${remedy}`)];
-  }
-  if (base.requests.length === 0) return [];
-  if (base.failed === 0 && alwaysFails(head))
-    return [{ ...COUNT, id: `${route} failures`, measure: 'failures', unit: 'percent', verdict: 'slower', base: 0, head: 100 }];
-  return [withoutCounts(route, 'undecided', 'its requests to HEAD failed, overlapped, or made more calls than a link keeps')];
+/** Returns a function that gives the highest passing value for a value of BASE. */
+function findLimit(
+  route: string,
+  { quantity, link }: CountChange,
+  { scenario, thresholds }: CountContext,
+): (base: number) => number {
+  const [figure, total] = [nameCount(quantity, link?.to), TOTALS[quantity]];
+  const endings = [figure, showFigure(figure), nameCount(quantity, '*')];
+  // An entry that ends with the quantity replaces the rule. A wider entry may be meant for times, so it only loosens the rule.
+  const own = leastChangeFor(
+    `${route} ${figure}`,
+    thresholds.filter(({ benchmark }) => endings.some((ending) => benchmark.endsWith(ending))),
+  );
+  const [wider = 0] = [`${route} ${figure}`, `${route} ${total ?? figure}`, scenario].flatMap(
+    (id) => leastChangeFor(id, thresholds) ?? [],
+  );
+  return (base) => {
+    // A new statement has a count of 0 in BASE, which no share could raise.
+    const listed = Number(((total === undefined ? base : Math.max(1, base)) * Math.exp(own ?? wider)).toFixed(3));
+    return Math.floor(own === undefined ? Math.max(listed, countLimit(quantity, base)) : listed);
+  };
 }
 
-function describeStatus({ failedStatus }: RouteSide): string {
-  return failedStatus === undefined ? '' : ` (status ${failedStatus})`;
-}
-
-function describeLinks({ base, head }: PassReadings): string[] {
-  if (!base.hasLinks || !head.hasLinks)
+function describeLinks({ readings, unreadLinks }: CountContext): string[] {
+  if (!readings.base.hasLinks && !readings.head.hasLinks)
     return ['Only response bytes were counted, because no link reads calls to another service.'];
-  return [...new Set([...base.notes, ...head.notes])].map((note) => `In the single requests, ${note}`);
+  return unreadLinks.map((link) => describeUnreadLink(link, readings));
 }
 
-function describeUncounted(routes: readonly CountedRoute[]): string[] {
-  if (routes.length === 0) return [];
-  const names = routes
-    .slice(0, MAX_NAMED_ROUTES)
-    .map(({ name, base, head }) => hideSecrets(name) + describeStatus(head.failed > 0 ? head : base));
-  const more = routes.length > names.length ? `, and ${formatCount(routes.length - names.length)} more` : '';
-  return [`Not counted, because a side had fewer than ${MIN_REQUESTS} successful single requests: ${names.join(', ')}${more}.`];
+function describeUnreadLink(link: Edge, { base, head }: PassReadings): string {
+  const unread = [...head.unread, ...base.unread].find((each) => linkName(each) === linkName(link));
+  const why = unread === undefined ? '.' : `, because ${unread.cause}. To see each call: ${unread.remedy}`;
+  return `Calls from ${link.from} to ${link.to} are counted as round trips and bytes${why}`;
 }

@@ -15,9 +15,11 @@ interface PassLimit {
   readonly ms: number;
 }
 
-const FIRST: PassLimit = { rounds: 10, ms: 10_000 };
-/** Rounds that are added if the first ones leave a doubt. */
+export const FIRST_ROUNDS = 10;
+const FIRST: PassLimit = { rounds: FIRST_ROUNDS, ms: 10_000 };
+/** Rounds that are added while a doubt remains, at most `MAX_EXTENSIONS` times. */
 const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
+const MAX_EXTENSIONS = 4;
 
 /** @throws ExperimentError that names the side; the signal's reason */
 export async function playPassTogether(
@@ -32,8 +34,9 @@ export async function playPassTogether(
     const readings = await onBothSides(passes, surroundings, (pass) => pass.read());
     return { base: known(readings.get('base'), 'BASE runs'), head: known(readings.get('head'), 'HEAD runs') };
   };
-  const first = await play(FIRST);
-  return needsMore(first) ? await play(FURTHER) : first;
+  let readings = await play(FIRST);
+  for (let extensions = 0; extensions < MAX_EXTENSIONS && needsMore(readings); extensions++) readings = await play(FURTHER);
+  return readings;
 }
 
 /** Starts one side after the other, for systems that cannot run side by side. Rejects like `playPassTogether`. */

@@ -4,9 +4,10 @@ import { lengthOf, totalMs, unionOf } from '../../../../../runtime/intervals.ts'
 import { medianOf } from '../../../../../runtime/median.ts';
 import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { selectLargest } from '../../../../benchmarks/compare/count-rule.ts';
+import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
-import { type CountedRoute, isCompared, type RouteSide } from './counted-routes.ts';
+import { type CountedRoute, countRequests, type RouteSide } from './counted-routes.ts';
 
 /** A call is named if its time grew by this factor, and by this share of the growth of the request. */
 const MIN_FACTOR = 1.5;
@@ -15,7 +16,7 @@ const MIN_SHARE = 0.25;
 const MIN_SLOWDOWN = 1.1;
 
 export function findSlowerCalls(route: CountedRoute): GateCause[] {
-  if (!isCompared(route)) return [];
+  if (countRequests(route) < MIN_REQUESTS) return [];
   const [beforeMs, afterMs] = [medianOf(route.base.requests.map(lengthOf)), medianOf(route.head.requests.map(lengthOf))];
   if (afterMs < MIN_SLOWDOWN * beforeMs) return [];
   const [inBase, inHead] = [indexTimes(route.base), indexTimes(route.head)];

@@ -1,0 +1,98 @@
+// Says for each route and each link whether the single requests could compare it. Changed counts are subjects of their own.
+
+import { plural } from '../../../../../runtime/numbers.ts';
+import { hideSecrets } from '../../../../../runtime/secrets.ts';
+import { routeKey } from '../../../../observe/calls/call.ts';
+import { linkName } from '../../../../result/parts/calls.ts';
+import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
+import { SIDES } from '../../benchmarks/paired-round.ts';
+import { alwaysFails, type CountedRoute, isCompared, isMissed, type PassReadings, type RouteSide } from './counted-routes.ts';
+
+export function nameRoute(scenario: string, { load, name }: Pick<CountedRoute, 'load' | 'name'>): string {
+  return hideSecrets(`${scenario} ${load}: ${name}`);
+}
+
+export function answerRoute(scenario: string, route: CountedRoute, readings: PassReadings): Question {
+  const { name, base, head } = route;
+  const asked = askAboutRoute(scenario, route);
+  if (isCompared(route)) return { ...asked, answer: 'held' };
+  const open = (why: string, remedy: string): Question => leaveOpen(asked, `${name} was not counted, because ${why}`, remedy);
+  if (alwaysFails(base) && alwaysFails(head))
+    return open(
+      `it fails in both commits${describeStatus(head)}`,
+      head.failedStatus === 401
+        ? 'Log in with valid credentials, in the script or with -H or --user.'
+        : 'Repair the request, or leave it out.',
+    );
+  if (base.failed === base.sent && head.sent > head.failed && (base.sent > 0 || head.sent >= readings.head.rounds))
+    return exclude(asked, `${name} works only in HEAD, so its counts have nothing to be compared with`);
+  const side = head.requests.length === 0 && base.sent > 0 ? 'head' : 'base';
+  const [{ sent, failed }, commit] = [route[side], side.toUpperCase()];
+  if (sent === 0)
+    return open(
+      `${commit} never got it in ${plural(readings[side].rounds, 'iteration')}`,
+      'Send it in every iteration, and give one name to requests that differ only in a value.',
+    );
+  if (failed > sent / 3)
+    return open(
+      `${failed} of ${plural(sent, 'request')} to ${commit} failed${describeStatus(route[side])}`,
+      'Repair the request, or leave it out.',
+    );
+  if (SIDES.some((each) => readings[each].isTruncated))
+    return open('the system made more calls than a link keeps', 'Look for a loop of calls, or test with less data.');
+  if (SIDES.some((each) => readings[each].sent.some(({ outcome }) => outcome === 'abandoned')))
+    return open(
+      'the system may still have worked on a request that got no response',
+      'Repair that request, or raise its timeout.',
+    );
+  return base.requests.length + head.requests.length === 0
+    ? exclude(asked, `the load never sends ${name} alone, so its calls cannot be told from those of other requests`)
+    : open(`its requests to ${commit} overlapped with others`, 'Send it in a load of its own.');
+}
+
+/** Lists the routes that only the warm-up has sent, such as a login. */
+export function listFirstOnlyRoutes(scenario: string, { base, head }: PassReadings): Question[] {
+  const routes = new Map([...base.warmUp, ...head.warmUp].map((route) => [routeKey(route), route]));
+  for (const request of [...base.sent, ...head.sent]) routes.delete(routeKey(request));
+  return [...routes.values()].map((route) =>
+    exclude(askAboutRoute(scenario, route), `${route.name} was sent only in a user's first iteration, which warms the system up`),
+  );
+}
+
+export function answerLinks(scenario: string, readings: PassReadings): Question[] {
+  const gaps = SIDES.flatMap((side) => readings[side].gaps.map((gap) => ({ ...gap, commit: side.toUpperCase() })));
+  const ask = (name: string): PlannedQuestion => ({ topic: 'link', name: hideSecrets(`${scenario} ${name}`) });
+  const failure = gaps.find(({ isFailure }) => isFailure);
+  if (failure !== undefined) {
+    const reason = `the calls of ${scenario} were not counted in ${failure.commit}, because ${failure.reason}`;
+    return [leaveOpen(ask('links'), reason, 'Repair that, or do without these counts: `readCalls: false` in the scenario.')];
+  }
+  const used = new Map(SIDES.flatMap((side) => readings[side].links).map((link) => [linkName(link), link]));
+  const ofLinks = [...used].map(([name, link]): Question => {
+    const gap = gaps.find((each) => isMissed(link, each));
+    if (gap === undefined) return { ...ask(name), answer: 'held' };
+    const reason = `the calls from ${link.from} to ${link.to} were not counted in ${gap.commit}, because ${gap.reason}`;
+    return leaveOpen(ask(name), reason, 'Connect the services in the same way in both commits.');
+  });
+  const unseen = gaps.filter((gap) => ![...used.values()].some((link) => isMissed(link, gap)));
+  const ofGaps = [...new Map(unseen.map(({ service, reason }) => [service, reason]))].map(([service, reason]) =>
+    exclude(ask(service === undefined ? 'links' : `links of ${service}`), `calls are not counted, because ${reason}`),
+  );
+  return [...ofLinks, ...ofGaps];
+}
+
+function askAboutRoute(scenario: string, route: Pick<CountedRoute, 'load' | 'name'>): PlannedQuestion {
+  return { topic: 'route', name: nameRoute(scenario, route), figure: 'counts' };
+}
+
+function leaveOpen(asked: PlannedQuestion, reason: string, remedy: string): Question {
+  return { ...asked, answer: 'not answered', reason: hideSecrets(reason), remedy };
+}
+
+function exclude(asked: PlannedQuestion, reason: string): Question {
+  return { ...asked, answer: 'outside the scope', reason: hideSecrets(reason) };
+}
+
+function describeStatus({ failedStatus }: RouteSide): string {
+  return failedStatus === undefined ? '' : ` (status ${failedStatus})`;
+}

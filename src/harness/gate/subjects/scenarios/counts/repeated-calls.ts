@@ -1,0 +1,66 @@
+// Finds the statements and calls that a request repeats more often in HEAD. A route's total hides such a loop among many others.
+
+import { known } from '../../../../../runtime/assert.ts';
+import { quantileOf } from '../../../../../runtime/intervals.ts';
+import { hideSecrets } from '../../../../../runtime/secrets.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import { type Call, isCounted } from '../../../../observe/calls/call.ts';
+import { callKey } from '../../../../result/parts/calls.ts';
+import { SIDES } from '../../benchmarks/paired-round.ts';
+import { compareCounts, type CountChange } from './count-change.ts';
+import type { CountedRoute } from './counted-routes.ts';
+
+/** A statement that a request makes this often is taken for a loop. */
+const MIN_REPEATS = 4;
+
+/** The counts of one statement or call in each request, and their medians. */
+interface NamedCounts {
+  readonly call: Call;
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  readonly base: number;
+  readonly head: number;
+}
+
+export function findRepeatedCalls(route: CountedRoute): CountChange[] {
+  return [...Map.groupBy(countByName(route), ({ call }) => call.protocol).values()].flatMap(compareLoops);
+}
+
+function countByName(route: CountedRoute): NamedCounts[] {
+  const [inBase = [], inHead = []] = SIDES.map((side) =>
+    route[side].requests.map(({ calls }) => Map.groupBy(calls.filter(isCounted), callKey)),
+  );
+  return [...new Map([...inBase, ...inHead].flatMap((byKey) => [...byKey]))].map(([key, [call]]) => {
+    const [before = [], after = []] = [inBase, inHead].map((side) => side.map((byKey) => byKey.get(key)?.length ?? 0));
+    return { call: known(call, 'a name has calls'), before, after, base: quantileOf(before, 0.5), head: quantileOf(after, 0.5) };
+  });
+}
+
+/** A loop whose text changed looks new. So the calls that HEAD no longer makes count as BASE's part of the loops that grew. */
+function compareLoops(all: readonly NamedCounts[]): CountChange[] {
+  const dropOf = ({ base, head }: NamedCounts): number => base - head;
+  const { grown = [], others = [] } = Object.groupBy(all, ({ base, head }) =>
+    head > base && head >= MIN_REPEATS ? 'grown' : 'others',
+  );
+  const shrunk = others.filter((each) => dropOf(each) > 0);
+  const formerLoops = shrunk.filter(({ base }) => base >= MIN_REPEATS);
+  // Single statements count only as far as no other single ones have replaced them.
+  let removed = Math.max(sum(formerLoops, dropOf), sum(others, dropOf));
+  const hasTwin = (loop: NamedCounts): boolean => formerLoops.some((former) => dropOf(former) === -dropOf(loop));
+  // The inherited part varies from request to request as the removed calls did.
+  const scaleAt = (at: number): number => sum(shrunk, ({ before }) => before[at] ?? 0) / (sum(shrunk, ({ base }) => base) || 1);
+  return grown
+    .toSorted((a, b) => Number(hasTwin(b)) - Number(hasTwin(a)) || dropOf(b) - dropOf(a))
+    .flatMap(({ call, before, after, base, head }): CountChange[] => {
+      const inherited = Math.min(removed, head - base);
+      removed -= inherited;
+      const kind = call.kind === 'call' ? 'call' : 'statement';
+      const change = compareCounts(
+        `repeated ${kind}s`,
+        before.map((count, at) => count + Math.round(inherited * scaleAt(at))),
+        after,
+      );
+      if (change === undefined || change.head < change.base) return [];
+      return [{ ...change, causes: [{ kind, name: hideSecrets(call.name), service: call.to, unit: 'calls', base, head }] }];
+    });
+}
